@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"sync"
 	"testing"
 
 	ggcr "github.com/google/go-containerregistry/pkg/registry"
@@ -25,10 +26,13 @@ func TestMemoryDoesNotGrowWithTheBundle(t *testing.T) { //nolint:paralleltest //
 	f := newFixture(t)
 	f.blobs.Config.Handler = ggcr.New(ggcr.Logger(log.New(io.Discard, "", 0)), ggcr.WithBlobHandler(ggcr.NewDiskBlobHandler(t.TempDir())))
 	uri := f.push(largeArchive(t, size))
+	var mu sync.Mutex // parts are uploaded concurrently
 	peak := uint64(0)
 	look := func() {
 		var m runtime.MemStats
 		runtime.ReadMemStats(&m)
+		mu.Lock()
+		defer mu.Unlock()
 		peak = max(peak, m.HeapAlloc)
 	}
 	f.intercept(func(w http.ResponseWriter, r *http.Request) bool {
@@ -50,6 +54,8 @@ func TestMemoryDoesNotGrowWithTheBundle(t *testing.T) { //nolint:paralleltest //
 	defer debug.SetGCPercent(debug.SetGCPercent(10)) // what counts is what is held, not what may be thrown away
 	runtime.GC()
 	f.published(uri)
+	mu.Lock()
+	defer mu.Unlock()
 	t.Logf("%d MiB of heap at most", peak>>20)
 	if peak == 0 || peak > most {
 		t.Errorf("a file of %d MiB took %d MiB of memory, want at most %d", size>>20, peak>>20, most>>20)
