@@ -4,13 +4,13 @@ project_name: gitopsctr
 
 before:
   hooks:
-    - go test ./internal/cli -run TestManPages -man {{ .Env.PWD }}/dist-extra/man
+    - go test ./internal/cmd/cli -run TestManPages -man {{ .Env.PWD }}/dist-extra/man
     - sh -c "mkdir -p dist-extra/completions && for s in bash zsh fish; do go run . completion $s > dist-extra/completions/gitopsctr.$s; done"
 
 builds:
   - env: [CGO_ENABLED=0]
     flags: [-trimpath]
-    ldflags: ["-s -w -X github.com/gitopsctr/gitopsctr/internal/cli.Version=v{{ .Version }}"]
+    ldflags: ["-s -w -X github.com/gitopsctr/gitopsctr/internal/cmd/cli.Version=v{{ .Version }}"]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     mod_timestamp: "{{ .CommitTimestamp }}"

@@ -24,7 +24,7 @@ COPY internal internal
 COPY schemas schemas
 ARG VERSION=dev
 RUN CGO_ENABLED=0 go build -trimpath -buildvcs=false \
-    -ldflags "-s -w -X github.com/gitopsctr/gitopsctr/internal/cli.Version=${VERSION}" \
+    -ldflags "-s -w -X github.com/gitopsctr/gitopsctr/internal/cmd/cli.Version=${VERSION}" \
     -o /gitopsctr .
 
 # The client of OciImages, which builds with the engine of the job through the socket that the runner mounts.

@@ -4,7 +4,7 @@ package main
 import (
 	"os"
 
-	"github.com/gitopsctr/gitopsctr/internal/app"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 )
 
 func main() { os.Exit(app.Main()) }

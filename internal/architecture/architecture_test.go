@@ -1,6 +1,5 @@
-// Package architecture has no code: its test keeps the picture of the rooms and their import directions true. It asks
-// the go command which packages there are and what they import, and reads from their source where the environment is
-// read. Whoever changes the picture changes the tables here, and says why.
+// Package architecture contains only tests. They enforce the import directions between package groups and keep the
+// documentation and packaging consistent with the code.
 package architecture
 
 import (
@@ -24,46 +23,26 @@ import (
 
 const module = "github.com/gitopsctr/gitopsctr"
 
-// rooms are the rooms of the house from the ground up. A package may import packages of rooms before its own, and of its
-// own room. A room is a folder of internal/ with all that is below it, but for "driver/*", where every folder is a room of
-// its own; "schemas", "examples" and "main" are at the top of the module.
-var rooms = []string{
+// layers lists the package groups and the packages in them, lowest first. A package may import its own layer and the layers
+// before it. It belongs to the longest entry that contains it; "driver/*" makes each driver a layer of its own. "schemas",
+// "examples" and "main" are at the top of the module.
+var layers = []string{
 	"schemas",
-	"wording",   // lists and counts in words, for everybody's messages
-	"outfile",   // where files are written for people: drivers, reports and both faces do so, and it knows none of them
-	"gittest",   // repositories for tests; no room imports it
-	"parameter", // names and texts of what operations take, for both faces and the pages made of it
-	"parallel",  // one thing for each of many values
-	"pause",     // waiting that ends with the run
-	"platform",  // what operating systems do in ways of their own
-	"stepfile",  // what a workflow's step leaves for later ones: both faces write it in one way
-	"document", "resource", "expression", "graph", "schedule", "gitstate", "source",
-	"stack",    // what Stacks make of templates, as values: it knows documents, and asks for history and evidence
-	"authored", // what documents people wrote: validate, apply and promotion read them in the same way
-	"observed",
-	"holds",    // what keeps a rollback from being undone, on a branch of its own
-	"deletion", // what stands before a teardown, and what takes the place of what is gone; it runs and publishes nothing
-	"desired",
-	"scaffold", // the text of new documents is made from their contracts alone
-	"driver",
-	"driver/registry",    // access to container registries, for the drivers that need it
-	"driver/attestation", // who vouches for what is there
-	"driver/bundle",      // the frontend bundle, which one driver makes and another one publishes
-	"driver/*",
-	"adopt", // what an existing repository would be as documents; it knows Terraform's files, and no state
-	"lease", "pins", "forge",
-	"comments", // what the jobs of one pull request write there at the same time; it does not know what the texts say
+	"base",
+	"api/document", "api/resource", "api/expression",
+	"git",
+	"forge",
+	"project",
+	"driver", "driver/oci", "driver/*",
 	"report",
-	"environment", // the only room that moves an environment's refs on; it runs nothing and publishes nothing
-	"change",      // how a desired ref changes; what it changes to is made above
-	"claims",      // what one Unit alone may manage: it reads sources and refs and runs nothing
-	"effect",      // one driver call, with its lease, its limits and its evidence; which Units are run, the engine decides
-	"validation",  // documents against schemas, drivers and each other; it publishes nothing and asks no remote
-	"inspect",     // what people ask for is read and derived here; it runs nothing and prints nothing by itself
-	"promotion",   // what a promotion reads; who may promote to where, the engine decides
-	"rollback",    // what an earlier state makes of the present one; publishing it, and the hold that it leaves, are the engine's
-	"intake",      // from documents to a candidate, and what stands against it; publishing it is the engine's
-	"engine", "examples", "cli", "action", "app", "main",
+	"scaffold",
+	"state",
+	"deploy",
+	"inspect",
+	"engine",
+	"examples",
+	"cmd/params", "cmd/cli", "cmd/action", "cmd/app",
+	"main",
 }
 
 // forbidden are the imports that the order alone would allow.
@@ -71,26 +50,25 @@ var forbidden = []struct {
 	from, to, why string
 }{
 	{"driver/*", "driver/*", "drivers do not know each other; what they share belongs to driver"},
-	{"forge", "driver/*", "forge talks to the forge, not to drivers"},
 	{"report", "driver/*", "reports know what drivers say through package driver only"},
-	{"observed", "driver", "what is observed is a document; take an interface"},
-	{"desired", "driver", "the desired state takes what it needs of drivers as an interface"},
-	{"cli", "action", "the two faces do not know each other"},
-	{"action", "cli", "the two faces do not know each other"},
+	{"state", "driver/*", "stored state does not depend on a particular driver"},
+	{"state/observed", "driver", "what is observed is a document; take an interface"},
+	{"state/desired", "driver", "the desired state takes what it needs of drivers as an interface"},
+	{"cmd/action", "cmd/cli", "the two entry points do not know each other"},
 }
 
-// onlyFor names the rooms that alone may import a package of ours or of others, and what is below it.
+// onlyFor names the layers that alone may import a package of ours or of others, and what is below it.
 var onlyFor = map[string][]string{
-	module + "/schemas":                     {"resource", "cli"},
-	"github.com/go-git/go-git":              {"gitstate"},
-	"github.com/go-git/go-billy":            {"gitstate"},
+	module + "/schemas":                     {"api/resource", "cmd/cli"},
+	"github.com/go-git/go-git":              {"git"},
+	"github.com/go-git/go-billy":            {"git"},
 	"github.com/google/go-github":           {"forge"},
-	"github.com/sethvargo/go-githubactions": {"action", "report"}, // annotations are written by both
-	module + "/internal/gittest":            {"no room, but tests"},
+	"github.com/sethvargo/go-githubactions": {"cmd/action", "report"}, // annotations are written by both
+	module + "/internal/git/gittest":        {"tests"},
 }
 
-// environmentReaders are the rooms that may read the process's environment; all others are given what they need.
-var environmentReaders = []string{"app", "action", "cli", "gittest"} // tests find Git by PATH
+// environmentReaders are the layers that may read the process's environment; all others are given what they need.
+var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest"} // tests find Git by PATH
 
 var environmentFunctions = []string{"Getenv", "LookupEnv", "Environ", "ExpandEnv"}
 
@@ -111,14 +89,14 @@ func TestImportDirections(t *testing.T) {
 	}
 }
 
-// TestThePageShowsTheRooms holds the table of docs/architecture.md against the rooms.
-func TestThePageShowsTheRooms(t *testing.T) {
+// TestThePageShowsTheLayers holds the table of docs/architecture.md against the layers.
+func TestThePageShowsTheLayers(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(page), "| room |")
+	_, table, _ := strings.Cut(string(page), "| layer |")
 	table, _, _ = strings.Cut(table, "\n\n")
 	var shown []string
 	for line := range strings.Lines(table) {
@@ -127,80 +105,83 @@ func TestThePageShowsTheRooms(t *testing.T) {
 			shown = append(shown, name)
 		}
 	}
-	if diff := cmp.Diff(rooms, shown); diff != "" {
-		t.Errorf("docs/architecture.md does not show the rooms in their order (-want +got):\n%s", diff)
+	if diff := cmp.Diff(layers, shown); diff != "" {
+		t.Errorf("docs/architecture.md does not show the layers in their order (-want +got):\n%s", diff)
 	}
 }
 
 // faults says what is wrong with the imports of one package.
 func faults(p goPackage) []string {
-	room, ok := roomOf(p.ImportPath)
+	layer, ok := layerOf(p.ImportPath)
 	if !ok {
-		return []string{fmt.Sprintf("%s is in no room: give it a place in the table of rooms, or move it into a room", p.ImportPath)}
+		return []string{fmt.Sprintf("%s is in no layer: give it a place in the table of layers, or move it into a layer", p.ImportPath)}
 	}
 	var out []string
 	for _, imported := range p.Imports {
-		if why := fault(p.ImportPath, room, imported); why != "" {
+		if why := fault(p.ImportPath, layer, imported); why != "" {
 			out = append(out, fmt.Sprintf("%s imports %s: %s", p.ImportPath, imported, why))
 		}
 	}
 	return out
 }
 
-func fault(from, room, imported string) string {
+func fault(from, layer, imported string) string {
 	for path, allowed := range onlyFor {
 		// "go-git" stands for "go-git/v5" too, but not for "go-git-extra".
-		if below(imported, path) && !slices.Contains(allowed, room) {
+		if below(imported, path) && !slices.Contains(allowed, layer) {
 			return "only " + strings.Join(allowed, " and ") + " may"
 		}
 	}
-	target, ours := roomOf(imported)
+	target, ours := layerOf(imported)
 	switch {
 	case !ours || folderOf(imported) == folderOf(from):
 		return ""
-	case target != room && slices.Index(rooms, target) > slices.Index(rooms, room):
-		return fmt.Sprintf("%s comes after %s in the order of rooms; define an interface where it is used, or move what both need down", target, room)
+	case target != layer && slices.Index(layers, target) > slices.Index(layers, layer):
+		return fmt.Sprintf("%s comes after %s in the order of layers; define an interface where it is used, or move what both need down", target, layer)
 	}
 	for _, f := range forbidden {
-		if f.from == room && f.to == target {
+		if (f.from == layer || below(relative(from), f.from)) && f.to == target {
 			return f.why
 		}
 	}
 	return ""
 }
 
-// folderOf returns the folder that makes a room: "driver/terraform" for a package below it.
+// relative returns an import path without the module and "internal/".
+func relative(importPath string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(strings.TrimPrefix(importPath, module), "/"), "internal/")
+}
+
+// folderOf returns the folder of a package's layer: "driver/terraform" for a package below it.
 func folderOf(importPath string) string {
-	path := strings.TrimPrefix(strings.TrimPrefix(importPath, module), "/")
-	path = strings.TrimPrefix(path, "internal/")
-	parts := strings.Split(path, "/")
-	if parts[0] == "driver" && len(parts) > 1 {
+	parts := strings.Split(relative(importPath), "/")
+	if len(parts) > 1 && (parts[0] == "driver" || slices.Contains(layers, parts[0]+"/"+parts[1])) {
 		return parts[0] + "/" + parts[1]
 	}
 	return parts[0]
 }
 
-// roomOf returns the room of a package of ours.
-func roomOf(importPath string) (string, bool) {
+// layerOf returns the layer of a package of ours.
+func layerOf(importPath string) (string, bool) {
 	if !below(importPath, module) {
 		return "", false
 	}
-	room := folderOf(importPath)
+	layer := folderOf(importPath)
 	switch {
-	case room == "":
-		room = "main"
-	case strings.HasPrefix(room, "driver/") && !slices.Contains(rooms, room):
-		room = "driver/*"
+	case layer == "":
+		layer = "main"
+	case strings.HasPrefix(layer, "driver/") && !slices.Contains(layers, layer):
+		layer = "driver/*"
 	}
-	return room, slices.Contains(rooms, room)
+	return layer, slices.Contains(layers, layer)
 }
 
 func below(path, parent string) bool { return path == parent || strings.HasPrefix(path, parent+"/") }
 
-func TestOnlyTheFacesReadTheEnvironment(t *testing.T) {
+func TestOnlyEntryPointsReadTheEnvironment(t *testing.T) {
 	t.Parallel()
 	for _, p := range listPackages(t) {
-		if room, _ := roomOf(p.ImportPath); slices.Contains(environmentReaders, room) {
+		if slices.ContainsFunc(environmentReaders, func(reader string) bool { return below(relative(p.ImportPath), reader) }) {
 			continue
 		}
 		for _, name := range p.GoFiles {
@@ -258,37 +239,37 @@ func TestFaults(t *testing.T) {
 		from, imported string
 		allowed        bool
 	}{
-		{in("resource"), in("document"), true},
-		{in("document"), in("resource"), false},
-		{in("resource"), module + "/schemas", true},
+		{in("api/resource"), in("api/document"), true},
+		{in("api/document"), in("api/resource"), false},
+		{in("api/resource"), module + "/schemas", true},
 		{in("engine"), module + "/schemas", false},
-		{in("cli"), module + "/schemas", true},
-		{in("desired"), in("desired/stacks"), true},
-		{in("desired/stacks"), in("desired"), true},
-		{in("desired/stacks"), in("driver"), false},
-		{in("observed"), in("driver/terraform"), false},
+		{in("cmd/cli"), module + "/schemas", true},
+		{in("state/desired"), in("state/desired/stacks"), true},
+		{in("state/desired/stacks"), in("state/desired"), true},
+		{in("state/desired/stacks"), in("driver"), false},
+		{in("state/observed"), in("driver/terraform"), false},
 		{in("driver/terraform"), in("driver"), true},
 		{in("driver"), in("driver/terraform"), false},
 		{in("driver/terraform"), in("driver/terraform/plan"), true},
 		{in("driver/terraform"), in("driver/kubernetes"), false},
 		{in("driver/terraform/plan"), in("driver/kubernetes/plan"), false},
-		{in("driver/ociimages"), in("driver/registry"), true},
-		{in("driver/registry"), in("driver/ociimages"), false},
-		{in("driver/registry"), in("driver"), true},
+		{in("driver/ociimages"), in("driver/oci/registry"), true},
+		{in("driver/oci/registry"), in("driver/ociimages"), false},
+		{in("driver/oci/registry"), in("driver"), true},
 		{in("report"), in("driver"), true},
 		{in("report"), in("driver/terraform"), false},
 		{in("forge"), in("driver/terraform"), false},
 		{in("engine"), in("driver"), true},
-		{in("engine"), in("cli"), false},
-		{in("action"), in("cli"), false},
-		{in("cli"), in("action"), false},
-		{module, in("action"), true},
-		{in("gitstate"), "github.com/go-git/go-git/v5/plumbing", true},
-		{in("source"), "github.com/go-git/go-git/v5", false},
+		{in("engine"), in("cmd/cli"), false},
+		{in("cmd/action"), in("cmd/cli"), false},
+		{in("cmd/cli"), in("cmd/action"), false},
+		{module, in("cmd/action"), true},
+		{in("git/gitstate"), "github.com/go-git/go-git/v5/plumbing", true},
+		{in("project/source"), "github.com/go-git/go-git/v5", false},
 		{in("engine"), "github.com/google/go-github/v72/github", false},
 		{in("forge"), "github.com/google/go-github/v72/github", true},
 		{in("engine"), "github.com/sethvargo/go-githubactions", false},
-		{in("source"), "os", true},
+		{in("project/source"), "os", true},
 		{in("utils"), "os", false},
 		{module + "/tools", "os", false},
 	} {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 // DefaultGrace is how long a tool has after SIGINT when nothing else is said: enough for terraform to store its state

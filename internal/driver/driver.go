@@ -11,8 +11,8 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A Driver is one installed Unit kind. What it can do shows in the other interfaces that it implements.

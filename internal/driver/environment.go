@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 // Withheld are the variables that a tool does not get: a name, or the beginning of names with a "*" behind it. They would let it

@@ -4,7 +4,7 @@ import (
 	"context"
 	"os"
 
-	"github.com/gitopsctr/gitopsctr/internal/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 type heldKey struct{}

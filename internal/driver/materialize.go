@@ -3,7 +3,7 @@ package driver
 import (
 	"io"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // A Rendering is a Unit whose payload is to be rendered, and the place to do it.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 // streams are the pipes from one tool and the goroutines that read them.

@@ -3,7 +3,7 @@ package driver
 import (
 	"io/fs"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // A Surveyor reads what a Unit's document and source say before anything runs. It starts nothing and asks nobody; what cannot

@@ -8,16 +8,16 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Apply builds the desired state from the given documents and publishes it (chapter B).
@@ -90,7 +90,7 @@ func unstorable(run *report.Run, c *desired.Candidate) error {
 
 // An applier builds and publishes candidates of one apply request, as often as new evidence asks for it.
 type applier struct {
-	intake.Intake
+	builder.Intake
 	engine  *Engine
 	purpose purpose
 	told    map[string]string // Unit → the wait that was last told, so that repeats are not
@@ -122,18 +122,18 @@ func (e *Engine) newApplier(ctx context.Context, s *environment.Scope, r ApplyRe
 }
 
 // applierOf is the applier of documents that were read.
-func (e *Engine) applierOf(s *environment.Scope, r ApplyRequest, in *intake.Documents, p purpose) *applier {
+func (e *Engine) applierOf(s *environment.Scope, r ApplyRequest, in *builder.Documents, p purpose) *applier {
 	return &applier{engine: e, Intake: *e.intake.New(s, r, in, p.promoting), purpose: p, told: map[string]string{}}
 }
 
 // readDocuments reads the documents of a request.
-func (e *Engine) readDocuments(ctx context.Context, s *environment.Scope, r ApplyRequest) (*intake.Documents, error) {
+func (e *Engine) readDocuments(ctx context.Context, s *environment.Scope, r ApplyRequest) (*builder.Documents, error) {
 	in, err := e.intake.Read(ctx, s, r)
 	var selection *authored.SelectionError
 	switch {
 	case errors.As(err, &selection):
 		return nil, &UsageError{Message: selection.Message}
-	case errors.Is(err, intake.ErrNoDocuments):
+	case errors.Is(err, builder.ErrNoDocuments):
 		return nil, &UsageError{Message: err.Error()}
 	case err == nil && in.Empty() && r.Partition == "":
 		e.noteNothing(s, "apply")
@@ -264,9 +264,9 @@ func (a *applier) apply(ctx context.Context, p *environment.View) (*desired.Cand
 		return candidate, Publication{}, nil
 	}
 	base := p.Desired.Revision()
-	maker := change.Maker{
+	maker := publish.Maker{
 		Approved: a.passesGate(),
-		Make: func() (*change.Change, error) {
+		Make: func() (*publish.Change, error) {
 			if p.Desired.Revision() != base {
 				base = p.Desired.Revision()
 				if candidate, err = a.buildAgain(ctx, p); err != nil {
@@ -275,7 +275,7 @@ func (a *applier) apply(ctx context.Context, p *environment.View) (*desired.Cand
 			}
 			return a.change(ctx, p, candidate)
 		},
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, _ *change.Change) ([]gitstate.Edit, error) {
+		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, _ *publish.Change) ([]gitstate.Edit, error) {
 			edits, err := a.besideLeases(ctx, p, pinned, candidate)
 			if a.chain != nil && len(a.kept) > 0 { // the change is not complete without them
 				edits = slices.DeleteFunc(edits, func(e gitstate.Edit) bool { return e.Path == resource.ApprovalPath })

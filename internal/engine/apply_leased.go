@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // besideLeases takes the leased Units out of what a candidate changes. A plain apply is refused then: its caller asked for
@@ -31,7 +31,7 @@ func (a *applier) besideLeases(ctx context.Context, p *environment.View, pinned 
 		}
 	}
 	if !a.keepLeased {
-		return nil, &effect.LeasedError{Ref: a.Scope.Refs.Desired, Reasons: a.kept}
+		return nil, &runner.LeasedError{Ref: a.Scope.Refs.Desired, Reasons: a.kept}
 	}
 	return c.Edits(), nil
 }

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A purpose is why an applier changes the desired state: what its commits say, and what identifies its candidates
@@ -26,7 +26,7 @@ type purpose struct {
 	// review makes the title and the text of a candidate's pull request; nil is that of an apply.
 	review func(p *environment.View, c *desired.Candidate) (title string, text report.Proposal)
 	// promoting is the promotion that is made, and promotion the file that records it; nil but for promote.
-	promoting *intake.Promoting
+	promoting *builder.Promoting
 	promotion *desired.File
 	// promotionPath is where promotion lies.
 	promotionPath string
@@ -73,7 +73,7 @@ func markProposed(units []report.UnitResult, c *desired.Candidate, p Publication
 }
 
 // applyPurpose is that of apply, and of converge with documents.
-func applyPurpose(environment string, in *intake.Documents, partition string) purpose {
+func applyPurpose(environment string, in *builder.Documents, partition string) purpose {
 	return purpose{
 		operation: "apply",
 		message:   "Apply desired resources to " + environment,
@@ -84,8 +84,8 @@ func applyPurpose(environment string, in *intake.Documents, partition string) pu
 }
 
 // change is the change that a candidate of this applier makes.
-func (a *applier) change(ctx context.Context, p *environment.View, c *desired.Candidate) (*change.Change, error) {
-	out := &change.Change{Operation: a.purpose.operation, Context: a.purpose.context, Edits: c.Edits(), Units: c.ChangedUnits()}
+func (a *applier) change(ctx context.Context, p *environment.View, c *desired.Candidate) (*publish.Change, error) {
+	out := &publish.Change{Operation: a.purpose.operation, Context: a.purpose.context, Edits: c.Edits(), Units: c.ChangedUnits()}
 	if !p.Gated() || a.passesGate() {
 		out.Message = a.message(out.Units)
 		return out, nil
@@ -138,8 +138,8 @@ func (a *applier) message(units []string) string {
 
 // proposal is what a commit says that other implementations may have to know again: it has no trailer of ours, unless it goes
 // back on purpose.
-func (a *applier) proposal(units []string) change.Message {
-	m := change.Message{Subject: a.purpose.message, OlderThan: a.Older.Than, OlderWhy: a.Older.Why}
+func (a *applier) proposal(units []string) publish.Message {
+	m := publish.Message{Subject: a.purpose.message, OlderThan: a.Older.Than, OlderWhy: a.Older.Why}
 	if a.chain != nil {
 		m.Approved, m.Level = a.chain.merge.Revision(), a.chain.levelText(units)
 	}

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
-	"github.com/gitopsctr/gitopsctr/internal/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // deletion tries the mark of each root that the candidate marks.

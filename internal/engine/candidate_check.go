@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A CandidateCheck asks whether what a pull request or a merge queue is about to merge is exactly one candidate
@@ -115,7 +115,7 @@ func (e *Engine) checkPlace(ctx context.Context, head *gitstate.Snapshot, base s
 		if merged.TreeID() != head.TreeID() {
 			return fmt.Errorf("%s merges %s into the accepted state %s, and its content is not that commit's (%s): nobody has reviewed the two together; propose it again on the new state",
 				report.Abbreviate(head.Revision()), report.Abbreviate(merged.Revision()), report.Abbreviate(base),
-				strings.Join(change.Differing(head, merged), ", "))
+				strings.Join(publish.Differing(head, merged), ", "))
 		}
 		head, parents = merged, merged.Parents()
 	}

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 )
 
 // TestRollbackIsBuiltAgainOnALostRace moves the branch between the checks and the publication.
@@ -20,7 +20,7 @@ func TestRollbackIsBuiltAgainOnALostRace(t *testing.T) {
 	f.publish(units("two", "two"))
 	_, p := f.open(t, "")
 	winner := f.publish(units("two", "three")) // after the planes were read
-	publication, err := f.publishChange(t.Context(), p, func() (*change.Change, error) {
+	publication, err := f.publishChange(t.Context(), p, func() (*publish.Change, error) {
 		b, err := f.rollbacks().Prepare(t.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
 		if err != nil {
 			return nil, err

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // proposedUnits compares a candidate with the state that it is built on, Unit by Unit, and adds what waits.
 func proposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.ProposedUnit {
-	units := change.Units(base, c.Edits())
+	units := publish.Units(base, c.Edits())
 	at := map[string]int{}
 	for i, u := range units {
 		at[u.Unit] = i

@@ -9,14 +9,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A remaking is the attempt to make a candidate again: each operation that could have proposed it is done on the candidate's base,
@@ -58,7 +58,7 @@ func (e *Engine) remake(ctx context.Context, head, base *gitstate.Snapshot, c Ca
 	}
 	r := &remaking{engine: e, scope: s, planes: p, head: head, heads: heads, approval: approval}
 	r.refs, r.messages = e.candidateBranches(ctx, s, head, heads, c)
-	for _, u := range change.Units(base, editsBetween(base, head)) {
+	for _, u := range publish.Units(base, editsBetween(base, head)) {
 		r.changed = append(r.changed, u.Unit)
 	}
 	for _, attempt := range []func(context.Context) (string, error){r.followUp, r.promotion, r.deletion, r.opaque,
@@ -161,7 +161,7 @@ func (r *remaking) gives(ctx context.Context, edits []gitstate.Edit) (bool, erro
 	if made.TreeID() == r.head.TreeID() {
 		return true, nil
 	}
-	if paths := change.Differing(r.head, made); r.nearest == nil || len(paths) < len(r.nearest) {
+	if paths := publish.Differing(r.head, made); r.nearest == nil || len(paths) < len(r.nearest) {
 		r.nearest = paths
 	}
 	return false, nil
@@ -249,7 +249,7 @@ func (r *remaking) builds(ctx context.Context, s *environment.Scope, revision st
 }
 
 // changedRoots are the files of the Stacks and StackTemplates that the candidate changes, where the source has them.
-func (r *remaking) changedRoots(in *intake.Documents, s *environment.Scope) []string {
+func (r *remaking) changedRoots(in *builder.Documents, s *environment.Scope) []string {
 	changes := func(collection, name string) bool {
 		for _, path := range resource.Representations(collection + "/" + name) {
 			was, _ := r.planes.Desired.Blob(path)

@@ -5,15 +5,15 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 const (
@@ -48,7 +48,7 @@ func (r *remaking) apply(ctx context.Context) (string, error) {
 		if err != nil || s.Refs != r.scope.Refs {
 			continue
 		}
-		ok, err := r.builds(ctx, s, revision, applyPurpose(s.Environment, &intake.Documents{Revision: revision}, ""))
+		ok, err := r.builds(ctx, s, revision, applyPurpose(s.Environment, &builder.Documents{Revision: revision}, ""))
 		if err != nil {
 			return "", err
 		}
@@ -121,10 +121,10 @@ func (r *remaking) idFits() func(revision string) bool {
 	}
 	return func(revision string) bool {
 		for _, partition := range partitions {
-			c := &change.Change{Operation: "apply",
+			c := &publish.Change{Operation: "apply",
 				Context: document.NewMap(document.NewField("partition", document.TextOrNull(partition)),
 					document.NewField("sourceRevision", document.TextOrNull(revision)))}
-			if id, err := change.CandidateID(r.scope, r.planes.Desired.Revision(), c, r.head); err == nil && slices.Contains(ids, id) {
+			if id, err := publish.CandidateID(r.scope, r.planes.Desired.Revision(), c, r.head); err == nil && slices.Contains(ids, id) {
 				return true
 			}
 		}
@@ -137,7 +137,7 @@ func (r *remaking) idFits() func(revision string) bool {
 func (r *remaking) rollback(ctx context.Context) (string, error) {
 	var requests []rollback.Request
 	for _, message := range r.messages {
-		if m, ok := change.ParseRollback(message); ok {
+		if m, ok := publish.ParseRollback(message); ok {
 			requests = append(requests, rollback.Request{ToDesiredRevision: m.Target, Units: m.Requested})
 		}
 	}

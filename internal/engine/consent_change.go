@@ -3,12 +3,12 @@ package engine
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Operations that publish and run nothing tell what they publish by the same rule as those that do. Their arguments name it
@@ -16,10 +16,10 @@ import (
 
 // approved is build with the question for what it makes. What was approved once covers the builds on newer heads.
 func (e *Engine) approved(ctx context.Context, view *environment.View,
-	build func() (*change.Change, error)) func() (*change.Change, error) {
+	build func() (*publish.Change, error)) func() (*publish.Change, error) {
 	var asked consent
 	var refused error // a no is not asked again when the publication is tried anew
-	return func() (*change.Change, error) {
+	return func() (*publish.Change, error) {
 		if refused != nil {
 			return nil, refused
 		}
@@ -27,7 +27,7 @@ func (e *Engine) approved(ctx context.Context, view *environment.View,
 		if err != nil || len(c.Edits) == 0 {
 			return c, err
 		}
-		publish := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: change.FirstLine(c.Message)}
+		publish := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
 		if view.Configuration.ChangeGate == resource.PullRequestGate {
 			publish.Verb = report.WillPropose
 		}
@@ -38,10 +38,10 @@ func (e *Engine) approved(ctx context.Context, view *environment.View,
 }
 
 // publishChange publishes what an operation without drivers changes, once it is approved; leased Units are refused.
-func (e *Engine) publishChange(ctx context.Context, view *environment.View, build func() (*change.Change, error)) (Publication, error) {
-	return e.changes.Publish(ctx, view, change.Maker{
+func (e *Engine) publishChange(ctx context.Context, view *environment.View, build func() (*publish.Change, error)) (Publication, error) {
+	return e.changes.Publish(ctx, view, publish.Maker{
 		Make: e.approved(ctx, view, build),
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *change.Change) ([]gitstate.Edit, error) {
+		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
 			return c.Edits, e.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})
@@ -56,7 +56,7 @@ func operationName(operation string) string {
 }
 
 // editedActs are the Units that a change marks for deletion, or takes away.
-func editedActs(base *gitstate.Snapshot, c *change.Change) []report.Act {
+func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 	var acts []report.Act
 	for _, edit := range c.Edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)

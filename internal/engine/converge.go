@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Converge runs what is not clean until nothing is left to do (chapter D, section 8): with documents it applies first, and
@@ -50,7 +50,7 @@ func (e *Engine) Converge(ctx context.Context, r ConvergeRequest) (Outcome, erro
 	c.run = e.newRun("converge", c.planes)
 	err = c.converge(ctx)
 	stale := ""
-	var tooOld *intake.OlderError
+	var tooOld *builder.OlderError
 	if errors.As(err, &tooOld) {
 		stale, err = staleText(err), nil
 	}
@@ -137,7 +137,7 @@ type convergence struct {
 	candidate   *desired.Candidate
 	checked     *desired.Candidate // as the documents stood before those in their way were deleted; nil when none was
 	planes      *environment.View
-	work        *effect.Session
+	work        *runner.Session
 	run         report.Run
 	publication Publication
 	proposed    []string // the Units whose next document waits for a merge, sorted: not those that this run published before
@@ -387,10 +387,10 @@ func (c *convergence) start(ctx context.Context, name string, status observed.St
 	c.steps++
 	c.running++
 	c.run.DriversRan = append(c.run.DriversRan, name)
-	t := effect.Task{Unit: u, DesiredRevision: c.planes.Desired.Revision(), Receipt: receipt, Reason: c.reason(name, status),
+	t := runner.Task{Unit: u, DesiredRevision: c.planes.Desired.Revision(), Receipt: receipt, Reason: c.reason(name, status),
 		Contended: c.contended, Images: c.planes.State.ImagePins(name), Payload: payload, Earlier: earlier}
 	t.Equal = c.equalInputs(ctx, u, receipt)
-	c.launch(t, func(t effect.Task) report.UnitResult { return c.work.Apply(ctx, t) })
+	c.launch(t, func(t runner.Task) report.UnitResult { return c.work.Apply(ctx, t) })
 	return nil
 }
 

@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // selectTargets checks --unit and --partition against the state at the start: both must select something.

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
-	"github.com/gitopsctr/gitopsctr/internal/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A CreateRequest asks to write a new document into the working tree (chapter A, section 9).
@@ -72,7 +72,7 @@ func (e *Engine) Create(r CreateRequest) (file string, data []byte, err error) {
 
 // fitted is a new Unit with what the clone tells of its surroundings, so that little is left to fill in.
 func (e *Engine) fitted(u scaffold.Unit, units string) scaffold.Unit {
-	if server, repository, ok := change.ForgeOf(e.store.RemoteURL()); ok && server.Host == "github.com" {
+	if server, repository, ok := publish.ForgeOf(e.store.RemoteURL()); ok && server.Host == "github.com" {
 		u.Registry = "ghcr.io/" + strings.ToLower(repository) // the job's token may push there
 	}
 	var bundles []string

@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/claims"
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A DeleteRequest asks to delete one root resource (chapter D, 7.1).
@@ -127,12 +127,12 @@ func deletable(view *environment.View, r DeleteRequest) (*observed.Unit, error) 
 // markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone.
 func (e *Engine) markForDeletion(ctx context.Context, view *environment.View, r DeleteRequest) (Publication, error) {
 	kind := cmp.Or(r.Kind, "Unit")
-	build := func() (*change.Change, error) {
+	build := func() (*publish.Change, error) {
 		edits, units, err := markEdits(view, r)
 		if err != nil || len(edits) == 0 {
-			return &change.Change{}, err
+			return &publish.Change{}, err
 		}
-		return &change.Change{
+		return &publish.Change{
 			Operation: "delete",
 			Context: document.NewMap(
 				document.NewField("kind", document.NewString(kind)), document.NewField("name", document.NewString(r.Name)),
@@ -189,7 +189,7 @@ func (e *Engine) refuseLeased(ctx context.Context, view *environment.View, heads
 	if err != nil || len(leases) == 0 {
 		return err
 	}
-	refusal := &effect.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]string{}}
+	refusal := &runner.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]string{}}
 	for name, l := range leases {
 		refusal.Reasons[name] = e.effects.HeldReason(ctx, view.Scope, l, "")
 	}
@@ -224,7 +224,7 @@ func (e *Engine) deleteByHand(ctx context.Context, view *environment.View, r Del
 		Acts: []report.Act{act}}); err != nil {
 		return err
 	}
-	t := effect.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Evidence: evidence}
+	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Evidence: evidence}
 	held, refused, ok := e.effects.Lock(ctx, view.Scope, &t, true)
 	if !ok {
 		return fmt.Errorf("Unit %s: %s%s", r.Name, refused.Reason, refused.Err)
@@ -253,7 +253,7 @@ func (e *Engine) checkMark(ctx context.Context, view *environment.View, r Delete
 	}
 	present, err := e.surveys.Index(ctx, u.Source().Revision)
 	if err == nil {
-		err = claims.NewGuard(e.surveys, view.Scope).Check(ctx, r.Name, report.Destroy, *survey.Claim, present.FileSystem(),
+		err = ownership.NewGuard(e.surveys, view.Scope).Check(ctx, r.Name, report.Destroy, *survey.Claim, present.FileSystem(),
 			path.Clean(u.Source().Path))
 	}
 	return err

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // deleteKeepingResources takes a Unit from the desired ref and leaves what it made as it is: no driver runs, at no time. It is for a Unit that was
@@ -27,13 +27,13 @@ func (e *Engine) deleteKeepingResources(ctx context.Context, view *environment.V
 		return Publication{}, err
 	}
 	var grave *resource.Tombstone
-	build := func() (*change.Change, error) {
+	build := func() (*publish.Change, error) {
 		var edits []gitstate.Edit
 		var err error
 		if grave, edits, err = letGoEdits(view, r); err != nil {
 			return nil, err
 		}
-		return &change.Change{
+		return &publish.Change{
 			Operation: "delete",
 			Context: document.NewMap(document.NewField("kind", document.NewString("Unit")),
 				document.NewField("name", document.NewString(r.Name)),

@@ -16,17 +16,17 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/claims"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Config is what the composition root gives the engine.
@@ -44,11 +44,11 @@ type Config struct {
 	// Drivers are the installed drivers.
 	Drivers driver.Registry
 	// Images tells what registries have; nil asks none.
-	Images effect.Images
+	Images runner.Images
 	// Sink receives the events.
 	Sink report.Sink
 	// Controller describes this program in Receipts.
-	Controller effect.Controller
+	Controller runner.Controller
 	// MaxParallel bounds the drivers that run at once; 0 means the number of CPUs.
 	MaxParallel int
 	// Stdin is read for the file argument "-".
@@ -84,13 +84,13 @@ type Engine struct {
 	// environments are the configured ones of the checkout, with their branches.
 	environments *environment.Repository
 	// surveys read sources of Units.
-	surveys *claims.Surveys
+	surveys *ownership.Surveys
 	// intake takes in what is to be applied.
-	intake *intake.Reader
+	intake *builder.Reader
 	// effects calls the drivers.
-	effects *effect.Executor
+	effects *runner.Executor
 	// changes publishes what operations make of desired refs.
-	changes *change.Publisher
+	changes *publish.Publisher
 	root    string
 	// dir is the worktree's directory, and work the files in it: nothing outside can be reached through them.
 	dir  *os.Root
@@ -139,20 +139,20 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
 		Offline: c.Offline, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = e.tellLostPin
-	e.surveys = claims.NewSurveys(e.environments, c.Drivers)
+	e.surveys = ownership.NewSurveys(e.environments, c.Drivers)
 	store.LookElsewhere(e.environments.SourceRepositories)
-	e.changes = &change.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
+	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
 	repository := ""
-	if server, name, ok := change.ForgeOf(store.RemoteURL()); ok {
+	if server, name, ok := publish.ForgeOf(store.RemoteURL()); ok {
 		repository = server.Origin + "/" + name
 	}
-	e.effects = effect.New(effect.Config{
+	e.effects = runner.New(runner.Config{
 		Repository:   repository,
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers,
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
-	e.intake = &intake.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Effects: e.effects,
+	e.intake = &builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Effects: e.effects,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
 		Commit: c.Controller.Revision}
 	for _, w := range c.Warnings {
@@ -226,6 +226,6 @@ func (e *Engine) reportDirectory(dir string) string {
 }
 
 // openSession prepares the driver calls of one operation in an environment.
-func (e *Engine) openSession(s *environment.Scope) (*effect.Session, error) {
-	return e.effects.NewSession(s, claims.NewGuard(e.surveys, s))
+func (e *Engine) openSession(s *environment.Scope) (*runner.Session, error) {
+	return e.effects.NewSession(s, ownership.NewGuard(e.surveys, s))
 }

@@ -1,9 +1,9 @@
 package engine
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // emitRefs tells which commits the run works on.

@@ -4,21 +4,21 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Unit's document names the evidence that its values came from, so that it changes whenever a producer ran, also when all values are
 // the same. By default its driver runs then. A Project with deep chains may have that cut short.
 
 // checkEqualInputs refuses an unknown word.
-func checkEqualInputs(word effect.EqualInputs) error {
+func checkEqualInputs(word runner.EqualInputs) error {
 	switch word {
-	case "", effect.RunEqual, effect.PlanEqual, effect.CarryEqual:
+	case "", runner.RunEqual, runner.PlanEqual, runner.CarryEqual:
 		return nil
 	}
 	return &UsageError{Message: fmt.Sprintf("--equal-inputs is %q; use run, plan or carry", word)}
@@ -26,15 +26,15 @@ func checkEqualInputs(word effect.EqualInputs) error {
 
 // equalInputs is what to do about a Unit that is to run: EqualInputs of the request if its document says the same as the one that its
 // Receipt is about. Units with artifacts always run, since an artifact names the document that it was made for.
-func (c *convergence) equalInputs(ctx context.Context, u *observed.Unit, receipt *observed.Receipt) effect.EqualInputs {
+func (c *convergence) equalInputs(ctx context.Context, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
 	kind, known := resource.UnitKindOf(u.Kind)
-	if c.request.EqualInputs == "" || c.request.EqualInputs == effect.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
-		return effect.RunEqual
+	if c.request.EqualInputs == "" || c.request.EqualInputs == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
+		return runner.RunEqual
 	}
 	before := c.engine.documentOf(ctx, u.Name, receipt)
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
 		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
-		return effect.RunEqual
+		return runner.RunEqual
 	}
 	return c.request.EqualInputs
 }

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // The deletions of a convergence run in the same loop as everything else: whenever it looks at the state, every marked Unit
@@ -125,10 +125,10 @@ func (c *convergence) startDeletion(ctx context.Context, name string) error {
 	c.running++
 	c.destroying++
 	c.run.DriversRan = append(c.run.DriversRan, name)
-	t := effect.Task{Unit: u, DesiredRevision: c.planes.Desired.Revision(), Receipt: receipt, Evidence: evidence,
+	t := runner.Task{Unit: u, DesiredRevision: c.planes.Desired.Revision(), Receipt: receipt, Evidence: evidence,
 		Reason: "marked for deletion", Mended: c.withPresentSource(u)}
 	c.standing.moved = append(c.standing.moved, name)
-	c.launch(t, func(t effect.Task) report.UnitResult { return c.work.Destroy(ctx, t) })
+	c.launch(t, func(t runner.Task) report.UnitResult { return c.work.Destroy(ctx, t) })
 	return nil
 }
 

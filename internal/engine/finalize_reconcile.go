@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // reconcileDeletion is reconcile for a Unit that is marked for deletion (chapter D, 3.1 step 6).
@@ -55,7 +55,7 @@ func (e *Engine) reconcileDeletion(ctx context.Context, view *environment.View, 
 			return report.UnitResult{}, false, err
 		}
 	}
-	result := w.Destroy(ctx, effect.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
+	result := w.Destroy(ctx, runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
 		Evidence: evidence, Reason: "marked for deletion"})
 	return result, result.Outcome == report.Destroyed, failure(result)
 }

@@ -11,13 +11,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 const promotionVectors = "../../testdata/vectors/f-promotion"
@@ -92,7 +92,7 @@ func (f *gateFixture) open(t testing.TB, candidateRef string) (*environment.Scop
 }
 
 // vectorChange is the recorded promotion of dev to staging.
-func vectorChange(t testing.TB, head *gitstate.Snapshot) *change.Change {
+func vectorChange(t testing.TB, head *gitstate.Snapshot) *publish.Change {
 	t.Helper()
 	promotion, err := resource.DecodePromotion("promotion.yaml", readVector(t, "promotion-candidate/tree/promotion.yaml"))
 	if err != nil {
@@ -105,7 +105,7 @@ func vectorChange(t testing.TB, head *gitstate.Snapshot) *change.Change {
 	if _, ok := head.Blob("environment.yaml"); ok {
 		edits = append(edits, gitstate.Edit{Path: "environment.yaml", Delete: true})
 	}
-	return &change.Change{Operation: "promotion", Context: promotion.CandidateContext(), Edits: edits,
+	return &publish.Change{Operation: "promotion", Context: promotion.CandidateContext(), Edits: edits,
 		Message: "Promote dev to staging from " + promotion.DesiredRevision, Review: &forge.PullRequest{Title: "Promote dev to staging", Body: "body"}}
 }
 
@@ -119,8 +119,8 @@ func readVector(t testing.TB, name string) []byte {
 }
 
 // propose publishes a change of the gated environment.
-func (f *gateFixture) propose(ctx context.Context, view *environment.View, build func() (*change.Change, error)) (Publication, error) {
-	return f.changes.Publish(ctx, view, change.Maker{Make: build})
+func (f *gateFixture) propose(ctx context.Context, view *environment.View, build func() (*publish.Change, error)) (Publication, error) {
+	return f.changes.Publish(ctx, view, publish.Maker{Make: build})
 }
 
 // TestProposalHasTheRecordedCommits makes the recorded promotion again, at the recorded times: both commit ids and the
@@ -129,7 +129,7 @@ func TestProposalHasTheRecordedCommits(t *testing.T) {
 	t.Parallel()
 	f := newGateFixture(t, stagingFiles, nil)
 	_, p := f.open(t, "")
-	publication, err := f.propose(t.Context(), p, func() (*change.Change, error) {
+	publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
 		if p.Desired.Revision() != "" {
 			f.now = time.Unix(1796009310, 0).UTC()
 		}
@@ -154,7 +154,7 @@ func TestRerunsFindTheirCandidate(t *testing.T) {
 	f := newGateFixture(t, stagingFiles, nil)
 	_, p := f.open(t, "review/one")
 	propose := func(message string) (Publication, error) {
-		return f.propose(t.Context(), p, func() (*change.Change, error) {
+		return f.propose(t.Context(), p, func() (*publish.Change, error) {
 			c := vectorChange(t, p.Desired)
 			if message != "" {
 				c.Message = message
@@ -175,11 +175,11 @@ func TestRerunsFindTheirCandidate(t *testing.T) {
 		t.Errorf("the second proposal (-first +second):\n%s", diff)
 	}
 	_, err = propose("Promote something else")
-	var taken *change.CandidateError
+	var taken *publish.CandidateError
 	if !errors.As(err, &taken) {
 		t.Fatalf("another message on the same ref: got the error %v, want a CandidateError", err)
 	}
-	if want := (&change.CandidateError{Ref: "review/one", Revision: first.Revision, Subject: "Promote dev to staging from 09ec65d8dba33c953d6e1436a8a9a3da166981c1", Want: "Promote something else"}); !cmp.Equal(want, taken) {
+	if want := (&publish.CandidateError{Ref: "review/one", Revision: first.Revision, Subject: "Promote dev to staging from 09ec65d8dba33c953d6e1436a8a9a3da166981c1", Want: "Promote something else"}); !cmp.Equal(want, taken) {
 		t.Errorf("got %#v, want %#v", taken, want)
 	}
 	if got := f.git(t, "--git-dir", f.remote, "rev-parse", "review/one"); got != first.Revision {
@@ -193,7 +193,7 @@ func TestProposalFollowsItsBase(t *testing.T) {
 	f := newGateFixture(t, stagingFiles, nil)
 	s, p := f.open(t, "")
 	moved := ""
-	publication, err := f.propose(t.Context(), p, func() (*change.Change, error) {
+	publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
 		c := vectorChange(t, p.Desired)
 		if moved == "" && p.Desired.Revision() != "" { // the first commit is made for the first proposal
 			result, err := f.store.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
@@ -255,7 +255,7 @@ func TestForgeDecidesTheStatus(t *testing.T) {
 			t.Parallel()
 			f := newGateFixture(t, stagingFiles, func(string, string) (Forge, error) { return tt.forge, nil })
 			_, p := f.open(t, "review/one")
-			publication, err := f.propose(t.Context(), p, func() (*change.Change, error) {
+			publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
 				c := vectorChange(t, p.Desired)
 				if !tt.review {
 					c.Review = nil

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/holds"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // A rollback is undone by the next apply of the documents that it went back behind, and in a workflow that is the next push or
@@ -149,7 +149,7 @@ func (e *Engine) LiftHold(ctx context.Context, r LiftRequest) (Outcome, error) {
 // placeHold leaves the hold of a rollback, before it is published: a run that dies in between leaves one hold too many, which says
 // itself how it is lifted, and not a rollback that the next push takes back.
 func (e *Engine) placeHold(ctx context.Context, view *environment.View, b *rollback.Rollback, reason string,
-	c *change.Change) (*holds.Hold, error) {
+	c *publish.Change) (*holds.Hold, error) {
 	h := &holds.Hold{
 		Environment: view.Environment, Desired: view.Refs.Desired, From: b.Head.Revision(), Target: b.Target.Revision(),
 		Reason: reason, Units: c.Units, At: e.Now(), By: e.Controller.By,

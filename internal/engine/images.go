@@ -3,8 +3,8 @@ package engine
 import (
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // tellOutdated warns of Units that are clean although they use an image which its producer has replaced: without documents nothing

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/adopt"
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/claims"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // An InitRequest asks for the first documents of a repository that has Terraform already.
@@ -38,7 +38,7 @@ type WrittenFile struct {
 // Init writes a Project, an Environment and a Unit for each root module that the worktree has, and a workflow. Nothing is written over.
 // notes are what a person has to look at.
 func (e *Engine) Init(r InitRequest) (files []WrittenFile, notes []string, err error) {
-	proposal, err := adopt.Look(claims.Worktree{FS: e.work, Dir: e.root}, r.Project, r.Environment)
+	proposal, err := adopt.Look(ownership.Worktree{FS: e.work, Dir: e.root}, r.Project, r.Environment)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -136,7 +136,7 @@ func (e *Engine) unitOfSource(u scaffold.Unit) scaffold.Document {
 	if _, err := fs.Stat(e.work, path.Clean(u.SourcePath)); errors.Is(err, os.ErrNotExist) {
 		return u
 	}
-	if found, ok := adopt.Unit(claims.Worktree{FS: e.work, Dir: e.root}, u.SourcePath, u.Environment, u.Name); ok {
+	if found, ok := adopt.Unit(ownership.Worktree{FS: e.work, Dir: e.root}, u.SourcePath, u.Environment, u.Name); ok {
 		return found
 	}
 	return u

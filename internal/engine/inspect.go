@@ -3,18 +3,18 @@ package engine
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 func (e *Engine) reader() *inspect.Reader {
 	return &inspect.Reader{Environments: e.environments, Effects: e.effects, Reviews: e.changes.Reviews, Emit: e.emit,
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
-			return source.NewIndex(intake.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
+			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
 }
 

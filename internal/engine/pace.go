@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -38,7 +38,7 @@ func newPace() pace { return pace{working: &atomic.Int64{}, wake: make(chan stru
 func (p *pace) refreshed(begun, ended time.Time) { p.lastRefresh, p.took = ended, ended.Sub(begun) }
 
 // launch runs a task in the background; its end comes through done.
-func (c *convergence) launch(t effect.Task, run func(effect.Task) report.UnitResult) {
+func (c *convergence) launch(t runner.Task, run func(runner.Task) report.UnitResult) {
 	working, wake := c.pace.working, c.pace.wake
 	working.Add(1)
 	t.Ended = sync.OnceFunc(func() {

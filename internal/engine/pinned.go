@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/pins"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // tidyPins looks, at the end of a run that may publish, after the pins of the environment's source commits (chapter E 9). What was

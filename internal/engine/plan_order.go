@@ -5,14 +5,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // startReady starts the plans that nothing holds back, as far as the limit allows. A Unit is held back while a producer,
@@ -73,7 +73,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if err != nil {
 		return err
 	}
-	t := effect.Task{Unit: u, DesiredRevision: p.planes.Desired.Revision(), Receipt: receipt, Reason: p.reason(name, status),
+	t := runner.Task{Unit: u, DesiredRevision: p.planes.Desired.Revision(), Receipt: receipt, Reason: p.reason(name, status),
 		Images: p.next.ImagePins(name)}
 	if t.Payload, t.Published, err = p.payloads(name); err != nil {
 		return err

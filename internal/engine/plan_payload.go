@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // payloads are a Unit's payload as it would be published and as it is; the second is empty for a new Unit. Both are nil for a kind

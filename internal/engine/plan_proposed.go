@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A pull request into a desired branch proposes a desired state that is made already. Its plan is of exactly that: nothing is
@@ -82,5 +82,5 @@ func (e *Engine) planApplier(ctx context.Context, s *environment.Scope, r PlanRe
 	if r.Candidate == "" {
 		return e.newApplier(ctx, s, r.ApplyRequest)
 	}
-	return e.applierOf(s, r.ApplyRequest, intake.NoDocuments(), purpose{}), nil
+	return e.applierOf(s, r.ApplyRequest, builder.NoDocuments(), purpose{}), nil
 }

@@ -10,15 +10,15 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/gitopsctr/gitopsctr/internal/claims"
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // results are the Units in scope as the report shows them: what the candidate decided, and what their plans say.
@@ -238,7 +238,7 @@ func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *docume
 	}
 	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
 	if pointer == "" && slices.ContainsFunc(d.Causes,
-		func(cause string) bool { return cause == "source inputs changed" || claims.IsBeside(cause) }) {
+		func(cause string) bool { return cause == "source inputs changed" || ownership.IsBeside(cause) }) {
 		pointer = "/source"
 		if at := p.changedSource(r.Unit); at.File != "" {
 			r.Position = at

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // Shards splits the Units of an environment, desired and among the documents, into at most n groups that share no

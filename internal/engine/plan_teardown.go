@@ -5,8 +5,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -31,7 +31,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	group.SetLimit(max(1, p.engine.MaxParallel))
 	for i, name := range names {
 		p.engine.effects.HideRecorded(ctx, p.planes.State, name)
-		t := effect.Task{Unit: p.next.Unit(name), DesiredRevision: p.planes.Desired.Revision(), Reason: "marked for deletion"}
+		t := runner.Task{Unit: p.next.Unit(name), DesiredRevision: p.planes.Desired.Revision(), Reason: "marked for deletion"}
 		if dir := p.engine.reportDirectory(p.request.ReportDir); dir != "" {
 			t.ReportDir = unitDirectory(dir, name)
 		}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // candidateTree is a candidate as the tree that the desired ref would have, so that Units are classified in it by the same

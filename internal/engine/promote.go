@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
-	"github.com/gitopsctr/gitopsctr/internal/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A PromoteRequest asks to build an environment's desired state from explicit documents, with the proven state of another
@@ -232,7 +232,7 @@ func (t *promotionTarget) applier(ctx context.Context, r PromoteRequest) (*appli
 		return nil, err
 	}
 	if in.Empty() && r.Partition == "" {
-		return nil, &UsageError{Message: intake.ErrNoDocuments.Error()}
+		return nil, &UsageError{Message: builder.ErrNoDocuments.Error()}
 	}
 	if file := in.FirstDesired(); file != "" {
 		return nil, &document.Error{File: file, Pointer: "/metadata/uid",
@@ -285,7 +285,7 @@ func (t *promotionTarget) purpose() (purpose, error) {
 		operation: "promotion",
 		message:   fmt.Sprintf("Promote %s to %s from %s", t.from.Name, t.scope.Environment, promotion.DesiredRevision),
 		context:   promotion.CandidateContext(),
-		promoting: &intake.Promoting{Document: promotion.Node(), From: &desired.Promotion{
+		promoting: &builder.Promoting{Document: promotion.Node(), From: &desired.Promotion{
 			Environment: t.from.Name, Tree: t.source.Desired, DesiredRef: t.fromRefs.Desired, DesiredRevision: t.source.Desired.Revision(),
 			Observed: observed.Plane{Ref: t.fromRefs.Observed, Revision: t.source.Observed.Revision(), Tree: t.source.Observed}}},
 		promotion:     &desired.File{Blob: document.BlobID(data), Content: data},

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // TestFaultyDocumentsDoNotWaitForTheRemote plans, applies and converges a misspelt document, with a remote that never answers.

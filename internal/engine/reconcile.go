@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A DriverError is the failure of one or more drivers; the run's results hold the details.
@@ -210,7 +210,7 @@ func (e *Engine) reconcileUnit(ctx context.Context, view *environment.View, r Re
 	if err != nil {
 		return none, false, err
 	}
-	t := effect.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
+	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
 		ReportDir: e.reportDirectory(r.ReportDir), Reason: runReason(status, r), Reapply: r.Reapply,
 		Rebuild: r.Rebuild, Accept: r.AcceptNewResult}
 	if len(kind.Artifacts) == 0 {

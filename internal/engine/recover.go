@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/lease"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
 // A RecoverRequest asks to remove the lease of a run that is gone (chapter D, 6.8). That nothing of the run works any more
@@ -32,7 +32,7 @@ func (e *Engine) RecoverEffectLease(ctx context.Context, r RecoverRequest) (revi
 	var other *lease.MismatchError
 	switch {
 	case errors.As(err, &other):
-		return "", fmt.Errorf("%w; to recover that one: %s", err, effect.RecoverCommand(s.Environment, other.Lease))
+		return "", fmt.Errorf("%w; to recover that one: %s", err, runner.RecoverCommand(s.Environment, other.Lease))
 	case err != nil:
 		return "", err
 	case revision == "":

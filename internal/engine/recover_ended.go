@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/lease"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
 // A RecoverLeasesRequest asks to release Units that nobody works on any more.
@@ -122,17 +122,17 @@ func (e *Engine) recoverLease(ctx context.Context, view *environment.View, r Rec
 	switch {
 	case kept && r.DealtWith:
 		why = "what its tool left was dealt with"
-	case kept, held == effect.HolderWorks:
+	case kept, held == runner.HolderWorks:
 	case ended:
 		why = "its effect had ended"
-	case held == effect.HolderOver:
+	case held == runner.HolderOver:
 		why = "its run is over"
 	case r.Stopped:
 		why = "nothing of its run works any more, as " + strings.TrimSpace("confirmed "+by(e.Controller.By))
 	}
 	if why == "" {
 		result.Reason = e.effects.HeldReason(ctx, view.Scope, l, "")
-		result.Stuck = kept || held != effect.HolderWorks
+		result.Stuck = kept || held != runner.HolderWorks
 		e.emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}

@@ -8,16 +8,16 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // An opaque cleanup root is a desired Unit that its controller could not read any more. It waits for ever, and blocks every
@@ -44,7 +44,7 @@ type ResolveOpaqueRequest struct {
 
 // RecoverOpaqueUnit writes an opaque cleanup root back as a desired Unit.
 func (e *Engine) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (Outcome, error) {
-	return e.changeOpaque(ctx, r.Target, "recover-opaque-unit", r.Unit, func(view *environment.View) (*change.Change, error) {
+	return e.changeOpaque(ctx, r.Target, "recover-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -124,7 +124,7 @@ func (e *Engine) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) 
 	if reason == "" || utf8.RuneCountInString(reason) > maxOpaqueReason || strings.ContainsFunc(reason, unicode.IsControl) {
 		return Outcome{}, &UsageError{Message: fmt.Sprintf("--reason must be one line of 1 to %d characters", maxOpaqueReason)}
 	}
-	return e.changeOpaque(ctx, r.Target, "resolve-opaque-unit", r.Unit, func(view *environment.View) (*change.Change, error) {
+	return e.changeOpaque(ctx, r.Target, "resolve-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -166,7 +166,7 @@ func graveKind(payload *document.Node) resource.GVK {
 
 // changeOpaque publishes a change of one opaque cleanup root, or proposes it behind a change gate.
 func (e *Engine) changeOpaque(ctx context.Context, t Target, operation, unit string,
-	build func(*environment.View) (*change.Change, error)) (Outcome, error) {
+	build func(*environment.View) (*publish.Change, error)) (Outcome, error) {
 	start := e.Now()
 	s, err := e.environments.Open(ctx, t)
 	if err != nil {
@@ -184,7 +184,7 @@ func (e *Engine) changeOpaque(ctx context.Context, t Target, operation, unit str
 		return Outcome{}, err
 	}
 	run := e.newRun(operation, p)
-	publication, err := e.publishChange(ctx, p, func() (*change.Change, error) { return build(p) })
+	publication, err := e.publishChange(ctx, p, func() (*publish.Change, error) { return build(p) })
 	if err != nil {
 		return Outcome{Run: e.failedRun(run, start)}, err
 	}
@@ -195,9 +195,9 @@ func (e *Engine) changeOpaque(ctx context.Context, t Target, operation, unit str
 }
 
 func opaqueChange(p *environment.View, operation, message, unit string, identity []document.Field,
-	edits ...gitstate.Edit) (*change.Change, error) {
+	edits ...gitstate.Edit) (*publish.Change, error) {
 	blocks, err := deletion.WithoutBlock(p.Desired, unit)
-	return &change.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,
+	return &publish.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,
 		Edits: append(edits, blocks...), Units: []string{unit}}, err
 }
 

@@ -1,25 +1,25 @@
 package engine
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Target selects an environment and, optionally, other refs than the configured ones.
 type Target = environment.Target
 
 // A Publication is what an operation published on the desired ref, or would have.
-type Publication = change.Publication
+type Publication = publish.Publication
 
 // A Forge opens pull requests for publications that need a review.
-type Forge = change.Forge
+type Forge = publish.Forge
 
 // An ApplyRequest asks to build the desired state from explicit documents (chapter B).
-type ApplyRequest = intake.Request
+type ApplyRequest = builder.Request
 
 // A ReconcileRequest asks to run one Unit's driver (chapter D, section 3).
 type ReconcileRequest struct {
@@ -45,7 +45,7 @@ type ConvergeRequest struct {
 	MaxSteps     int
 	FailOnRepeat bool
 	// EqualInputs is what to do about Units whose documents say the same as before; "" runs them.
-	EqualInputs effect.EqualInputs
+	EqualInputs runner.EqualInputs
 }
 
 // A VerifyRequest asks to compare the world with the desired Units (chapter D, 9.1).

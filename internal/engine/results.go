@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/desired"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 func (e *Engine) newRun(operation string, view *environment.View) report.Run {

@@ -8,14 +8,14 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/holds"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // A RollbackRequest asks to publish an earlier desired state again, whole or for some Units (chapter F, section 4).
@@ -63,8 +63,8 @@ func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, erro
 	run := e.newRun("rollback", p)
 	base := p.Desired
 	var b *rollback.Rollback
-	var c *change.Change
-	build := func() (_ *change.Change, err error) {
+	var c *publish.Change
+	build := func() (_ *publish.Change, err error) {
 		if b, err = e.rollbacks().Prepare(ctx, p, r.Request); err != nil {
 			return nil, err
 		}
@@ -78,7 +78,7 @@ func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, erro
 		_, err = build()
 	} else {
 		outcome.Publication, err = e.publishRollback(ctx, p, build,
-			func(c *change.Change) (*holds.Hold, error) { return e.placeHold(ctx, p, b, r.Reason, c) })
+			func(c *publish.Change) (*holds.Hold, error) { return e.placeHold(ctx, p, b, r.Reason, c) })
 	}
 	if err != nil {
 		return Outcome{Run: e.failedRun(run, start)}, err
@@ -91,7 +91,7 @@ func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, erro
 	run.Result = report.RunUnchanged
 	switch {
 	case r.Dry:
-		units := change.Units(base, c.Edits)
+		units := publish.Units(base, c.Edits)
 		e.emitDiffs(units)
 		e.emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would go back to %s: %s", s.Refs.Desired,
 			report.Abbreviate(b.Target.Revision()), rollback.DescribeUnits(units))})
@@ -111,19 +111,19 @@ func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, erro
 }
 
 // publishRollback publishes what a rollback makes, and its hold, once both are approved. Without the one there is not the other.
-func (e *Engine) publishRollback(ctx context.Context, p *environment.View, build func() (*change.Change, error),
-	place func(*change.Change) (*holds.Hold, error)) (Publication, error) {
+func (e *Engine) publishRollback(ctx context.Context, p *environment.View, build func() (*publish.Change, error),
+	place func(*publish.Change) (*holds.Hold, error)) (Publication, error) {
 	var held *holds.Hold
 	approved := e.approved(ctx, p, build)
-	publication, err := e.changes.Publish(ctx, p, change.Maker{
-		Make: func() (*change.Change, error) {
+	publication, err := e.changes.Publish(ctx, p, publish.Maker{
+		Make: func() (*publish.Change, error) {
 			c, err := approved()
 			if err == nil && len(c.Edits) > 0 {
 				held, err = place(c)
 			}
 			return c, err
 		},
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *change.Change) ([]gitstate.Edit, error) {
+		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
 			return c.Edits, e.refuseLeased(ctx, p, pinned, c.Edits)
 		},
 	})

@@ -10,10 +10,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
 )
 
 // TestRollbackOfAnEnvironmentWithAStack shows that everything is keyed by qualified names: the reference fails here.
@@ -205,7 +205,7 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 	}
 	lease(gitstate.Edit{Content: data})
 	_, err = f.rollback(good, "net")
-	var leased *effect.LeasedError
+	var leased *runner.LeasedError
 	if !errors.As(err, &leased) {
 		t.Fatalf("got %v, want a LeasedError", err)
 	}

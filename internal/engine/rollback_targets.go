@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/intake"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // shownTargets is how many states to go back to an error names.
@@ -80,7 +80,7 @@ var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
 // changeInWords is what people call a change: the promotion, or the commit that was applied.
 func (e *Engine) changeInWords(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
 	what := fullRevision.ReplaceAllStringFunc(event.What, report.Abbreviate)
-	if event.What != applyPurpose(s.Environment, &intake.Documents{}, "").message {
+	if event.What != applyPurpose(s.Environment, &builder.Documents{}, "").message {
 		return what
 	}
 	source := event.Source

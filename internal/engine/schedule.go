@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // lookAtAll brings the schedule up to date.

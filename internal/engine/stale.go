@@ -4,14 +4,14 @@ import (
 	"errors"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/intake"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // staleText is what a run says that stops because what it applies is old; "" for any other error.
 func staleText(err error) string {
-	var olderSource *intake.OlderError
-	var superseded *intake.SupersededError
+	var olderSource *builder.OlderError
+	var superseded *builder.SupersededError
 	switch {
 	case errors.As(err, &olderSource):
 		return olderSource.Error()
@@ -47,7 +47,7 @@ func (a *applier) tellOlder(run *report.Run) {
 // supersededBy takes in that a newer commit was applied by another run: this one goes on with what the desired ref holds, and
 // applies its own documents no more.
 func (c *convergence) supersededBy(err error) bool {
-	var superseded *intake.SupersededError
+	var superseded *builder.SupersededError
 	if !errors.As(err, &superseded) {
 		return false
 	}

@@ -3,8 +3,8 @@ package engine
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/observed"
-	"github.com/gitopsctr/gitopsctr/internal/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // standing is how the Units in scope stand: which may start, and what holds back the others. A convergence and a plan keep one.

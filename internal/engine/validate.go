@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/authored"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/validation"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
 )
 
 // An InvalidError tells that documents are faulty; the faults are in the run's problems.

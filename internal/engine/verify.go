@@ -8,13 +8,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A DriftError tells that Units differ from the world.
@@ -81,7 +81,7 @@ func (e *Engine) Verify(ctx context.Context, r VerifyRequest) (Outcome, error) {
 }
 
 // verifyUnits asks the drivers of the named Units, several at a time, and puts the results into the run in their order.
-func (e *Engine) verifyUnits(ctx context.Context, w *effect.Session, p *environment.View, names []string, run *report.Run) error {
+func (e *Engine) verifyUnits(ctx context.Context, w *runner.Session, p *environment.View, names []string, run *report.Run) error {
 	run.Units = make([]report.UnitResult, len(names))
 	var group errgroup.Group
 	group.SetLimit(e.MaxParallel)
@@ -99,7 +99,7 @@ func (e *Engine) verifyUnits(ctx context.Context, w *effect.Session, p *environm
 			run.Units[i] = *pending
 			continue
 		}
-		t := effect.Task{Unit: p.State.Unit(name), DesiredRevision: p.Desired.Revision()}
+		t := runner.Task{Unit: p.State.Unit(name), DesiredRevision: p.Desired.Revision()}
 		if t.Recorded, err = p.State.Recorded(name); err == nil {
 			t.Payload, err = p.State.Payload(name)
 		}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/google/go-github/v88/github"
 
-	"github.com/gitopsctr/gitopsctr/internal/pause"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 )
 
 // Options open a Repository.

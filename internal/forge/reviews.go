@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-github/v88/github"
 
-	"github.com/gitopsctr/gitopsctr/internal/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
 // A Review is an open pull request and what its merge waits for, as far as the forge tells. Names are sorted, as people chose them, and

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/change"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // candidates answers which changes of an environment are proposed, and whom they wait for.
@@ -21,19 +21,19 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
 		Configuration: t.environment, Refs: t.refs}
-	all, err := change.Candidates(ctx, g.reader.Environments.Store, s, desired)
+	all, err := publish.Candidates(ctx, g.reader.Environments.Store, s, desired)
 	if err != nil {
 		return List{}, err
 	}
 	var list List
-	var found []change.Candidate
+	var found []publish.Candidate
 	var open []string
 	for _, c := range all {
 		if g.Name != "" && g.Name != shortName(c.Ref) && g.Name != c.Ref {
 			continue
 		}
 		found = append(found, c)
-		if c.Standing == change.Open {
+		if c.Standing == publish.Open {
 			open = append(open, c.Ref)
 		}
 	}
@@ -88,11 +88,11 @@ func (g *getter) reviews(ctx context.Context, desired string, open []string) (ma
 }
 
 // waitsFor says what a candidate waits for. review is its pull request, nil for none; asked tells that the forge has answered.
-func waitsFor(c change.Candidate, desired string, review *forge.Review, asked bool) string {
+func waitsFor(c publish.Candidate, desired string, review *forge.Review, asked bool) string {
 	switch c.Standing {
-	case change.Outdated:
+	case publish.Outdated:
 		return "somebody who proposes it again: " + desired + " has moved on"
-	case change.Merged:
+	case publish.Merged:
 		return "nobody"
 	}
 	if review != nil {

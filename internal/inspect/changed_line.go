@@ -5,8 +5,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // ChangedLine returns a question: the first line that differs between the source files of a Unit at two revisions, as a place in the

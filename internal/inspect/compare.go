@@ -9,9 +9,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A CompareRequest asks how desired Units differ. The zero request compares what is desired with what was applied last, Unit by Unit.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Description is all that is known of one Unit.

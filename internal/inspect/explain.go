@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/claims"
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // mostOfEach is how many lines of a kind an explanation has, unless it is asked to say everything.
@@ -28,7 +28,7 @@ type explainer struct {
 
 func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
 	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose,
-		sources: sourceHistory{reader: r, scope: view.Scope, surveys: claims.NewSurveys(r.Environments, r.Effects.Drivers)}}
+		sources: sourceHistory{reader: r, scope: view.Scope, surveys: ownership.NewSurveys(r.Environments, r.Effects.Drivers)}}
 }
 
 // explain returns the lines below a Unit's READY line; none for other Units.

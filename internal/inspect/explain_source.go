@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/claims"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
-	"github.com/gitopsctr/gitopsctr/internal/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // mostCommits bounds how far back an explanation looks for commits.
@@ -20,7 +20,7 @@ type sourceHistory struct {
 	reader  *Reader
 	scope   *environment.Scope
 	indexes map[string]*source.Index
-	surveys *claims.Surveys
+	surveys *ownership.Surveys
 }
 
 // changedFiles compares a Unit's inputs at two revisions: "M", "A" or "D", a tab, and the path, sorted by path.

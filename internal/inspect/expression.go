@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/client-go/util/jsonpath"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // The outputs that print what an expression selects from the JSON form, as kubectl has them.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Family is a sort of documents: those of an environment's planes, and Environment documents.

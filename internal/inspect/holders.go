@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/effect"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A HeldUnit is a lease and what is known of whoever has it.
@@ -52,8 +52,8 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, l *resource.EffectLease, ended bool) report.Lease {
 	known, _ := r.Effects.HolderOf(ctx, l)
 	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Effects.RunPage(l), Ended: ended,
-		Over: ended || known == effect.HolderOver}
-	ctx, cancel := context.WithTimeout(ctx, effect.LookTimeout)
+		Over: ended || known == runner.HolderOver}
+	ctx, cancel := context.WithTimeout(ctx, runner.LookTimeout)
 	defer cancel()
 	if at, exact, err := s.Leases.Since(ctx, l); err == nil && exact {
 		out.Since = at

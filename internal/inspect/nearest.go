@@ -3,7 +3,7 @@ package inspect
 import (
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // suggest returns ", did you mean …?" when one of the candidates is close to what was typed, else "".

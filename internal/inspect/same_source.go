@@ -3,8 +3,8 @@ package inspect
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/environment"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Causes are the differences between two desired documents of one Unit, in words.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
-	"github.com/gitopsctr/gitopsctr/internal/observed"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 func (c *collector) stack(s *observed.Root) {

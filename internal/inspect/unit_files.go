@@ -1,8 +1,8 @@
 package inspect
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/authored"
-	"github.com/gitopsctr/gitopsctr/internal/environment"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // UnitFiles are the files of the environment's Units in the worktree, by the names of the Units, which are their stems.

@@ -3,7 +3,7 @@ package report
 import (
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // Cause is the one line of a failure that says why: what went wrong and, of a tool's own words below it, the error that it names first.

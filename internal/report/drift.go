@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // DriftFacts are what an issue about drift tells beside the verify itself.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/wording"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // NoOp returns the one sentence that a run deserves that had nothing to do, and false for every other run: no driver ran and

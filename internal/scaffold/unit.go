@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // A Unit is a new Unit of an environment.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // BenchmarkTerraform compares the first converge of 20 Units by real terraform, two at once, with a shell loop that runs init,

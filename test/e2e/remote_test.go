@@ -18,7 +18,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // The secrets of a run. Each must reach the one place that needs it and appear nowhere else.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 var chaosTime = flag.Duration("chaos", 0, "how long the chaos test runs (default: 5s, or 60s with the build tag faults)")

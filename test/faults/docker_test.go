@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // dockerScript stands in place of docker: each build is the same image, and a line in the log of runs when it begins and ends.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
-	"github.com/gitopsctr/gitopsctr/internal/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // An inspector reads the remote with Git's plumbing and finds what must never be there (specification, invariants.md). It

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // An operation is one sort of request that Git's HTTP protocol has.

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // The refs of the environment dev.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // A tool stands in place of terraform. A Unit's effect is that its variable "input" is its state from then on; the output

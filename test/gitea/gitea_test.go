@@ -18,7 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // pull is a pull request as the server shows it.

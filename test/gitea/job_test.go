@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // A program is gitopsctr as it was built for the test, and the terraform or tofu that it runs.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/app"
-	"github.com/gitopsctr/gitopsctr/internal/cli"
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // deviations are the recorded outputs of chapter H that are meant to differ, and why; docs/compatibility.md says the same

@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // TestServerGoes in the middle of a delivery: the failure says so, and the next run finishes what is left.

@@ -36,7 +36,7 @@ var (
 	prompt  = regexp.MustCompile(`(?m)^\$ `)
 )
 
-// blocksOf takes a page apart. YAML is checked against the schemas (internal/cli) and pictures by the site's generator.
+// blocksOf takes a page apart. YAML is checked against the schemas (internal/cmd/cli) and pictures by the site's generator.
 func blocksOf(page, text string) []block {
 	generated := strings.HasPrefix(page, "docs/cli/")
 	if generated {

@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // maxChart is how many bytes the archive of a chart may have; Helm takes 100 MiB of what is in it.

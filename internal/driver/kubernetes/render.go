@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
-	"github.com/gitopsctr/gitopsctr/internal/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 const (

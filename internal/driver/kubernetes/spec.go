@@ -3,9 +3,9 @@ package kubernetes
 import (
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // Check implements driver.Checker: texts that may not be empty, times that must be positive, and patterns that leave the source.

@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/attestation"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // What vouches for an image stands beside it before the image gets its tag: whoever finds the tag finds all of it.

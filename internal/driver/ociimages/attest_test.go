@@ -20,8 +20,8 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/attestation"
-	access "github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	access "github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // A keyPair is a private and a public key, as PEM.

@@ -20,10 +20,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
 )
 
 const canary = "canary-3f9d2c"

@@ -27,8 +27,8 @@ import (
 	"github.com/sigstore/sigstore-go/pkg/root"
 	"github.com/sigstore/sigstore-go/pkg/testing/ca"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/attestation"
-	access "github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	access "github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 const (

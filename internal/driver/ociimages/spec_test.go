@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
 )
 
 const probes = "../../../testdata/vectors/g-drivers/probe1.txt"

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/bundle"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // A session is one operation on one Unit: the bundle's files on disk, and access to the bucket.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/outfile"
 )
 
 // erroredState is where the tool writes a state that its backend did not take. It is all that knows of what was made.

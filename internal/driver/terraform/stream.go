@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // The limits of what is kept of a tool's structured answers, in bytes. An answer may have any size: it is read as a stream,

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
-	"github.com/gitopsctr/gitopsctr/internal/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // writingStub is a tool whose structured answers are written by shell scripts: they may be of any size.

@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/pause"
 )
 
 // Options configure the driver; the zero value runs the "terraform" or "tofu" of an empty environment, that is: none.

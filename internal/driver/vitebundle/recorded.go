@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/bundle"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
 // What a Receipt recorded, others have pinned: their documents hold the digest. So a bundle of the same document with another

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/attestation"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // policy signs with a new key, and requires signatures of it.

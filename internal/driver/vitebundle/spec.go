@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/bundle"
-	"github.com/gitopsctr/gitopsctr/internal/driver/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // nodeMajor is the version of Node.js that the kind has (chapter G 3.2).

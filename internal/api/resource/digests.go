@@ -1,0 +1,160 @@
+package resource
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// The digests of chapter A, section 8. All are "sha256:" and 64 hexadecimal digits.
+
+// ContentHash returns the digest of a file's bytes.
+func ContentHash(data []byte) string { return "sha256:" + document.SHA256Hex(data) }
+
+// ContentDigest returns the resource content digest of a written document, "$schema" included: what a deletion mark
+// freezes. An existing mark does not count.
+func ContentDigest(doc *document.Node) string {
+	if metadata := doc.Get("metadata"); metadata.Has("deletion") {
+		doc = doc.With("metadata", metadata.Without("deletion"))
+	}
+	return document.Digest(doc)
+}
+
+// BindingDigest returns the digest by which a Stack binds a Unit: its kind, local name and spec.
+func (u *Unit) BindingDigest() string {
+	return document.Digest(document.NewMap(
+		document.NewField("apiVersion", document.NewString(UnitAPI)),
+		document.NewField("kind", document.NewString(u.Kind)),
+		document.NewField("name", document.NewString(u.Metadata.Name)),
+		document.NewField("spec", u.Spec)))
+}
+
+// TemplateContentDigest returns contentDigest of a StackTemplate with these parameters and Unit templates. The order of
+// parameters, templates and dependencies does not matter.
+func TemplateContentDigest(parameters, unitTemplates *document.Node) string {
+	sorted := document.NewList(slices.Clone(parameters.Items())...)
+	slices.SortStableFunc(sorted.Items(), func(a, b *document.Node) int { return cmp.Compare(a.Get("name").Str(), b.Get("name").Str()) })
+	return document.Digest(document.NewMap(
+		document.NewField("parameters", sorted),
+		document.NewField("unitTemplates", withSortedDependencies(unitTemplates))))
+}
+
+// StructuralProjectionDigest returns projectionDigest of a Stack's structuralProjection.
+func StructuralProjectionDigest(projection *document.Node) string {
+	identity := projection.Get("identity").Without("projectionDigest")
+	return document.Digest(identity.With("units", withSortedDependencies(projection.Get("units"))))
+}
+
+// ActiveProjectionDigest returns projectionDigest of a Stack's activeProjection.
+func ActiveProjectionDigest(projection *document.Node) string {
+	return document.Digest(projection.Without("projectionDigest").With("units", withSortedDependencies(projection.Get("units"))))
+}
+
+// ProjectionContextDigest returns the digest of a projection context record.
+func ProjectionContextDigest(record *document.Node) string {
+	return document.Digest(record.Without("digest"))
+}
+
+// withSortedDependencies sorts dependsOn of every entry; absent counts as empty.
+func withSortedDependencies(units *document.Node) *document.Node {
+	out := document.NewMap()
+	if units == nil {
+		return out
+	}
+	for _, f := range units.Fields() {
+		dependsOn := f.Value.Get("dependsOn").Strs()
+		slices.Sort(dependsOn)
+		out.Add(document.NewField(f.Key, f.Value.With("dependsOn", document.NewStrings(dependsOn))))
+	}
+	return out
+}
+
+// An InputFile is one file of a Unit's inputs, of a payload or of a candidate.
+type InputFile struct {
+	// Path is relative and uses "/".
+	Path string
+	// Mode is "100644", "100755" or "120000". Candidates have no modes.
+	Mode string
+	// SHA256 is the hash of the content, 64 hexadecimal digits without prefix.
+	SHA256 string
+}
+
+func (f InputFile) node() *document.Node {
+	fields := []document.Field{document.NewField("path", document.NewString(f.Path))}
+	if f.Mode != "" {
+		fields = append(fields, document.NewField("mode", document.NewString(f.Mode)))
+	}
+	return document.NewMap(append(fields, document.NewField("contentHash", document.NewString(f.SHA256)))...)
+}
+
+// filesNode lists files; the order is part of digests.
+func filesNode(files []InputFile, order func(a, b InputFile) int) *document.Node {
+	n := document.NewList()
+	for _, f := range slices.SortedStableFunc(slices.Values(files), order) {
+		n.Append(f.node())
+	}
+	return n
+}
+
+func byPath(a, b InputFile) int { return strings.Compare(a.Path, b.Path) }
+
+// bySegments orders paths segment by segment: a/b before a-b.
+func bySegments(a, b InputFile) int {
+	return slices.Compare(strings.Split(a.Path, "/"), strings.Split(b.Path, "/"))
+}
+
+// MaterializationDigest returns the digest of a payload tree (chapter B, section 8).
+func MaterializationDigest(files []InputFile) string {
+	return document.Digest(document.NewMap(
+		document.NewField("materializationHashVersion", document.NewInt(1)),
+		document.NewField("files", filesNode(files, bySegments))))
+}
+
+// InputHash returns the identity of a Unit's authored spec and input files, "sha256:" and 64 hexadecimal digits (chapter B, section
+// 3.3). The spec is that of AuthoredUnit.Normal.
+func InputHash(kind UnitKind, normal *document.Node, files []InputFile) string {
+	return document.Digest(InputIdentity(kind, normal, files))
+}
+
+// InputIdentity is what InputHash is the hash of.
+func InputIdentity(kind UnitKind, normal *document.Node, files []InputFile) *document.Node {
+	return document.NewMap(
+		document.NewField("inputHashVersion", document.NewInt(1)),
+		document.NewField("kind", document.NewString("unit")),
+		document.NewField("driver", document.NewString(kind.Driver)),
+		document.NewField("driverVersion", document.NewInt(int64(kind.DriverVersion))),
+		document.NewField("specification", normal),
+		document.NewField("files", filesNode(files, byPath)))
+}
+
+// A CandidateIdentity is what identifies a change under review (chapter F, section 2.3).
+type CandidateIdentity struct {
+	Operation, Environment string
+	// TargetRef is the short desired ref, TargetRevision its head, "" when it does not exist.
+	TargetRef, TargetRevision string
+	Context                   *document.Node
+	// Files are all files of the tree; their modes do not count.
+	Files []InputFile
+}
+
+// ID returns the candidate id: 12 hexadecimal digits.
+func (c CandidateIdentity) ID() string {
+	files := make([]InputFile, len(c.Files))
+	for i, f := range c.Files {
+		files[i] = InputFile{Path: f.Path, SHA256: f.SHA256}
+	}
+	context := c.Context
+	if context == nil {
+		context = document.NewNull()
+	}
+	return document.SHA256Hex(document.CanonicalJSON(document.NewMap(
+		document.NewField("candidateIdVersion", document.NewInt(1)),
+		document.NewField("operation", document.NewString(c.Operation)),
+		document.NewField("environment", document.NewString(c.Environment)),
+		document.NewField("targetRef", document.NewString(c.TargetRef)),
+		document.NewField("targetRevision", document.NewString(c.TargetRevision)),
+		document.NewField("context", context),
+		document.NewField("files", filesNode(files, byPath)))))[:12]
+}

@@ -1,0 +1,126 @@
+package resource
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// An Environment is one target of delivery (chapter A, section 5).
+type Environment struct {
+	// File is where it was read from.
+	File string
+	Name string
+	// ChangeGate says how changes of desired state get in.
+	ChangeGate ChangeGate
+	// DesiredRef, ObservedRef and CandidateTemplate override those of the Project; "" is no override.
+	DesiredRef, ObservedRef, CandidateTemplate string
+	// AllowedSources are the environments that may be promoted from; nil is none.
+	AllowedSources []string
+	// MinimumEvidence is what a source environment must have reached before a promotion.
+	MinimumEvidence MinimumEvidence
+	// Document is the whole document as authored.
+	Document *document.Node
+	// value is that of ReferenceValue, made once: its lists and mappings are the same objects for all who read them.
+	value *document.Node
+}
+
+// A ChangeGate says how changes of desired state get in.
+type ChangeGate string
+
+// The change gates.
+const (
+	NoGate          ChangeGate = "none"
+	PullRequestGate ChangeGate = "pullRequest"
+)
+
+// MinimumEvidence says what a source environment must have reached before a promotion.
+type MinimumEvidence string
+
+// The minimum evidence.
+const (
+	ReconciledEvidence   MinimumEvidence = "reconciled"
+	MaterializedEvidence MinimumEvidence = "materialized"
+)
+
+// DecodeEnvironment reads the Environment of the directory dirName, strictly. All its faults come as document.Errors.
+func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, error) {
+	n, err := document.Decode(file, data)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := kindOf(file, n, CoreAPI, []string{"Environment"}); err != nil {
+		return nil, err
+	}
+	if err := checkShape(file, "", environmentShape, n); err != nil {
+		return nil, err
+	}
+	if name := n.Path("metadata", "name").Str(); name != dirName {
+		return nil, faultAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name), "", "metadata", "name")
+	}
+	spec := n.Get("spec")
+	if name := spec.Get("name"); name != nil && name.Str() != dirName {
+		return nil, faultAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name.Str()),
+			"correct or remove it", "spec", "name")
+	}
+	refs := spec.Get("refs")
+	e := &Environment{
+		File:              file,
+		Name:              dirName,
+		ChangeGate:        ChangeGate(or(spec.Get("changeGate").Str(), string(NoGate))),
+		DesiredRef:        refs.Get("desired").Str(),
+		ObservedRef:       refs.Get("observed").Str(),
+		CandidateTemplate: refs.Get("candidate").Str(),
+		AllowedSources:    spec.Path("promotion", "allowedSources").Strs(),
+		MinimumEvidence:   MinimumEvidence(or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
+		Document:          n,
+	}
+	e.value = e.referenceValue()
+	return e, nil
+}
+
+// ReferenceValue is the value that fromEnvironment points into: {name, …spec}, as authored, no defaults added. Whoever reads a part
+// of it twice has one object twice, which is written with an anchor (chapter A 4).
+func (e *Environment) ReferenceValue() *document.Node {
+	if e.value != nil {
+		return e.value
+	}
+	return e.referenceValue()
+}
+
+func (e *Environment) referenceValue() *document.Node {
+	n := document.NewMap(document.NewField("name", document.NewString(e.Name)))
+	if spec := e.Document.Get("spec"); !spec.IsNull() {
+		n.Add(spec.Without("name").Fields()...)
+	}
+	return n.Share()
+}
+
+// UnpromotedEnvironment writes the document that alone stands in the first commit of a desired ref behind a pull request
+// (chapter B, section 4.1). It is a sign for people; nothing reads it.
+func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
+	metadata := document.NewMap(document.NewField("name", document.NewString(name)))
+	spec := document.NewMap(document.NewField("state", document.NewString("unpromoted")))
+	return document.Encode(f, document.NewMap(append(envelope(GVK{CoreAPI, "Environment"}, NoProfile, metadata),
+		document.NewField("spec", spec))...))
+}
+
+// environmentShape takes labels and other members beside those that it knows, and drops them, as the reference's apply does.
+var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A target of delivery; its directory holds its Units.",
+	open(authoredMetadata(localName)),
+	requiredField("spec", object("The environment.",
+		omittedField("name", text(localName), "The name once more; it must be that of the directory."),
+		defaultField("changeGate", oneOf(string(NoGate), string(PullRequestGate)), document.NewString(string(NoGate)),
+			"none: changes are published at once; pullRequest: they wait for a merge."),
+		optionalField("refs", object("Branches of this environment.",
+			optionalField("desired", text(literalRef), "Branch of the desired state."),
+			optionalField("observed", text(literalRef), "Branch of the observed state."),
+			optionalField("candidate", text(candidateTemplate),
+				"Branch of a change under review; must contain {environment}, may contain {id} and {operation}."),
+		), "Branches of this environment, in place of the Project's."),
+		optionalField("promotion", object("Promotion into this environment.",
+			requiredField("allowedSources", &shape{kind: listShape, elem: text(localName), minItems: 1, unique: true},
+				"Environments that may be promoted from.")), "Promotion into this environment."),
+		optionalField("promotionPolicy", object("What a promotion asks of the source.",
+			requiredField("minimumEvidence", oneOf(string(ReconciledEvidence), string(MaterializedEvidence)),
+				"reconciled: all Units have a current Receipt; materialized: their desired state is enough.")),
+			"What a promotion asks of the source."),
+	), "The environment.")))

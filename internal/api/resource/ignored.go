@@ -1,0 +1,43 @@
+package resource
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// Ignored are the members of an authored Unit or an Environment that are taken and mean nothing, which is seldom what their author
+// wants; nil for documents of other types.
+func Ignored(file string, n *document.Node) []*document.Error {
+	kind := n.Get("kind").Str()
+	switch {
+	case n.Get("apiVersion").Str() == UnitAPI && unitKindOf(kind) != nil:
+		return ignored(file, "", unitDocuments[kind].authored, n)
+	case n.Get("apiVersion").Str() == CoreAPI && kind == "Environment":
+		return append(ignored(file, "", environmentShape, n),
+			ignored(file, "/metadata", environmentShape.field("metadata").shape, n.Get("metadata"))...)
+	}
+	return nil
+}
+
+func ignored(file, pointer string, s *shape, n *document.Node) []*document.Error {
+	if n == nil || n.Kind != document.Map {
+		return nil
+	}
+	var out []*document.Error
+	for _, f := range n.Fields() {
+		if s.field(f.Key) != nil || f.Key == "labels" || f.Key == "annotations" {
+			continue
+		}
+		names := s.fieldNames()
+		fix := "remove it; known here: " + strings.Join(names, ", ")
+		if near := wording.Nearest(f.Key, names); near != "" {
+			fix = fmt.Sprintf("did you mean %q?", near)
+		}
+		out = append(out, &document.Error{File: file, Line: f.Line, Column: f.Column, Pointer: pointer + "/" + document.PointerToken(f.Key),
+			Message: fmt.Sprintf("the field %s means nothing here", quote(f.Key)), Fix: fix})
+	}
+	return out
+}

@@ -1,0 +1,64 @@
+package resource
+
+import "github.com/gitopsctr/gitopsctr/internal/api/document"
+
+// terraform is the kind of chapter G, section 2.
+var terraform = UnitKind{
+	Kind: "Terraform", Driver: "terraform", DriverVersion: 2, Destroys: true,
+	shapes: unitShapes{
+		authored: object("A Terraform or OpenTofu root module.",
+			specSchemaField,
+			authoredSourceField(),
+			optionalField("terraform", terraformSettings(unitBindings), "How terraform runs."),
+			optionalField("inputs", unitBindings,
+				"Further references that the Unit depends on. They are recorded, not passed to terraform."),
+		),
+		desired: object("A Terraform or OpenTofu root module with resolved variables.",
+			specSchemaField,
+			desiredSourceField(),
+			optionalField("terraform", terraformSettings(materializedObject), "How terraform runs."),
+			desiredInputsField(),
+			resolvedInputsField(),
+		),
+		result: object("What the apply left.",
+			requiredField("applied", object("",
+				requiredField("sourceRevision", anyText, "Commit of the applied source."),
+				optionalField("path", anyText, "Directory of the applied module.")), "What was applied."),
+			requiredField("outputs", anyObject, "The observed outputs."),
+		),
+	},
+	templates: []templatePlace{{path: []string{"terraform", "variables"}}, {path: []string{"inputs"}}},
+	checkResult: func(spec *document.Node, pointer string, tokens []string) error {
+		if tokens[0] != "outputs" {
+			return nil
+		}
+		return declared(pointer, tokens, spec.Path("terraform", "observeOutputs").Strs(),
+			"the Unit does not observe this output; its observeOutputs are")
+	},
+	Scaffold: Scaffold{Inputs: "**/*", Spec: `  terraform:
+    # Settings of the backend that the Terraform source declares; each becomes one -backend-config of terraform init.
+    # Every Unit needs a state of its own: bucket: my-terraform-state, key: NAME.tfstate
+    backend: {}
+    # Values of input variables. A reference makes the Unit wait until its producer has been applied:
+    #   environment:
+    #     fromEnvironment: {pointer: /name}
+    #   network_id:
+    #     fromReceipt: {unit: network, pointer: /outputs/network_id}
+    variables: {}
+    # Outputs to record, where other Units can read them.
+    observeOutputs: []
+`},
+}
+
+func terraformSettings(variables *shape) *shape {
+	return object("How terraform runs.",
+		optionalField("backend", table("Backend settings; each becomes one -backend-config=NAME=VALUE.", nil, anyScalar),
+			"Settings of the state backend, passed at init."),
+		optionalField("variables", variables, "Values of the input variables, passed in a file."),
+		optionalField("observeOutputs", anyTexts, "Names of the outputs to record in the Receipt, where other Units can read them."),
+		optionalField("checks", list(object("A check that runs after apply.",
+			requiredField("type", oneOf("http"), "http: a GET request that must succeed."),
+			requiredField("urlOutput", anyText, "The observed output that holds the URL."),
+			defaultField("path", anyText, document.NewString(""), "Text to append to the URL."))), "Checks that must pass after apply."),
+	)
+}

@@ -1,0 +1,92 @@
+package resource
+
+import "github.com/gitopsctr/gitopsctr/internal/api/document"
+
+// An EffectLease says that a run holds a Unit: nobody else may change the world for it (chapter D, section 6.2).
+type EffectLease struct {
+	Name, QualifiedName, UID string
+	// Token proves ownership; Owner is for people.
+	Token, Owner string
+	// DesiredRevision is the desired commit at acquisition, or at the last rebase.
+	DesiredRevision string
+	// Snapshot is nil in old leases; such a lease can only be recovered.
+	Snapshot *LeaseSnapshot
+}
+
+// A LeaseSnapshot is what the lease holder knows of the Unit; "" for what does not exist.
+type LeaseSnapshot struct {
+	UnitPath, UnitBlob       string
+	GVK                      GVK
+	Driver                   string
+	SourceRevision           string
+	CleanupPath, CleanupBlob string
+}
+
+// DecodeEffectLease reads a lease. All its faults come as document.Errors.
+func DecodeEffectLease(file string, data []byte) (*EffectLease, error) {
+	n, err := decodeControl(file, data, leaseShape)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkLocalName(file, n, "unitName"); err != nil {
+		return nil, err
+	}
+	l := &EffectLease{
+		Name: n.Get("unitName").Str(), QualifiedName: n.Get("qualifiedName").Str(), UID: n.Get("uid").Str(),
+		Token: n.Get("token").Str(), Owner: n.Get("owner").Str(), DesiredRevision: n.Get("desiredRevision").Str(),
+	}
+	if s := n.Get("snapshot"); s != nil {
+		l.Snapshot = &LeaseSnapshot{
+			UnitPath: s.Get("unitPath").Str(), UnitBlob: s.Get("unitBlob").Str(),
+			GVK:    GVK{s.Get("apiVersion").Str(), s.Get("kind").Str()},
+			Driver: s.Get("driver").Str(), SourceRevision: s.Get("sourceRevision").Str(),
+			CleanupPath: s.Get("cleanupPath").Str(), CleanupBlob: s.Get("cleanupBlob").Str(),
+		}
+	}
+	return l, nil
+}
+
+// Path returns where the lease lies on its branch.
+func (l *EffectLease) Path() string { return LeasesPath + "/" + l.QualifiedName + ".json" }
+
+// Encode writes the file.
+func (l *EffectLease) Encode() ([]byte, error) {
+	fields := []document.Field{schemaOne, controlKind("UnitEffectLease"),
+		document.NewField("unitName", document.NewString(l.Name)),
+		document.NewField("qualifiedName", document.NewString(l.QualifiedName)),
+		document.NewField("uid", document.NewString(l.UID)),
+		document.NewField("token", document.NewString(l.Token)),
+		document.NewField("owner", document.NewString(l.Owner)),
+		document.NewField("desiredRevision", document.NewString(l.DesiredRevision)),
+	}
+	if s := l.Snapshot; s != nil {
+		fields = append(fields, document.NewField("snapshot", document.NewMap(
+			document.NewField("unitPath", nullable(s.UnitPath)),
+			document.NewField("unitBlob", nullable(s.UnitBlob)),
+			document.NewField("apiVersion", nullable(s.GVK.APIVersion)),
+			document.NewField("kind", nullable(s.GVK.Kind)),
+			document.NewField("driver", nullable(s.Driver)),
+			document.NewField("sourceRevision", nullable(s.SourceRevision)),
+			document.NewField("cleanupPath", nullable(s.CleanupPath)),
+			document.NewField("cleanupBlob", nullable(s.CleanupBlob)))))
+	}
+	return encodeControl(fields...)
+}
+
+var leaseShape = object("", needSchemaOne,
+	requiredField("kind", oneOf("UnitEffectLease"), ""),
+	requiredField("unitName", text(localName), ""),
+	requiredField("qualifiedName", text(qualifiedName), ""),
+	requiredField("uid", text(identifier), ""),
+	requiredField("token", text(leaseToken), ""),
+	requiredField("owner", text(nonEmpty), ""),
+	requiredField("desiredRevision", text(objectID), ""),
+	omittedField("snapshot", object("",
+		requiredField("unitPath", orNull(anyText), ""),
+		requiredField("unitBlob", orNull(text(objectID)), ""),
+		requiredField("apiVersion", orNull(anyText), ""),
+		requiredField("kind", orNull(anyText), ""),
+		requiredField("driver", orNull(anyText), ""),
+		requiredField("sourceRevision", orNull(text(objectID)), ""),
+		requiredField("cleanupPath", orNull(anyText), ""),
+		requiredField("cleanupBlob", orNull(text(objectID)), "")), ""))

@@ -1,0 +1,76 @@
+package resource
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// A UnitProvenance is what the UID of a new root Unit is made from (chapter A, section 8).
+type UnitProvenance struct {
+	Kind, Name string
+	// Source is the desired source, nil for a Unit without.
+	Source *Source
+	// SourceRevision is the applied commit, "" for none.
+	SourceRevision string
+	// FinalizedUIDs are those of the tombstones of the same kind and qualified name, in any order.
+	FinalizedUIDs []string
+}
+
+// UID returns the UID of the new Unit.
+func (p UnitProvenance) UID() string {
+	return document.UID(canonical(
+		document.NewField("apiVersion", document.NewString(UnitAPI)),
+		document.NewField("kind", document.NewString(p.Kind)),
+		document.NewField("name", document.NewString(p.Name)),
+		document.NewField("source", p.Source.Node()),
+		document.NewField("sourceRevision", nullable(p.SourceRevision)),
+		document.NewField("finalizedUids", document.NewStrings(sortedSet(p.FinalizedUIDs)))))
+}
+
+// RootUID returns the UID of a new Stack or StackTemplate. finalized are the UIDs of its earlier incarnations.
+func RootUID(kind, name, sourceRevision string, finalized []string) string {
+	provenance := canonical(
+		document.NewField("apiVersion", document.NewString(CoreAPI)),
+		document.NewField("kind", document.NewString(kind)),
+		document.NewField("name", document.NewString(name)),
+		document.NewField("sourceRevision", nullable(sourceRevision)))
+	if len(finalized) > 0 {
+		provenance += "\x00reincarnations:" + strings.Join(sortedSet(finalized), "\x00")
+	}
+	return document.UID(provenance)
+}
+
+// OwnedUID returns the UID of a Unit that a Stack owns. It depends neither on its kind nor on its source.
+func OwnedUID(name, stack, stackUID string) string {
+	return document.UID(canonical(
+		document.NewField("apiVersion", document.NewString(UnitAPI)),
+		document.NewField("kind", document.NewString("generated")),
+		document.NewField("name", document.NewString(name)),
+		document.NewField("stack", document.NewString(stack)),
+		document.NewField("stackUid", document.NewString(stackUID))))
+}
+
+// DocumentUID returns the UID of a Unit that was given to apply in desired form.
+func DocumentUID(doc *document.Node) string {
+	return document.UID(document.SHA256Hex(document.CanonicalJSON(doc)))
+}
+
+// OpaqueUID returns the UID of a document that cannot be read, and has no valid metadata of its own.
+func OpaqueUID(name, sourceRevision string, payload *document.Node) string {
+	return document.UID(canonical(
+		document.NewField("name", document.NewString(name)),
+		document.NewField("sourceRevision", nullable(sourceRevision)),
+		document.NewField("payload", payload)))
+}
+
+func canonical(fields ...document.Field) string {
+	return string(document.CanonicalJSON(document.NewMap(fields...)))
+}
+
+func sortedSet(all []string) []string {
+	sorted := slices.Clone(all)
+	slices.Sort(sorted)
+	return slices.Compact(sorted)
+}

@@ -1,0 +1,133 @@
+package resource
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// A UnitKind is everything that is known of a Unit kind without its driver (chapter G, section 1). Each kind is one value
+// in a file of its own, kind_*.go: whoever adds a kind writes that file, lists the value in unitKinds, and gives the driver a
+// folder below internal/driver.
+type UnitKind struct {
+	Kind string
+	// Driver and DriverVersion enter the input hash and desired documents.
+	Driver        string
+	DriverVersion int
+	// Artifacts are the artifacts that every Receipt of the kind describes, by name; most kinds have none.
+	Artifacts map[string]GVK
+	// Destroys tells whether the driver can tear a Unit down.
+	Destroys bool
+	// Scaffold is the text of a new document of the kind.
+	Scaffold Scaffold
+
+	shapes unitShapes
+	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
+	templates []templatePlace
+	// materializes tells that the kind publishes a payload tree beside its desired document.
+	materializes bool
+	// publishedOnly tells of a spec that it is never run and observed; nil for a kind that always is.
+	publishedOnly func(spec *document.Node) bool
+	// checkResult and checkArtifact check a pointer, of one token at least, that the shapes allow, against what a spec of
+	// the kind says that it leaves; nil leaves it at the shapes.
+	checkResult   func(spec *document.Node, pointer string, tokens []string) error
+	checkArtifact func(spec *document.Node, pointer string, tokens []string) error
+}
+
+// A Scaffold is the text of a new Unit of a kind (chapter A, section 9). NAME stands for the Unit's name, REGISTRY for the registry
+// and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
+// that makes its bundle.
+type Scaffold struct {
+	// Inputs is the pattern of the files that decide whether the Unit is new, "" for a kind without source.
+	Inputs string
+	// Spec is what follows spec.source: lines indented by two blanks.
+	Spec string
+}
+
+// unitShapes are the shapes of one Unit kind: its authored and desired spec, and the result in its Receipts.
+type unitShapes struct{ authored, desired, result *shape }
+
+// A templatePlace is a part of an authored spec in which references may stand: the members that lead to it, and for
+// positions that are declared one by one their shape.
+type templatePlace struct {
+	path  []string
+	typed *shape
+}
+
+// unitKinds are the installed kinds in code point order.
+var unitKinds = []*UnitKind{&frontendS3Cloudfront, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
+
+// UnitKindOf returns the facts about an installed Unit kind.
+func UnitKindOf(kind string) (UnitKind, bool) {
+	if k := unitKindOf(kind); k != nil {
+		return *k, true
+	}
+	return UnitKind{}, false
+}
+
+func unitKindOf(kind string) *UnitKind {
+	for _, k := range unitKinds {
+		if k.Kind == kind {
+			return k
+		}
+	}
+	return nil
+}
+
+// UnitKinds lists the installed Unit kinds in code point order.
+func UnitKinds() []string {
+	names := make([]string, len(unitKinds))
+	for i, k := range unitKinds {
+		names[i] = k.Kind
+	}
+	return names
+}
+
+// Reconciles tells whether a Unit of this kind and spec is ever run and observed. One that is not is published only: its
+// state is MATERIALIZED and it never has a Receipt (chapter D, 2.1).
+func (k UnitKind) Reconciles(spec *document.Node) bool {
+	return k.publishedOnly == nil || !k.publishedOnly(spec)
+}
+
+// Materializes tells whether the kind publishes a payload tree beside its desired document.
+func (k UnitKind) Materializes() bool { return k.materializes }
+
+func shapesOf(kind string) unitShapes {
+	if k := unitKindOf(kind); k != nil {
+		return k.shapes
+	}
+	return unitShapes{authored: noMembers, desired: noMembers, result: noMembers}
+}
+
+// place finds a template in a spec.
+func (t templatePlace) node(spec *document.Node) *document.Node {
+	n := spec.Path(t.path...)
+	if t.typed != nil && !n.IsNull() {
+		return complete(t.typed, n)
+	}
+	return n
+}
+
+func (t templatePlace) pointer() string { return "/" + strings.Join(t.path, "/") }
+
+// replaced returns n with the value at a path of members, all of which are there.
+func replaced(n *document.Node, path []string, value *document.Node) *document.Node {
+	if len(path) == 0 {
+		return value
+	}
+	return n.With(path[0], replaced(n.Get(path[0]), path[1:], value))
+}
+
+// declared checks that the second token is one of the names that a producer's spec lists.
+func declared(pointer string, tokens, names []string, otherwise string) error {
+	if len(tokens) < 2 || slices.Contains(names, tokens[1]) {
+		return nil
+	}
+	listed := "none"
+	if len(names) > 0 {
+		listed = fmt.Sprintf("%q", names)
+	}
+	return &document.PointerError{Pointer: pointer, Token: tokens[1], Index: 1, Reason: otherwise + " " + listed}
+}

@@ -1,0 +1,163 @@
+package action
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A tally sums up the operations of a step.
+type tally struct {
+	result                        report.Result
+	waiting, failed, drifted, ran []string
+	reconciled                    bool // an operation moved a branch, or changed something in the world
+	changed                       []string
+	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
+	changes                       driver.Changes
+	planJSON, commentURL          string
+}
+
+// severity orders results: the last one is what a step reports that had several.
+var severity = []report.Result{
+	"", report.RunUnchanged, report.RunClean, report.RunPlanned, report.RunPublished, report.RunProposed, report.RunStale,
+	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
+}
+
+func (t *tally) add(run report.Run) {
+	madeTrue := t.result == report.RunPublished && run.Operation == string(Converge) // what a rollback published, see afterRollback
+	if madeTrue || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
+		t.result = run.Result
+	}
+	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
+	t.failed = union(t.failed, report.Named(run, report.Failed))
+	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
+	t.ran = union(t.ran, run.DriversRan)
+	t.changed = union(t.changed, changedUnits(run))
+	slices.Sort(t.changed)
+	t.reconciled = t.reconciled || moved(run)
+	t.destroys += report.CountPlan(run).Destroys()
+	for _, u := range run.Units {
+		if u.Outcome == report.Planned || u.Outcome == report.Applied || u.Outcome == report.Destroyed || u.Teardown() {
+			t.changes = sum(t.changes, u.Changes)
+		}
+	}
+}
+
+func sum(a, b driver.Changes) driver.Changes {
+	return driver.Changes{
+		Create: a.Create + b.Create, Update: a.Update + b.Update, Replace: a.Replace + b.Replace, Destroy: a.Destroy + b.Destroy,
+		Forget: a.Forget + b.Forget, Move: a.Move + b.Move, Import: a.Import + b.Import,
+	}
+}
+
+// counts are changes as a JSON object on one line.
+func counts(c driver.Changes) string {
+	return fmt.Sprintf(`{"create":%d,"update":%d,"replace":%d,"destroy":%d,"forget":%d,"move":%d,"import":%d}`, c.Create,
+		c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import)
+}
+
+// moved tells whether a run moved a branch of the environment, or changed something in the world.
+func moved(run report.Run) bool {
+	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
+		return true
+	}
+	return slices.ContainsFunc(run.Units, func(u report.UnitResult) bool {
+		return u.Outcome == report.Applied || u.Outcome == report.Destroyed
+	})
+}
+
+func union(names, more []string) []string {
+	for _, name := range more {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// outputsOf are the outputs of an operation, the chapter's lines first and in its order. What does not apply is not
+// written, so that a step's condition sees an empty string.
+func outputsOf(result Result, t tally) []stepfile.Output {
+	run := result.Run
+	var out []stepfile.Output
+	add := func(name, value string) { out = append(out, stepfile.Output{Name: name, Value: value}) }
+	if result.Prepared {
+		add("active", fmt.Sprint(result.Revision != ""))
+		add("desired_revision", result.Revision)
+	}
+	if result.Shards != nil {
+		add("matrix", matrixOf(result.Shards))
+	}
+	out = append(out, result.Published()...)
+	add("reconciled", fmt.Sprint(t.reconciled))
+	for _, o := range out {
+		if twin := strings.ReplaceAll(o.Name, "_", "-"); twin != o.Name {
+			add(twin, o.Value)
+		}
+	}
+	if !result.Prepared && run.DesiredRevision != "" {
+		add("desired-revision", run.DesiredRevision)
+	}
+	if run.ObservedRevision != "" {
+		add("observed-revision", run.ObservedRevision)
+	}
+	if t.result == "" {
+		return out
+	}
+	add("result", string(t.result))
+	add("drivers-ran", list(t.ran))
+	add("changed-units", list(t.changed))
+	add("waiting-units", list(t.waiting))
+	add("failed-units", list(t.failed))
+	add("drifted-units", list(t.drifted))
+	for _, names := range params.Undeclared {
+		i := slices.IndexFunc(out, func(o stepfile.Output) bool { return o.Name == names[1] })
+		add(names[0], out[i].Value)
+	}
+	if run.Operation == string(Plan) || run.Operation == string(Converge) {
+		add("changes", counts(t.changes))
+	}
+	if run.Operation == string(Plan) {
+		add("destroys", strconv.Itoa(t.destroys))
+		add("plan-json", t.planJSON)
+		add("comment-url", t.commentURL)
+	}
+	if result.JSON != "" {
+		if text := oneLine(result.JSON); len(text) <= maxJSON {
+			add("json", text)
+		}
+	}
+	if run.Operation == string(Verify) && t.planJSON != "" {
+		add("plan-json", t.planJSON)
+	}
+	return out
+}
+
+// maxJSON is how long an output may be: a job's outputs are limited to 1 MB together.
+const maxJSON = 900_000
+
+// oneLine is JSON text without the line breaks between its members.
+func oneLine(text string) string {
+	var out bytes.Buffer
+	if json.Compact(&out, []byte(text)) != nil {
+		return ""
+	}
+	return out.String()
+}
+
+// list is a JSON list on one line.
+func list(names []string) string {
+	text, err := json.Marshal(append([]string{}, names...))
+	if err != nil {
+		return "[]" // strings always have a JSON form
+	}
+	return string(text)
+}

@@ -1,0 +1,232 @@
+package action
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+func parse(inputs map[string]string, event Event) (Job, error) {
+	return Parse(func(name string) string { return inputs[name] }, event, "/repo")
+}
+
+var (
+	own  = Proposal{Head: "a/b", Base: "a/b", Ref: "feature", SHA: "head"}
+	fork = Proposal{Head: "x/b", Base: "a/b", Ref: "main", SHA: "head"}
+)
+
+func TestInputErrors(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name   string
+		inputs map[string]string
+		want   string
+	}{
+		{"booleans come first", map[string]string{"operation": "bogus", "dry": "True", "plan": "yes"}, `input "dry" is "True"; use "true" or "false"`},
+		{"reapply is a boolean", map[string]string{"operation": "bogus", "reapply": "1"}, `input "reapply" is "1"; use "true" or "false"`},
+		{"plan before dry", map[string]string{"operation": "converge", "plan": "true", "dry": "true"}, `input "plan" cannot be used with the operation converge; it is for reconcile`},
+		{"dry before files", map[string]string{"operation": "reconcile", "dry": "true", "files": "a"}, `input "dry" cannot be used with the operation reconcile; it is for apply, rollback, promote or delete`},
+		{"files before partition", map[string]string{"operation": "rollback", "files": "a", "partition": "p"}, `input "files" cannot be used with the operation rollback; it is for apply, converge, promote or plan`},
+		{"partition before required", map[string]string{"operation": "verify", "partition": "p"}, `input "partition" cannot be used with the operation verify; it is for apply, converge, promote or plan`},
+		{"unknown operation", map[string]string{"operation": "deploy"}, `input "operation" is "deploy", which is no operation; use prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, lift-hold, delete, recover, status or get`},
+		{"environment first", map[string]string{"operation": "rollback"}, `input "environment" is required by the operation rollback; set it`},
+		{"then the rest in order", map[string]string{"operation": "rollback", "environment": "dev", "rollback-revision": "r"}, `input "reason" is required by the operation rollback; set it`},
+		{"reconcile needs a unit", map[string]string{"operation": "reconcile", "environment": "dev"}, `input "unit" is required by the operation reconcile; set it`},
+		{"promote needs files", map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b"}, `input "files" is required by the operation promote; set it, or set authored to "true" for the environment's own documents`},
+		{"prepare refuses require-source-ref", map[string]string{"operation": "prepare", "environment": "dev", "require-source-ref": "main"}, `input "require-source-ref" cannot be used with the operation prepare; remove it`},
+		{"units and partition", map[string]string{"operation": "converge", "environment": "dev", "units": "a", "partition": "p"}, `input "partition" cannot be used together with unit; select by one of them`},
+		{"empty element", map[string]string{"operation": "verify", "environment": "dev", "units": "a, ,b"}, `input "units" has an empty element; separate names by single commas`},
+		{"only a comma", map[string]string{"operation": "verify", "environment": "dev", "units": ","}, `input "units" has an empty element; separate names by single commas`},
+		{"fail-on", map[string]string{"operation": "verify", "environment": "dev", "fail-on": "drifted"}, `input "fail-on" has the element "drifted"; use failed, unpublished, stuck, waiting, drift, destroy and unplanned, with commas between`},
+		{"max-parallel", map[string]string{"operation": "verify", "environment": "dev", "max-parallel": "0"}, `input "max-parallel" is "0"; use a whole number from 1`},
+		{"lock-timeout", map[string]string{"operation": "verify", "environment": "dev", "lock-timeout": "60"}, `input "lock-timeout" is "60"; use a duration such as "90s" or "5m"`},
+		{"event without default", map[string]string{"environment": "dev"}, `input "operation" is empty, and the event "issues" has no default operation; set it`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			_, err := parse(tt.inputs, Event{Name: "issues"})
+			if usage := (*InputError)(nil); !errors.As(err, &usage) {
+				t.Fatalf("error = %v, want an InputError", err)
+			}
+			if diff := cmp.Diff(tt.want, err.Error()); diff != "" {
+				t.Errorf("error (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestParse(t *testing.T) {
+	t.Parallel()
+	abc := []string{"abc"}
+	tests := []struct {
+		name   string
+		inputs map[string]string
+		event  Event
+		want   Job
+	}{
+		{
+			"push converges what the commit says",
+			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
+			Event{Name: "push", SHA: "abc"},
+			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo/app", FailOn: FailOn{Waiting: true, Drift: true}}}},
+		},
+		{
+			"files of a push",
+			map[string]string{"environment": "dev", "files": "a.yaml\n\n b c.yaml \r\n", "source-revision": "def"},
+			Event{Name: "workflow_dispatch", SHA: "abc"},
+			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}, Directory: "/repo"}}},
+		},
+		{
+			"schedule converges and verifies",
+			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
+			Event{Name: "schedule", SHA: "abc"},
+			Job{Requests: []Request{
+				{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute},
+				{Vouched: abc, Operation: Verify, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute},
+			}},
+		},
+		{
+			"pull request plans",
+			map[string]string{"environment": "dev", "terraform-version": "1.9.8", "github-token": "tok"},
+			Event{Name: "pull_request", SHA: "abc", Proposal: own},
+			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", TerraformVersion: "1.9.8", Token: "tok", Vouched: []string{"abc", "head"}}}},
+		},
+		{
+			"foreign pull request plans without drivers",
+			map[string]string{"environment": "dev"},
+			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
+			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", Static: "the pull request comes from another repository, x/b"}}},
+		},
+		{
+			"merge group plans without drivers, as it does not say whose code it is",
+			map[string]string{"environment": "dev"},
+			Event{Name: "merge_group", SHA: "abc"},
+			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo",
+				Static: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}},
+		},
+		{
+			"merge group that is allowed",
+			map[string]string{"environment": "dev", "allow-unknown-source": "true"},
+			Event{Name: "merge_group", SHA: "abc"},
+			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo"}}},
+		},
+		{
+			"a named converge does what an event's does",
+			map[string]string{"operation": "converge", "environment": "dev", "unit": "a"},
+			Event{Name: "workflow_dispatch", SHA: "abc"},
+			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", Units: []string{"a"}}}},
+		},
+		{
+			"converge applies nothing when it is told so",
+			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
+			Event{Name: "push", SHA: "abc"},
+			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"b", "a"}}}},
+		},
+		{
+			"what a rollback published is made true",
+			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
+			Event{Name: "workflow_dispatch", SHA: "abc"},
+			Job{Requests: []Request{
+				{Vouched: abc, Operation: Rollback, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"a"}, RollbackRevision: "r", Reason: "why"},
+				{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo"},
+			}},
+		},
+		{
+			"named verify fails on drift",
+			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
+			Event{Name: "schedule", SHA: "abc"},
+			Job{Requests: []Request{{Vouched: abc, Operation: Verify, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"a"}, FailOn: FailOn{Drift: true}}}},
+		},
+		{
+			"what an operation does not use is ignored aloud",
+			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "max-parallel": "3", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
+			Event{Name: "push", SHA: "abc"},
+			Job{
+				Requests: []Request{{Vouched: abc, Operation: Promote, ApplyRequest: engine.ApplyRequest{Files: []string{"f"}}, FromEnvironment: "a", ToEnvironment: "b", SpecificationRevision: "abc", Directory: "/repo", Author: gitstate.Identity{Name: "N"}}},
+				Warnings: []string{
+					`input "max-parallel" is ignored: the operation promote does not use it`,
+					`input "comment-mode" is ignored: the operation promote does not use it`,
+					`input "package-source" is ignored: this version of the action does not use it`,
+				},
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			got, err := parse(tt.inputs, tt.event)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if tt.inputs["fail-on"] == "" {
+				for i := range tt.want.Requests {
+					tt.want.Requests[i].FailOn.Unpublished, tt.want.Requests[i].FailOn.Stuck = true, true
+				}
+			}
+			if diff := cmp.Diff(tt.want, got); diff != "" {
+				t.Errorf("job (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestForeignPullRequests(t *testing.T) {
+	t.Parallel()
+	full := func(op Operation, dry string) map[string]string {
+		return map[string]string{"operation": string(op), "environment": "dev", "unit": "u", "from-environment": "a", "to-environment": "b", "rollback-revision": "r", "reason": "r", "dry": dry}
+	}
+	tests := []struct {
+		op      Operation
+		dry     string
+		allowed bool
+	}{
+		{Prepare, "", true}, {Plan, "", true}, {Apply, "true", true},
+		{Apply, "", false}, {Converge, "", false}, {Reconcile, "", false}, {Verify, "", false}, {Rollback, "true", false}, {Promote, "true", false},
+	}
+	for _, tt := range tests {
+		inputs := full(tt.op, tt.dry)
+		for _, name := range unusedBy(tt.op, inputs) {
+			delete(inputs, name)
+		}
+		if tt.op == Apply || tt.op == Promote {
+			inputs["files"] = "f"
+		}
+		inputs["allow-unknown-source"] = "true" // is not for forks
+		job, err := parse(inputs, Event{Name: "pull_request_target", Proposal: fork})
+		switch {
+		case tt.allowed && (err != nil || job.Requests[0].Static == ""):
+			t.Errorf("%s: error %v, want a static request", tt.op, err)
+		case !tt.allowed && err == nil:
+			t.Errorf("%s is not refused", tt.op)
+		}
+		if _, err := parse(inputs, Event{Name: "pull_request", Proposal: own}); err != nil {
+			t.Errorf("%s of the repository's own pull request: %v", tt.op, err)
+		}
+	}
+}
+
+func TestSecretsDoNotShow(t *testing.T) {
+	t.Parallel()
+	req := Request{Token: "hunter2"}
+	encoded, err := json.Marshal(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{fmt.Sprint(req), fmt.Sprintf("%+v", req), fmt.Sprintf("%#v", req), fmt.Sprintf("%q", req.Token), string(encoded)} {
+		if strings.Contains(text, "hunter2") {
+			t.Errorf("the secret shows in %s", text)
+		}
+	}
+	if got := req.Token.Reveal(); got != "hunter2" {
+		t.Errorf("Reveal = %q", got)
+	}
+}

@@ -1,0 +1,92 @@
+package action
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// planForbidden says why a plan fails the step although it succeeded, "" when it does not.
+func planForbidden(run report.Run, failOn FailOn) string {
+	var parts []string
+	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
+		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
+	}
+	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > 0 || u.Teardown() }); failOn.Destroy && len(units) > 0 {
+		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
+	}
+	if units := unitsThat(run, report.UnitResult.Unplanned); (failOn.Destroy || failOn.Unplanned) && len(units) > 0 {
+		parts = append(parts, "changed units could not be planned: "+strings.Join(units, ", "))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return strings.Join(parts, "; ")
+}
+
+// unitsThat are the names of the Units for which it holds.
+func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
+	var names []string
+	for _, u := range run.Units {
+		if holds(u) {
+			names = append(names, u.Unit)
+		}
+	}
+	return names
+}
+
+// changedUnits are the Units that a run changed, or would change.
+func changedUnits(run report.Run) []string {
+	var names []string
+	for _, u := range run.Units {
+		f := u.Foresight
+		switch {
+		case u.Outcome == report.Applied, u.Outcome == report.Destroyed,
+			u.Outcome == report.Planned && (f == nil || u.Changes.Any() || f.Changed || f.Certainty == report.DocumentOnly),
+			f != nil && (f.Teardown || f.Certainty == report.Deferred):
+			names = append(names, u.Unit)
+		}
+	}
+	return names
+}
+
+// planFiles writes a plan's data and its page into the directory of the input report, and returns the path of the data; ""
+// when no directory was asked for. The data is what a trusted workflow can make a comment of. The path is relative to the
+// workspace, as steps outside of the container see it, where the file is in there.
+func (s *step) planFiles(req Request, run report.Run) string {
+	if req.ReportDir == "" || req.Operation != Plan && req.Operation != Verify {
+		return ""
+	}
+	dir := req.ReportDir
+	if !filepath.IsAbs(dir) {
+		dir = filepath.Join(req.Directory, dir)
+	}
+	name := string(req.Operation) + "-" + req.Environment
+	if err := writePlanFiles(filepath.Join(dir, name), run, req.Directory, s.gh.Getenv("GITHUB_WORKSPACE")); err != nil {
+		s.warn(fmt.Sprintf("the report directory has no plan: %s", err))
+		return ""
+	}
+	file := filepath.Join(dir, name+".json")
+	if workspace := s.gh.Getenv("GITHUB_WORKSPACE"); workspace != "" {
+		if rel, err := filepath.Rel(workspace, file); err == nil && filepath.IsLocal(rel) {
+			return filepath.ToSlash(rel)
+		}
+	}
+	return filepath.ToSlash(file)
+}
+
+func writePlanFiles(stem string, run report.Run, trees ...string) error {
+	data := &strings.Builder{}
+	if err := report.WriteJSON(data, run); err != nil {
+		return err
+	}
+	page := report.Comment(run, report.CommentOptions{Limit: report.SummaryLimit})
+	return errors.Join(
+		outfile.Write(stem+".json", []byte(data.String()), 0o644, trees...),
+		outfile.Write(stem+".md", []byte(page), 0o644, trees...),
+	)
+}

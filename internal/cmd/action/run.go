@@ -1,0 +1,314 @@
+// Package action is the face of gitopsctr in a GitHub Actions job: it reads inputs and the event, makes Requests, and
+// writes the log, annotations, outputs and the job summary.
+//
+// It decides nothing about state: what a Request does is the business of Operations. Its central concern is that the
+// runner obeys what a step prints: only this package writes workflow commands, over one stream, and whatever comes from
+// elsewhere is made inert before it is written.
+package action
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/sethvargo/go-githubactions"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Exit codes of the Action (chapter F, 1).
+const (
+	exitOK = iota
+	exitFailed
+	exitUsage
+)
+
+// heartbeat is how often the log says that a driver still runs.
+const heartbeat = 30 * time.Second
+
+// Operations does what a Request asks. It sends events to the sink as it works; the Run of its Result is what outputs,
+// annotations and the summary are made of. Units that fail make a Run with report.RunFailed and no error. An error means
+// that the operation as a whole failed; its faults must not be among the Run's Problems too, and its text holds no secret.
+type Operations interface {
+	Run(ctx context.Context, req Request, sink report.Sink) (Result, error)
+}
+
+// A Process is what the Action gets from its surroundings.
+type Process struct {
+	// Getenv looks up the step's environment: inputs, the GITHUB_* facts and the paths of the command files.
+	Getenv func(string) string
+	// Environ is the whole of it, "NAME=value", by which misspelt inputs are found; nil looks for none.
+	Environ []string
+	// Dir is the absolute directory that a relative working-directory starts from, usually the workspace.
+	Dir string
+	// Stdout is the stream that the runner reads. Nothing else may write to it, or to stderr, meanwhile.
+	Stdout io.Writer
+	// Forge opens a repository of the forge at an API address; nil when there is none.
+	Forge func(api, repository, token string) (Forge, error)
+	// Pause waits before a comment is looked at again; nil waits for real.
+	Pause func(context.Context, time.Duration) error
+}
+
+// Run reads the step's inputs, has their Requests done and reports. It returns the exit code: 0, 1 when an operation
+// failed or ended as fail-on forbids, 2 when an input is wrong.
+func Run(ctx context.Context, p Process, ops Operations) int {
+	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(silent{p.Stdout}))
+	s := &step{gh: gh, log: newWorkflow(gh, silent{p.Stdout}), pause: p.Pause}
+	if s.pause == nil {
+		s.pause = pause.For
+	}
+	s.log.mask(gh.GetInput("github-token"))
+	s.all.Environment = gh.GetInput("environment")
+	code := s.run(ctx, p, ops)
+	for _, a := range report.Annotations(s.all) {
+		s.log.annotate(a)
+	}
+	return code
+}
+
+// A step is one run of the Action.
+type step struct {
+	gh  *githubactions.Action
+	log *workflow
+	// all gathers what every operation of the step has to say to people, for annotations: the runner limits these by step.
+	all   report.Run
+	tally tally
+	// pause waits for a moment.
+	pause func(context.Context, time.Duration) error
+}
+
+func (s *step) run(ctx context.Context, p Process, ops Operations) int {
+	event, err := readEvent(s.gh)
+	if err == nil {
+		err = misspelt(p.Environ)
+	}
+	if err != nil {
+		return s.refuse(err)
+	}
+	event = s.ask(ctx, p, event)
+	job, err := Parse(s.gh.GetInput, event, p.Dir)
+	for _, w := range job.Warnings {
+		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: w})
+	}
+	if err != nil {
+		return s.refuse(err)
+	}
+	if job.Idle != "" {
+		return s.rest(job.Idle)
+	}
+	code := exitOK
+	for _, req := range job.Requests {
+		s.all.Environment = req.environment()
+		result := s.do(ctx, p, req, event, len(job.Requests), ops)
+		code = max(code, result)
+		if s.tally.result == report.RunFailed || (req.Operation == Rollback || req.Operation == Delete) &&
+			s.tally.result == report.RunProposed { // to be merged first
+			break
+		}
+	}
+	return code
+}
+
+// do has one Request done and writes what became of it.
+func (s *step) do(ctx context.Context, p Process, req Request, event Event, of int, ops Operations) int {
+	sink := newSink(s.log)
+	bus := report.Serial(sink)
+	if req.Operation == Comment {
+		return s.doComment(ctx, p, req, event, bus)
+	}
+	comment := s.openComment(ctx, p, req, event)
+	stop := bus.Heartbeat(ctx, heartbeat)
+	done, err := ops.Run(ctx, req, bus)
+	run, environments := done.Run, done.Environments
+	s.tally.changed = union(s.tally.changed, done.Publication.Units)
+	s.tally.reconciled = s.tally.reconciled || done.Reconciled != nil && *done.Reconciled
+	stop()
+	sink.Close()
+	if run.Operation == "" { // it failed before it began
+		run.Operation, run.Environment = string(req.Operation), req.environment()
+	}
+
+	if text := event.behind(); text != "" && req.Operation == Plan && req.Proposed == "" {
+		behind := report.Problem{Severity: report.Warning, Message: text}
+		run.Problems = append(run.Problems, behind)
+		bus.Event(behind)
+	}
+	s.all.Problems = append(s.all.Problems, run.Problems...)
+	s.all.Units = append(s.all.Units, run.Units...)
+	code := verdict(done, req.FailOn)
+	if err != nil {
+		run.Result, done = report.RunFailed, Result{}
+		run.Problems = append(run.Problems, problemsOf(err)...)
+		code = s.fail(bus, err)
+	} else if code != exitOK && run.Result != report.RunFailed {
+		problems := forbidden(done, req.FailOn)
+		run.Problems = append(run.Problems, problems...)
+		s.raise(bus, problems...)
+	}
+	s.answer(done.Text)
+	done.Run = run
+	s.tally.add(run)
+	s.tally.planJSON = s.planFiles(req, run)
+	s.tally.commentURL = s.closeComment(ctx, comment, run, environments, event.PullRequest) + s.commentOutcome(ctx, p, req, run, event)
+	s.driftIssue(ctx, p, req, run, event)
+	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
+		code = max(code, s.fail(bus, err))
+	}
+	s.summarize(req, done, event, of)
+	return code
+}
+
+// doComment posts a plan from a file and writes where it is.
+func (s *step) doComment(ctx context.Context, p Process, req Request, event Event, bus *report.Bus) int {
+	code := exitOK
+	s.tally.result = report.RunPublished
+	err := s.commentFromFile(ctx, p, req, event)
+	if err != nil {
+		s.tally.result, code = report.RunFailed, s.fail(bus, err)
+	}
+	outputs := outputsOf(Result{}, s.tally)
+	if err == nil {
+		outputs = append(outputs, stepfile.Output{Name: "comment-url", Value: s.tally.commentURL})
+	}
+	if err := s.files().Outputs(outputs); err != nil {
+		return max(code, s.fail(bus, err))
+	}
+	return code
+}
+
+// rest ends a step that has nothing to do on its event, and says why.
+func (s *step) rest(why string) int {
+	s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + why})
+	s.tally.result = report.RunUnchanged
+	if err := s.files().Outputs(outputsOf(Result{}, s.tally)); err != nil {
+		return s.fail(report.Serial(newSink(s.log)), err)
+	}
+	return exitOK
+}
+
+// refuse ends a step that does nothing, as its inputs or its event cannot be right.
+func (s *step) refuse(err error) int {
+	bus := report.Serial(newSink(s.log))
+	code := s.fail(bus, err)
+	s.tally.result = report.RunFailed
+	if err := s.files().Outputs(outputsOf(Result{}, s.tally)); err != nil {
+		code = max(code, s.fail(bus, err))
+	}
+	return code
+}
+
+// fail says what is wrong and returns the exit code for it.
+func (s *step) fail(bus *report.Bus, err error) int {
+	s.raise(bus, problemsOf(err)...)
+	if usage := (*InputError)(nil); errors.As(err, &usage) {
+		return exitUsage
+	}
+	return exitFailed
+}
+
+// problemsOf says what is wrong as the log, the annotations and the summary do.
+func problemsOf(err error) []report.Problem {
+	if errors.Is(err, context.Canceled) {
+		return []report.Problem{{Severity: report.Error,
+			Message: "the run was cancelled; Receipts of what was done are published, and the next run goes on from there", Fix: "run the job again"}}
+	}
+	return report.Problems(err)
+}
+
+// raise logs problems and keeps them for the annotations.
+func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
+	for _, problem := range problems {
+		bus.Event(problem)
+	}
+	s.all.Problems = append(s.all.Problems, problems...)
+}
+
+// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1; the README's decision 6).
+func verdict(done Result, failOn FailOn) int {
+	if done.Run.Result == report.RunFailed || len(forbidden(done, failOn)) > 0 {
+		return exitFailed
+	}
+	return exitOK
+}
+
+// forbidden says why a Run that did not fail fails the step nevertheless.
+func forbidden(done Result, failOn FailOn) []report.Problem {
+	run := done.Run
+	var out []report.Problem
+	add := func(format string, values ...any) {
+		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see the input fail-on)"})
+	}
+	if run.Operation == string(Plan) {
+		if text := planForbidden(run, failOn); text != "" {
+			add("%s", text)
+		}
+		return out
+	}
+	stuck := unitsThat(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
+	switch waiting := report.Named(run, report.Waiting); {
+	case failOn.Waiting && run.Result == report.RunWaiting:
+		add("units that wait fail this step: %s", strings.Join(waiting, ", "))
+	case failOn.Stuck && len(stuck) > 0:
+		add("units that wait until a person releases them fail this step: %s", strings.Join(stuck, ", "))
+	}
+	if failOn.Drift && run.Result == report.RunDrifted {
+		add("units that have drifted fail this step: %s", strings.Join(report.Named(run, report.Drifted), ", "))
+	}
+	if failOn.Unpublished {
+		switch p := done.Publication; {
+		case run.Result == report.RunHeld:
+			add("documents were not applied, which fails this step")
+		case p.CandidateRef != "" && p.Status == "manual":
+			add("no pull request was opened for %s, which fails this step: open it by hand, or give the job what the log asks for", p.CandidateRef)
+		}
+	}
+	return out
+}
+
+// answer writes an answer of several lines to the log.
+func (s *step) answer(text string) {
+	for line := range strings.Lines(text) {
+		s.log.quote(strings.TrimRight(line, "\n"))
+	}
+	s.log.resume()
+}
+
+// summarize adds to the job summary. That this fails is worth a warning, never a failed deployment.
+func (s *step) summarize(req Request, done Result, event Event, of int) {
+	text := ""
+	if done.Promotion != nil {
+		text = done.Promotion.Summary
+	}
+	if req.Operation != Prepare && req.Operation != CheckCandidate && req.Operation != Get {
+		drawn, size := dependencyGraph(done.Run)
+		text += report.Summary(done.Run, report.SummaryOptions{
+			ServerURL: event.ServerURL, Repository: event.Repository, Graph: drawn, GraphSize: size,
+			Limit: max(1000, report.SummaryLimit/of-len(text)-1),
+		})
+	}
+	if done.Text != "" {
+		text += report.Answer(done.Text)
+	}
+	if text != "" {
+		text += "\n"
+	}
+	if err := s.files().Summary(text); err != nil {
+		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: err.Error()})
+	}
+}
+
+// files are those that the step leaves for later ones.
+func (s *step) files() stepfile.Step { return stepfile.Step{Getenv: s.gh.Getenv} }
+
+// silent hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
+type silent struct{ w io.Writer }
+
+func (s silent) Write(p []byte) (int, error) {
+	_, _ = s.w.Write(p)
+	return len(p), nil
+}

@@ -1,0 +1,54 @@
+package action
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Colours of Units in the graph of a run, which stand out on light and dark pages.
+const (
+	red    = "fill:#ffebe9,stroke:#cf222e,color:#1f2328"
+	green  = "fill:#dafbe1,stroke:#1a7f37,color:#1f2328"
+	yellow = "fill:#fff8c5,stroke:#9a6700,color:#1f2328"
+	blue   = "fill:#ddf4ff,stroke:#0969da,color:#1f2328"
+)
+
+var colours = map[report.Outcome]string{
+	report.Failed: red, report.Destroyed: red, report.Applied: green, report.Verified: green,
+	report.Waiting: yellow, report.Skipped: yellow,
+	report.Drifted: yellow, report.Planned: blue,
+}
+
+// dependencyGraph draws what a run was about as Mermaid text, producers first: the Units that are not as they were and their
+// neighbours, coloured by outcome. It returns how many Units that are; "" when none depends on another.
+func dependencyGraph(run report.Run) (text string, size int) {
+	outcomes, shown := map[string]report.Outcome{}, map[string]bool{}
+	for _, u := range run.Units {
+		outcomes[u.Unit] = u.Outcome
+	}
+	moves := func(unit string) bool { return colours[outcomes[unit]] != "" }
+	for _, u := range run.Units {
+		for _, producer := range u.Producers {
+			if moves(u.Unit) || moves(producer) {
+				shown[u.Unit], shown[producer] = true, true
+			}
+		}
+	}
+	g := &graph.Graph{}
+	for _, u := range run.Units {
+		if !shown[u.Unit] && !moves(u.Unit) {
+			continue
+		}
+		var producers []string
+		for _, producer := range u.Producers {
+			if moves(u.Unit) || moves(producer) {
+				producers = append(producers, producer)
+			}
+		}
+		g.Add(u.Unit, producers...)
+	}
+	if len(g.Edges()) == 0 {
+		return "", 0
+	}
+	return g.MermaidStyled(func(unit string) string { return colours[outcomes[unit]] }), len(g.Nodes())
+}

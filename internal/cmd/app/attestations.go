@@ -1,0 +1,150 @@
+package app
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+// Who signs images, and whose signature they need, the job says: neither a source that is built nor a registry can change it.
+const (
+	signVariable    = "GITOPSCTR_SIGN_IMAGES"
+	attestVariable  = "GITOPSCTR_ATTEST_IMAGES"
+	requireVariable = "GITOPSCTR_REQUIRE_SIGNED_IMAGES"
+)
+
+// attestations reads the variables. Keys are read when they are needed; dir is where relative paths begin.
+func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
+	o := attestation.Options{
+		Sign: s.Getenv(signVariable), Token: identityToken(s),
+		TrustedRoot: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")), Services: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
+		Builder: "https://github.com/gitopsctr/gitopsctr", Run: controller(s).WorkflowURL,
+		Key: func() (key, password []byte, err error) {
+			key, err = keyText(s, dir, s.Getenv(signVariable))
+			return key, []byte(s.Getenv("COSIGN_PASSWORD")), err
+		},
+	}
+	if workflow := s.Getenv("GITHUB_WORKFLOW_REF"); workflow != "" {
+		o.Builder = first(s.Getenv("GITHUB_SERVER_URL"), "https://github.com") + "/" + workflow
+	}
+	for _, what := range strings.FieldsFunc(s.Getenv(attestVariable), func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }) {
+		switch what {
+		case "sbom":
+			o.SBOM = true
+		case "provenance":
+			o.Provenance = true
+		default:
+			return nil, &engine.UsageError{Message: fmt.Sprintf("%s: %q is no statement about an image; write sbom, provenance, or both with a comma between", attestVariable, what)}
+		}
+	}
+	o.Require = requiredSigners(s, dir)
+	if o.Sign == "" && !o.SBOM && !o.Provenance && o.Require == nil {
+		return nil, nil
+	}
+	return attestation.New(o), nil
+}
+
+// requiredSigners are the public keys and the identities of which one must have signed an image, nil when none need.
+func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
+	var signers attestation.Signers
+	var keys []string
+	for _, who := range strings.Fields(s.Getenv(requireVariable)) {
+		if issuer, subject, ok := strings.Cut(who, "="); ok && strings.HasPrefix(issuer, "https://") {
+			signers.Identities = append(signers.Identities, attestation.Identity{Issuer: issuer, Subject: subject})
+		} else {
+			keys = append(keys, who)
+		}
+	}
+	if len(keys) == 0 && len(signers.Identities) == 0 {
+		return nil
+	}
+	if len(keys) > 0 {
+		signers.Keys = func() (all []byte, err error) {
+			for _, key := range keys {
+				text, err := keyText(s, dir, key)
+				if err != nil {
+					return nil, err
+				}
+				all = append(append(all, text...), '\n')
+			}
+			return all, nil
+		}
+	}
+	return &signers
+}
+
+// keyText is the key in a file, or with env://NAME in a variable, as cosign names them.
+func keyText(s *cli.IO, dir, where string) ([]byte, error) {
+	name, ok := strings.CutPrefix(where, "env://")
+	if !ok {
+		return os.ReadFile(within(dir, where))
+	}
+	text := s.Getenv(name)
+	if text == "" {
+		return nil, fmt.Errorf("the variable %s is empty", name)
+	}
+	return []byte(text), nil
+}
+
+func within(dir, path string) string {
+	if path == "" || filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(dir, path)
+}
+
+// toolEnvironment is what tools get of the environment: not what images are signed with.
+func toolEnvironment(s *cli.IO, allowed []string) []string {
+	private := []string{"COSIGN_PASSWORD", "SIGSTORE_ID_TOKEN"}
+	if name, ok := strings.CutPrefix(s.Getenv(signVariable), "env://"); ok {
+		private = append(private, name)
+	}
+	return slices.Clip(slices.DeleteFunc(driver.Environment(s.Environ, allowed...), func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return s.Getenv(signVariable) != "" && slices.Contains(private, name) && !slices.Contains(allowed, name)
+	}))
+}
+
+// identityToken asks for a token that says who the job is: that of the variable that all tools of Sigstore read, else that of the runner.
+func identityToken(s *cli.IO) func(context.Context) (string, error) {
+	return func(ctx context.Context) (string, error) {
+		if token := s.Getenv("SIGSTORE_ID_TOKEN"); token != "" {
+			return token, nil
+		}
+		address, bearer := s.Getenv("ACTIONS_ID_TOKEN_REQUEST_URL"), s.Getenv("ACTIONS_ID_TOKEN_REQUEST_TOKEN")
+		if address == "" || bearer == "" {
+			return "", errors.New("the job has no identity: neither SIGSTORE_ID_TOKEN nor the runner's token service is there")
+		}
+		ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+		defer cancel()
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address+"&audience=sigstore", nil)
+		if err != nil {
+			return "", errors.New("the runner's token service has no valid address")
+		}
+		request.Header.Set("Authorization", "Bearer "+bearer)
+		answer, err := http.DefaultClient.Do(request)
+		if err != nil {
+			return "", fmt.Errorf("ask the runner for the job's identity: %w", err)
+		}
+		defer func() { _ = answer.Body.Close() }()
+		var token struct{ Value string }
+		err = json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&token)
+		if answer.StatusCode != http.StatusOK || err != nil || token.Value == "" {
+			return "", fmt.Errorf("the runner's token service answered %s without a token", answer.Status)
+		}
+		return token.Value, nil
+	}
+}

@@ -1,0 +1,250 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
+	"github.com/gitopsctr/gitopsctr/internal/driver/s3frontend"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
+	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// grace is how long a tool has after a cancelled run's SIGINT before it is killed. The platform itself allows less than
+// ten seconds, and more for people on a terminal.
+const grace = 60 * time.Second
+
+// OpenEngine builds the concrete parts from the settings of one command.
+func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engine.Engine, done func() error, err error) {
+	parent := first(s.Getenv("RUNNER_TEMP"), os.TempDir())
+	left := sweepTemp(parent)
+	temp, remove, err := makeTemp(parent)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := driver.CheckAllowed(settings.DriverEnv); err != nil {
+		return nil, nil, errors.Join(&engine.UsageError{Message: "driver-env: " + err.Error()}, remove())
+	}
+	directory, err := s.Getwd()
+	if err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
+	repository := first(settings.Repository, s.Getenv("GITOPSCTR_REPOSITORY"), directory)
+	if !filepath.IsAbs(repository) {
+		repository = filepath.Join(directory, repository)
+	}
+	token := first(settings.Token, s.Getenv("GITOPSCTR_TOKEN"), s.Getenv("GH_TOKEN"), s.Getenv("GITHUB_TOKEN"))
+	policy, err := attestations(s, directory)
+	if err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
+	templateToken := first(settings.TemplateToken, s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
+	masker := driver.NewMasker(append(driver.SecretsFromEnv(s.Environ), token, templateToken)...)
+	e, err := engine.Open(ctx, engine.Config{
+		Repository: repository,
+		Directory:  directory,
+		Workspace:  s.Getenv("GITHUB_WORKSPACE"),
+		Temp:       temp,
+		Git: gitstate.Options{
+			RemoteName:  settings.Remote,
+			Credentials: credentials(s, token),
+			ElsewhereCredentials: gitstate.Credentials{
+				Token: templateToken, TokenURLs: []string{first(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
+				SSHKeyFile: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY"), SSHKeyPassphrase: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY_PASSPHRASE"),
+			},
+			Identity: identity(s, settings),
+			// Credential helpers of the user may want the forge's token; Git gets nothing else of what is withheld.
+			Environ: driver.Environment(s.Environ, "GITHUB_TOKEN", "GH_TOKEN", "GITHUB_ENTERPRISE_TOKEN",
+				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),
+		},
+		Drivers: drivers(s, settings, token, temp, masker, policy),
+		Images: attestation.Images{Policy: policy, Client: registry.New(registry.Options{
+			Env:    toolEnvironment(s, settings.DriverEnv),
+			Logins: registryLogins(s, token),
+			Mask:   masker,
+		})},
+		Sink:        settings.Sink,
+		Controller:  controller(s),
+		LeaseOwner:  leaseOwner(s).String(),
+		LockDir:     os.TempDir(),
+		StateDir:    stateDir(s),
+		WorkflowRun: workflowRun(s, token),
+		MaxParallel: settings.MaxParallel,
+		Stdin:       s.In,
+		Masker:      masker,
+		OpenForge:   pullRequestForge(s, token),
+		Consent:     settings.Consent,
+		Offline:     settings.Offline,
+		Warnings:    left,
+	})
+	if err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
+	return e, func() error { return errors.Join(e.Close(), remove()) }, nil
+}
+
+// drivers are the installed drivers; every kind without one is refused when it is to run.
+func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy) driver.Registry {
+	env := toolEnvironment(s, settings.DriverEnv)
+	return driver.NewRegistry(terraform.New(terraform.Options{
+		Env:              env,
+		Tool:             settings.Terraform,
+		TerraformVersion: settings.TerraformVersion,
+		TofuVersion:      settings.OpenTofuVersion,
+		Installer:        install.Releases{Dir: filepath.Join(temp, "tools")},
+		PluginCacheDir:   filepath.Join(temp, "plugins"),
+		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
+		Mask:             masker,
+	}), ociimages.New(ociimages.Options{
+		Env:          env,
+		Logins:       registryLogins(s, token),
+		PlanBuild:    settings.PlanBuild,
+		Timeouts:     driver.Timeouts{Grace: grace},
+		Mask:         masker,
+		Attestations: policy,
+	}), vitebundle.New(vitebundle.Options{
+		Env:          env,
+		Logins:       registryLogins(s, token),
+		PlanBuild:    settings.PlanBuild,
+		Timeouts:     driver.Timeouts{Grace: grace},
+		Mask:         masker,
+		Attestations: policy,
+	}), s3frontend.New(s3frontend.Options{
+		Env:         env,
+		Logins:      registryLogins(s, token),
+		EmptyBucket: s.Getenv("GITOPSCTR_EMPTY_BUCKETS") == "true",
+		Mask:        masker,
+	}), kubernetes.New(kubernetes.Options{
+		Program:       program(),
+		Env:           env,
+		Logins:        registryLogins(s, token),
+		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
+		Mask:          masker,
+	}))
+}
+
+// program is the path of this program, by which it starts itself again.
+func program() string {
+	path, err := os.Executable()
+	if err != nil {
+		return os.Args[0]
+	}
+	return path
+}
+
+// registryLogins lets the job's token push to the container registry of the forge that gave it, and to no other: GitHub's,
+// that of a GitHub Enterprise Server, and that of other forges, which is at the server's own address.
+func registryLogins(s *cli.IO, token string) []registry.Login {
+	const public = "https://github.com"
+	server := first(s.Getenv("GITHUB_SERVER_URL"), public)
+	u, err := url.Parse(first(s.Getenv("GITOPSCTR_TOKEN_URL"), server))
+	if token == "" || err != nil || u.Scheme != "https" {
+		return nil
+	}
+	hosts := []string{u.Host}
+	switch from, err := url.Parse(server); {
+	case u.Host == "github.com":
+		hosts = []string{"ghcr.io"}
+	case err == nil && from.Host == u.Host:
+		hosts = append(hosts, "containers."+u.Host)
+	}
+	var logins []registry.Login
+	for _, host := range hosts {
+		logins = append(logins, registry.Login{Registry: host, Source: "the job's token",
+			Username: first(s.Getenv("GITHUB_ACTOR"), "gitopsctr"), Password: token})
+	}
+	return logins
+}
+
+// credentials are sent to the server of the job, or to the one that GITOPSCTR_TOKEN_URL names, and nowhere else.
+func credentials(s *cli.IO, token string) gitstate.Credentials {
+	c := gitstate.Credentials{
+		SSHKeyFile:       s.Getenv("GITOPSCTR_SSH_KEY"),
+		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
+		GitFallback:      true,
+		Web: gitstate.WebSettings{
+			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
+			KeyFile:    s.Getenv("GIT_SSL_KEY"),
+			Unverified: s.Getenv("GIT_SSL_NO_VERIFY") != "",
+		},
+	}
+	for _, name := range []string{"GIT_SSH_COMMAND", "GIT_SSH"} {
+		if s.Getenv(name) != "" {
+			c.SSHVariables = append(c.SSHVariables, name)
+		}
+	}
+	if known := s.Getenv("GITOPSCTR_SSH_KNOWN_HOSTS"); known != "" {
+		c.KnownHostsFiles = []string{known}
+	}
+	if token != "" {
+		c.Token = token
+		c.TokenURLs = []string{tokenScopeOf(s).Below}
+	}
+	return c
+}
+
+// identity is the author of commits (chapter F, 6.1): an empty variable counts as unset.
+func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
+	return gitstate.Identity{
+		Name:  first(settings.AuthorName, s.Getenv("GITOPSCTR_GIT_AUTHOR_NAME")),
+		Email: first(settings.AuthorEmail, s.Getenv("GITOPSCTR_GIT_AUTHOR_EMAIL")),
+	}
+}
+
+// leaseOwner is what effect leases say of this process (chapter D, 6.2).
+func leaseOwner(s *cli.IO) lease.Owner {
+	host, err := os.Hostname()
+	if err != nil {
+		host = "unknown"
+	}
+	return lease.Owner{Run: s.Getenv("GITHUB_RUN_ID"), Attempt: s.Getenv("GITHUB_RUN_ATTEMPT"), Host: host, PID: os.Getpid()}
+}
+
+// stateDir is the user's directory for what outlives a run, "" when there is none.
+func stateDir(s *cli.IO) string {
+	if dir := s.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
+		return filepath.Join(dir, "gitopsctr")
+	}
+	if home := s.Getenv("HOME"); filepath.IsAbs(home) {
+		return filepath.Join(home, ".local", "state", "gitopsctr")
+	}
+	return ""
+}
+
+// controller is what Receipts say of this program (chapter A, section 7).
+func controller(s *cli.IO) runner.Controller {
+	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA")}
+	if id := s.Getenv("GITHUB_RUN_ID"); id != "" {
+		c.WorkflowURL = first(s.Getenv("GITHUB_SERVER_URL"),
+			"https://github.com") + "/" + s.Getenv("GITHUB_REPOSITORY") + "/actions/runs/" + id
+	}
+	c.By = first(s.Getenv("GITHUB_ACTOR"), s.Getenv("USER"), s.Getenv("LOGNAME"))
+	if c.By != "" && c.WorkflowURL != "" {
+		c.By += " in " + c.WorkflowURL
+	}
+	return c
+}
+
+// first returns the first value that is not empty.
+func first(values ...string) string {
+	for _, v := range values {
+		if v != "" {
+			return v
+		}
+	}
+	return ""
+}

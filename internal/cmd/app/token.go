@@ -1,0 +1,29 @@
+package app
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+)
+
+// tokenScopeOf says where the token of a process belongs.
+func tokenScopeOf(s *cli.IO) forge.TokenScope {
+	return forge.Scope(s.Getenv("GITHUB_SERVER_URL"), s.Getenv("GITHUB_API_URL"), s.Getenv("GITOPSCTR_TOKEN_URL"))
+}
+
+// workflowRun asks the server of the job about a run of its repository; nil outside of a workflow, without a token, and with one
+// of another forge.
+func workflowRun(s *cli.IO, token string) func(context.Context, int64, int) (forge.Run, error) {
+	repository, scope := s.Getenv("GITHUB_REPOSITORY"), tokenScopeOf(s)
+	if token == "" || repository == "" || s.Getenv("GITHUB_RUN_ID") == "" || !scope.Covers(scope.API, repository) {
+		return nil
+	}
+	return func(ctx context.Context, run int64, attempt int) (forge.Run, error) {
+		r, err := scope.Open(scope.API, repository, token)
+		if err != nil {
+			return forge.Run{}, err
+		}
+		return r.WorkflowRun(ctx, run, attempt)
+	}
+}

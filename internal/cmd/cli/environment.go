@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+// environmentVariable names the environment for commands that are given none.
+const environmentVariable = "GITOPSCTR_ENVIRONMENT"
+
+// environmentFlag adds --environment. Where it is not given, the variable stands in, and where a command needs one, the only
+// environment of the project.
+func environmentFlag(c *cobra.Command, p *string, usage string) {
+	usage = strings.ReplaceAll(usage, "(required)", "(default: $"+environmentVariable+", else the only one there is)")
+	c.Flags().StringVarP(p, "environment", "e", "", usage)
+}
+
+// environmentOfProcess takes the environment from the process where the command line names none.
+func (o *globalOptions) environmentOfProcess(c *cobra.Command) error {
+	f, all := c.Flags().Lookup("environment"), c.Flags().Lookup("all-environments")
+	if f == nil || f.Changed || f.Value.Type() != "string" || all != nil && all.Changed {
+		return nil
+	}
+	if name := o.io.Getenv(environmentVariable); name != "" {
+		return f.Value.Set(name)
+	}
+	return nil
+}
+
+// needsEnvironment marks that a command cannot do without an environment.
+const needsEnvironment = "needs-environment"
+
+// onlyEnvironment names the environment for a command that needs one and was given none, where the project has a single one.
+func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
+	f := c.Flags().Lookup("environment")
+	if f == nil || c.Annotations[needsEnvironment] == "" || f.Value.String() != "" {
+		return nil
+	}
+	names, err := e.EnvironmentNames()
+	if err != nil {
+		return err
+	}
+	if len(names) == 1 {
+		return f.Value.Set(names[0])
+	}
+	how := "say which environment: --environment NAME"
+	if c.Flags().Lookup("all-environments") != nil {
+		how += ", or --all-environments"
+	}
+	if len(names) == 0 {
+		if gone := e.AbandonedEnvironments(c.Context()); len(gone) > 0 {
+			return errors.Join(gone...)
+		}
+		return mistake(c, "there is no environment yet; create one: gitopsctr create environment --name NAME")
+	}
+	return mistake(c, how+"; there are "+wording.Some(names, 10))
+}

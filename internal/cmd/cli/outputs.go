@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+// printRevision prints a revision on standard output, nothing for "" and nothing beside a report for programs.
+func (o *globalOptions) printRevision(revision string) error {
+	if revision == "" || o.forPrograms() {
+		return nil
+	}
+	if _, err := fmt.Fprintln(o.io.Out, revision); err != nil && !readerGone(err) {
+		return err
+	}
+	return nil
+}
+
+// runForRevision runs what answers with a revision, and prints that.
+func (o *globalOptions) runForRevision(c *cobra.Command, work func(ctx context.Context, e *engine.Engine) (string, error)) error {
+	return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+		revision, err := work(ctx, e)
+		if err == nil {
+			err = o.printRevision(revision)
+		}
+		return engine.Outcome{}, err
+	})
+}
+
+// writeOutputs appends the outputs of chapters B (1) and D (3.3) to the file that GITHUB_OUTPUT names, if any.
+func (o *globalOptions) writeOutputs(out engine.Outcome) error {
+	outputs := out.Published()
+	add := func(name, value string) { outputs = append(outputs, stepfile.Output{Name: name, Value: value}) }
+	if out.Revision != "" {
+		add("active", "true")
+		add("desired_revision", out.Revision)
+	}
+	if out.Reconciled != nil {
+		add("reconciled", fmt.Sprint(*out.Reconciled))
+	}
+	return stepfile.Step{Getenv: o.io.Getenv}.Outputs(outputs)
+}

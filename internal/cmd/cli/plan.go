@@ -1,0 +1,102 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func newPlan(o *globalOptions) *cobra.Command {
+	var r engine.PlanRequest
+	var markdown string
+	var dependencies, exitCode bool
+	c := &cobra.Command{
+		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
+		Short: "Show what applying the documents and converging would change; change nothing",
+		Long: `Plan builds the desired state from the documents in memory and asks the driver of every Unit that would run what it would
+do, producers first. No ref is written, no state is locked and nothing is changed.
+
+A Unit that reads an output of a Unit that is to run first is planned with the value that the producer's plan shows. Where
+that plan does not know the value, the Unit is planned with the value that was recorded last, its plan is called approximate and
+the report names the value; without a last value it is not planned. A dryFallback is used instead where the author wrote one,
+and the report says so.
+
+Without -f the environment's own documents are planned, as HEAD has them. The plan goes to standard output, progress to standard error.
+
+With --candidate the plan is of the desired state that a commit proposes, as a pull request into the desired branch does: what its
+merge and the converge after it would change.`,
+		Example: `  gitopsctr plan
+  gitopsctr plan -e dev --unit app --exit-code
+  gitopsctr plan -e dev --source-revision v1.4.0 --markdown plan.md
+  gitopsctr plan -e prod --candidate gitopsctr/candidates/prod/c14473b99fe3`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := require(c, "environment"); err != nil {
+				return err
+			}
+			if err := documentsGiven(c, r.ApplyRequest, false); err != nil {
+				return err
+			}
+			r.WithoutDependencies = !dependencies
+			r.Units = unitNames(r.Units)
+			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
+			different := false
+			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+				if r.Candidate == "" {
+					r.SourceRevision = e.DefaultRevision(ctx, r.ApplyRequest)
+				}
+				outcome, err := e.Plan(ctx, r)
+				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
+				if markdown != "" && outcome.Run.Operation != "" {
+					err = errors.Join(err, o.writeMarkdown(markdown, outcome.Run))
+				}
+				return outcome, err
+			})
+			if err == nil && exitCode && different {
+				return &exitError{ExitDifferent}
+			}
+			return err
+		},
+	}
+	targetFlags(c, &r.Target, true)
+	inputFlags(c, &r.ApplyRequest)
+	f := c.Flags()
+	f.StringArrayVar(&r.Units, "unit", nil, "only this Unit and its producers (repeatable)")
+	f.BoolVar(&dependencies, "with-dependencies", true,
+		"plan the producers of the --unit or --partition Units too, as far as they are not clean")
+	f.BoolVar(&r.Static, "documents-only", false, "run no driver: only resolve and compare documents")
+	f.BoolVar(&o.planBuild, "build", false, "build the images that are not published yet, and publish nothing")
+	f.StringVar(&r.ReportDir, "report", "", "directory for each Unit's plan.txt and plan.tfplan (they may hold values in clear)")
+	f.StringVar(&markdown, "markdown", "", "file to write the plan to as a pull-request comment shows it")
+	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when something would change, or a Unit waits", ExitDifferent))
+	f.StringVar(&r.Candidate, "candidate", "",
+		"commit or branch that proposes a desired state behind a change gate: plan that, not documents")
+	c.MarkFlagsMutuallyExclusive("unit", "partition")
+	for _, name := range []string{"file", "authored", "source-revision", "partition"} {
+		c.MarkFlagsMutuallyExclusive("candidate", name)
+	}
+	o.driverFlags(c)
+	return c
+}
+
+// writeMarkdown writes the plan as a comment into a file.
+func (o *globalOptions) writeMarkdown(name string, run report.Run) error {
+	if !filepath.IsAbs(name) {
+		dir, err := o.io.Getwd()
+		if err != nil {
+			return err
+		}
+		name = filepath.Join(dir, name)
+	}
+	text := report.Comment(run, report.CommentOptions{})
+	if err := outfile.Write(name, []byte(text), 0o600, o.io.Getenv("GITHUB_WORKSPACE")); err != nil {
+		return fmt.Errorf("write the plan as Markdown: %w", err)
+	}
+	return nil
+}

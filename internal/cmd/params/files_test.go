@@ -1,0 +1,138 @@
+package params_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+)
+
+var update = flag.Bool("update", false, "write action.yml and docs/action.md anew from the table")
+
+// TestFilesAreCurrent compares action.yml and docs/action.md with the table.
+//
+//	go test ./internal/cmd/params -run TestFilesAreCurrent -update
+func TestFilesAreCurrent(t *testing.T) {
+	t.Parallel()
+	for path, made := range map[string]func(old string) string{"../../../action.yml": actionFile, "../../../docs/action.md": page} {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := made(string(data))
+		if *update {
+			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			continue
+		}
+		if diff := cmp.Diff(want, string(data)); diff != "" {
+			t.Errorf("%s is not current; run: go test ./internal/cmd/params -run TestFilesAreCurrent -update\n(-want +got):\n%s", path, diff)
+		}
+	}
+}
+
+// actionFile puts the table between what action.yml has before its inputs and from its runs on.
+func actionFile(old string) string {
+	head, _, _ := strings.Cut(old, "inputs:\n")
+	_, tail, _ := strings.Cut(old, "\nruns:\n")
+	b := &strings.Builder{}
+	b.WriteString(head + "inputs:\n")
+	for _, in := range params.Inputs {
+		fmt.Fprintf(b, "  %s:\n%s    default: %s\n", in.Name, description(in.Text), quoted(in.Default))
+	}
+	b.WriteString("\noutputs:\n")
+	for _, out := range params.Outputs {
+		fmt.Fprintf(b, "  %s:\n%s", out.Name, description(out.Text))
+	}
+	return b.String() + "\nruns:\n" + tail
+}
+
+func quoted(value string) string {
+	if value == "" || value == "true" || value == "false" {
+		return `"` + value + `"`
+	}
+	return value
+}
+
+// description is a text as a folded scalar, which may hold everything.
+func description(text string) string {
+	b := &strings.Builder{}
+	b.WriteString("    description: >-\n")
+	line := "     "
+	for word := range strings.FieldsSeq(text) {
+		if len(line)+1+len(word) > 120 {
+			b.WriteString(line + "\n")
+			line = "     "
+		}
+		line += " " + word
+	}
+	return b.String() + line + "\n"
+}
+
+const mark = "<!-- From here on made of internal/cmd/params by its test. -->\n"
+
+// page puts the tables behind what people wrote in the page.
+func page(old string) string {
+	head, _, _ := strings.Cut(old, mark)
+	b := &strings.Builder{}
+	b.WriteString(head + mark + "\n## Inputs and flags\n\n| input | flag | default | operations | meaning |\n| --- | --- | --- | --- | --- |\n")
+	for _, in := range params.Inputs {
+		flagName := in.FlagName()
+		if flagName != "" {
+			flagName = "`--" + flagName + "`"
+		}
+		value := in.Default
+		if value != "" {
+			value = "`" + value + "`"
+		}
+		fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", in.Name, flagName, value, users(in), in.Text)
+	}
+	b.WriteString("\n## Outputs\n\n| output | meaning |\n| --- | --- |\n")
+	for _, out := range params.Outputs {
+		fmt.Fprintf(b, "| `%s` | %s |\n", out.Name, out.Text)
+	}
+	return b.String()
+}
+
+func users(in params.Input) string {
+	if len(in.Users) == len(params.Operations) {
+		return "all"
+	}
+	var names []string
+	for _, op := range params.Operations {
+		if slices.Contains(in.Users, op) {
+			names = append(names, string(op))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// TestNamesAreDeclaredOnce: a name is one input, one output.
+func TestNamesAreDeclaredOnce(t *testing.T) {
+	t.Parallel()
+	inputs, outputs := map[string]bool{}, map[string]bool{}
+	for _, in := range params.Inputs {
+		if inputs[in.Name] || in.Text == "" {
+			t.Errorf("input %s is declared twice, or has no text", in.Name)
+		}
+		inputs[in.Name] = true
+	}
+	for _, out := range params.Outputs {
+		if outputs[out.Name] || out.Text == "" {
+			t.Errorf("output %s is declared twice, or has no text", out.Name)
+		}
+		outputs[out.Name] = true
+	}
+	for _, names := range params.Undeclared {
+		if outputs[names[0]] || !outputs[names[1]] {
+			t.Errorf("the older name %v does not stand for one output", names)
+		}
+	}
+}

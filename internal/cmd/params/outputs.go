@@ -1,0 +1,32 @@
+package params
+
+// Outputs are the outputs that action.yml declares, in its order. The keys of chapter F, 8.4, with underscores, are written as
+// well, and so are the older names in Undeclared.
+var Outputs = []Output{
+	{"result", "How the step ended, the worst of its operations. One of unchanged, clean, planned, published, proposed, stale, held, waiting, drifted, failed."},
+	{"reconciled", "\"true\" when the step moved a branch, ran a driver that changed something or deleted a Unit, else \"false\"; also when it failed in the end."},
+	{"desired-revision", "Commit of the desired branch that the step ended with."},
+	{"observed-revision", "Commit of the observed branch that the step ended with."},
+	{"changed-units", "JSON list of the Units that the step changed, proposes to change, or that its plan would change."},
+	{"waiting-units", "JSON list of the Units that wait."},
+	{"failed-units", "JSON list of the Units that failed."},
+	{"drifted-units", "JSON list of the Units that have drifted."},
+	{"drivers-ran", "JSON list of the Units whose driver ran, in order."},
+	{"change-revision", "Commit that was published or proposed."},
+	{"target-ref", "Desired branch that the change is for."},
+	{"candidate-ref", "Branch of the proposed change; empty when it was published directly."},
+	{"change-status", "One of published, created, existing, manual."},
+	{"change-url", "Address of the pull request, or empty."},
+	{"candidate-revision", "From promote, the proposed commit; empty when it was published directly."},
+	{"source-desired-revision", "From promote, the commit of the source environment's desired branch."},
+	{"active", "From prepare, \"true\" when the environment has a desired state, else \"false\"."},
+	{"matrix", "From prepare with shards, a matrix for jobs that each converge the row's units."},
+	{"destroys", "From plan, how many resources it would destroy or replace, and Units it would delete."},
+	{"changes", "From plan and converge, a JSON object with how many resources are changed, by action: create, update, replace, destroy, forget, move and import."},
+	{"plan-json", "From plan and verify with a report directory, the path of the whole result as JSON, relative to the workspace."},
+	{"json", "From status and get, the answer as JSON on one line, up to 900 kB."},
+	{"comment-url", "From plan, the address of the comment on the pull request; empty when there is none."},
+}
+
+// Undeclared are older names of outputs, and the names that they are written as well under: the old one first.
+var Undeclared = [][2]string{{"waiting", "waiting-units"}, {"failed", "failed-units"}, {"drifted", "drifted-units"}}

@@ -1,0 +1,104 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// acquire puts the content into the StackTemplates of the request that are taken from elsewhere (chapter E, 4.3). It is done once a
+// run, so that all of the run sees the same. Nothing of an address but the repository's identity is recorded or told.
+func (a *Intake) acquire(ctx context.Context, p *environment.View) error {
+	roots, err := p.State.Roots()
+	if err != nil {
+		return err
+	}
+	var faults []error
+	var kept []desired.TemplateInput
+	for _, t := range a.Documents.Templates {
+		from, current := t.Spec.Get("source"), roots["StackTemplate "+t.Name]
+		switch {
+		case from == nil:
+		case from.Has("fromGit"):
+			err = a.takeFromGit(ctx, &t, from.Get("fromGit"), current)
+		case a.Promoting != nil:
+			err = a.fromPromotion(&t, from.Get("fromPromotion"))
+		case t.Implied && current != nil:
+			continue // it stays as it was promoted
+		default:
+			err = &document.Error{File: t.File, Line: from.Line, Column: from.Column, Pointer: "/spec/source/fromPromotion",
+				Message: "a template is taken from a promotion only by promote",
+				Fix:     "run gitopsctr promote, or apply the Stack alone once the template was promoted"}
+		}
+		faults = append(faults, err)
+		kept = append(kept, t)
+	}
+	if err := errors.Join(faults...); err != nil {
+		return err
+	}
+	a.Documents.Templates = kept
+	return nil
+}
+
+// takeAgain takes a template as the environment has it.
+func takeAgain(t *desired.TemplateInput, current *observed.Root) {
+	from := current.Spec.Get("acquisition")
+	t.Spec, t.DocumentDigest = current.Spec, from.Get("documentDigest").Str()
+	t.Acquired = &desired.Acquisition{File: current.Path, Requested: from.Get("requestedSource"),
+		Resolved: from.Get("resolvedSource"), Context: current.Spec.Get("sourceContext")}
+}
+
+// readDocument reads a regular file of a commit; links are not followed (chapter E, 4.3).
+func readDocument(commit *gitstate.Snapshot, path string) ([]byte, error) {
+	info, err := commit.Lstat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, errors.New("the file does not exist")
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, errors.New("is no regular file")
+	}
+	if err := document.CheckSize(path, info.Size()); err != nil {
+		return nil, err
+	}
+	return commit.ReadFile(path)
+}
+
+// inlineTemplate reads a template that was taken from elsewhere: it has to hold its content itself, and to have the name that was
+// asked for.
+func inlineTemplate(file string, data []byte, name string) (*resource.AuthoredStackTemplate, error) {
+	template, err := resource.DecodeAuthoredStackTemplate(file, data)
+	switch {
+	case err != nil:
+		return nil, err
+	case template.Name != name:
+		return nil, &document.Error{File: file, Pointer: "/metadata/name",
+			Message: fmt.Sprintf("is %q, but the template that takes it is %q", template.Name, name), Fix: "give both the same name"}
+	case template.Spec.Has("source"):
+		return nil, &document.Error{File: file, Pointer: "/spec/source",
+			Message: "the template is taken from a further place", Fix: "name that place itself"}
+	}
+	return template, nil
+}
+
+// fromPromotion takes the template of a promoted Stack, as it stands in the promoted state.
+func (a *Intake) fromPromotion(t *desired.TemplateInput, from *document.Node) error {
+	name := from.Get("stack").Str()
+	taken, err := a.Promoting.From.Template(name, t.Name)
+	if err != nil {
+		at := from.Get("stack")
+		return &document.Error{File: t.File, Line: at.Line, Column: at.Column, Pointer: "/spec/source/fromPromotion/stack",
+			Message: err.Error(), Fix: "name a Stack of the promoted environment whose template has the same name"}
+	}
+	t.Spec, t.DocumentDigest, t.Acquired = taken.Spec, taken.DocumentDigest, taken.Acquired
+	return nil
+}

@@ -1,0 +1,175 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A gitTemplate is a template on its way from a commit of a Git repository (chapter E, 4).
+type gitTemplate struct {
+	*Intake
+	input   *desired.TemplateInput
+	from    *document.Node // spec.source.fromGit
+	current *observed.Root // nil for a new template
+
+	identity  string         // of the repository, "." for that of the Project
+	requested *document.Node // the source as it is recorded
+	same      bool           // the current template was asked for in the same way
+	at        string         // the commit of the current template, "" for a new one
+	known     []string       // at, when it is a commit of this repository
+}
+
+// takeFromGit takes a template from a commit of a Git repository. One that cannot be read again stays as it is where nobody asked for it.
+func (a *Intake) takeFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
+	g := &gitTemplate{Intake: a, input: t, from: from, current: current}
+	if err := g.identify(); err != nil {
+		return err
+	}
+	if a.Request.Stranger != "" && g.identity != "." {
+		if g.same {
+			takeAgain(t, current)
+			return nil
+		}
+		return g.fault("repository", "another repository is not read for a stranger's code: "+a.Request.Stranger,
+			"the plan of somebody who may push to this repository reads it")
+	}
+	commit, err := g.commit(ctx)
+	var unreachable *gitstate.FetchError
+	if errors.As(err, &unreachable) && t.Implied && g.same && ctx.Err() == nil {
+		a.Emit(report.Problem{Severity: report.Warning,
+			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
+			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
+				report.Abbreviate(g.at), unreachable)})
+		takeAgain(t, current)
+		return nil
+	}
+	if err != nil {
+		return g.unreadable(err)
+	}
+	return g.take(commit)
+}
+
+// fault is an error at a field of the source.
+func (g *gitTemplate) fault(field, message, fix string) error {
+	at := g.from.Get(field)
+	if at.IsNull() {
+		at = g.from
+	}
+	return &document.Error{File: g.input.File, Line: at.Line, Column: at.Column, Pointer: "/spec/source/fromGit/" + field,
+		Message: message, Fix: fix}
+}
+
+// identify finds out which repository is meant, and what is known of it.
+func (g *gitTemplate) identify() (err error) {
+	if g.identity, err = g.Store.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
+		return g.fault("repository", err.Error(), "")
+	}
+	digest := g.from.Get("documentDigest")
+	if digest == nil {
+		digest = document.NewNull()
+	}
+	g.requested = document.NewMap(document.NewField("fromGit", document.NewMap(
+		document.NewField("repository", document.NewString(g.identity)),
+		document.NewField("revision", document.NewString(g.from.Get("revision").Str())),
+		document.NewField("path", document.NewString(g.from.Get("path").Str())),
+		document.NewField("documentDigest", digest))))
+	if g.current == nil {
+		return nil
+	}
+	g.same = document.Equal(g.current.Spec.Path("acquisition", "requestedSource"), g.requested)
+	g.at = g.current.Spec.Path("sourceContext", "revision").Str()
+	if g.current.Spec.Path("sourceContext", "repository").Str() == g.identity {
+		g.known = append(g.known, g.at)
+	}
+	return nil
+}
+
+// commit opens the commit that the source names now, or the one that a candidate which is made again took.
+func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
+	repository, err := g.Store.Elsewhere(ctx, g.from.Get("repository").Str())
+	if err != nil {
+		return nil, g.fault("repository", err.Error(), "")
+	}
+	g.Masker.Add(repository.Secrets()...)
+	revision, err := repository.Resolve(ctx, g.from.Get("revision").Str())
+	if err != nil {
+		return nil, err
+	}
+	commit, err := repository.Commit(ctx, revision, g.known...)
+	if then := g.proposedRevision(ctx, g.input.Name, g.requested, revision); err == nil && then != "" {
+		return repository.Commit(ctx, then, g.known...)
+	}
+	return commit, err
+}
+
+// unreadable says why a commit cannot be had, at the field that is to be corrected.
+func (g *gitTemplate) unreadable(err error) error {
+	var placed *document.Error
+	var missing *gitstate.MissingRevisionError
+	var unreachable *gitstate.FetchError
+	switch {
+	case errors.As(err, &placed):
+		return err
+	case errors.As(err, &missing):
+		return g.fault("revision", missing.Error(), "")
+	case errors.As(err, &unreachable) && slices.Contains([]gitstate.Kind{gitstate.Auth, gitstate.Denied, gitstate.NotFound}, unreachable.Kind):
+		return g.fault("repository", "cannot be read: "+unreachable.Error(),
+			"a repository that needs a token of its own gets it by GITOPSCTR_TEMPLATE_TOKEN (the input template-token)")
+	}
+	return g.fault("repository", "cannot be read: "+err.Error(), "")
+}
+
+// take makes the document of a commit the template.
+func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
+	t, path, revision := g.input, g.from.Get("path").Str(), commit.Revision()
+	shown := fmt.Sprintf("%s@%s:%s", g.identity, report.Abbreviate(revision), path)
+	data, err := readDocument(commit, path)
+	if err != nil {
+		return g.fault("path", fmt.Sprintf("%s: %v", shown, err), "name a StackTemplate document of that commit")
+	}
+	found := resource.ContentHash(data)
+	if digest := g.from.Get("documentDigest"); !digest.IsNull() && digest.Str() != found {
+		return g.fault("documentDigest",
+			fmt.Sprintf("%s has the digest %s, not this one: it is another document than was asked for", shown, found),
+			"look at what changed, and write its digest if that is meant")
+	}
+	template, err := inlineTemplate(shown, data, t.Name)
+	if err != nil {
+		return err
+	}
+	t.Spec, t.DocumentDigest = template.Spec, found
+	context := document.NewMap(document.NewField("repository", document.NewString(g.identity)),
+		document.NewField("revision", document.NewString(revision)))
+	t.Acquired = &desired.Acquisition{File: shown, Requested: g.requested, Context: context,
+		Resolved: document.NewMap(document.NewField("fromGit", context.With("path", document.NewString(path))))}
+	was := ""
+	if g.same && g.at != revision {
+		was = ", which was at " + report.Abbreviate(g.at)
+	}
+	g.Emit(report.Note{Word: "TEMPLATE",
+		Text: fmt.Sprintf("%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was)})
+	return nil
+}
+
+// proposedRevision is the commit that a candidate took a template from which is made again, when the branch has moved on from it
+// since; "" for none.
+func (a *Intake) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
+	root := a.Proposed[name]
+	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), requested) {
+		return ""
+	}
+	then := root.Spec.Path("acquisition", "resolvedSource", "fromGit", "revision").Str()
+	if within, err := a.Store.IsAncestor(ctx, then, now); err != nil || !within {
+		return ""
+	}
+	return then
+}

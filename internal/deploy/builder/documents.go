@@ -1,0 +1,227 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Documents are the explicit documents of one apply and the tree that their sources are hashed over. They are read once: a
+// run that applies again, as new evidence arrives, works on the same ones.
+type Documents struct {
+	// Declarations are all Units to apply: Units, and what Stacks come to once they are projected.
+	Declarations []desired.Declaration
+	// Given are the names of the declarations, Producers the Units that each of them reads from.
+	Given     map[string]bool
+	Producers map[string][]string
+	// Units, Templates and Stacks are the documents as they were read.
+	Units     []desired.Declaration
+	Templates []desired.TemplateInput
+	Stacks    []desired.StackInput
+	// Revision is the commit of the source, "" for the worktree.
+	Revision string
+	// Index is what inputs of Units are selected from: the source, with the explicit documents in the place of those that it has.
+	Index *source.Index
+	// Snapshot is the source as it is in the commit, documents included; nil without a revision. tree is it made ready for
+	// questions, nil before somebody has one.
+	Snapshot source.Tree
+	tree     *source.Index
+	treeOnce sync.Once
+	treeErr  error
+	// Source is the same as documents are read from it, with links followed; nil as Snapshot is.
+	Source *authored.Tree
+	// context is the configuration that Stacks are projected in, without a promotion; nil without Stacks and templates.
+	context *stack.Context
+}
+
+// NoDocuments are those of a run without any.
+func NoDocuments() *Documents {
+	in := &Documents{}
+	in.Set(nil)
+	return in
+}
+
+// Empty tells that nothing is applied.
+func (in *Documents) Empty() bool { return len(in.Units)+len(in.Templates)+len(in.Stacks) == 0 }
+
+// ErrNoDocuments refuses paths without documents: they are more likely wrong than meant.
+var ErrNoDocuments = errors.New("no documents: the given paths hold none; an empty set is accepted only with --partition, whose members it then removes")
+
+// Read selects and reads the documents of a request (chapter B, section 2). It returns ErrNoDocuments, or an *authored.SelectionError, for
+// paths that select nothing.
+func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Documents, error) {
+	in := &Documents{}
+	var tree source.Tree
+	documents := authored.Selection{Root: r.Root, Directory: r.Directory, Files: q.Files, Own: q.Authored,
+		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.tellSkipped}
+	if q.SourceRevision == "" {
+		live, err := r.Worktree(ctx)
+		if err != nil {
+			return nil, err
+		}
+		tree, documents.Tree = live, r.Work
+	} else {
+		revision, err := r.Store.Resolve(ctx, q.SourceRevision)
+		if err != nil {
+			return nil, err
+		}
+		snapshot, err := r.Store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			return nil, err
+		}
+		in.Revision, tree = revision, source.OfCommit(snapshot)
+		documents.Tree, documents.Committed = authored.Follow(snapshot).Of(r.Work.Home()), true
+	}
+	documentsRead, ownOnly, err := authored.Read(documents, r.Stdin, admit)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range documentsRead {
+		switch {
+		case d.template != nil:
+			in.Templates = append(in.Templates, *d.template)
+		case d.stack != nil:
+			in.Stacks = append(in.Stacks, *d.stack)
+		default:
+			in.Units = append(in.Units, d.unit)
+		}
+	}
+	if q.Authored {
+		if err := in.takeOwnTemplates(documents.Tree, s); err != nil {
+			return nil, err
+		}
+	}
+	if in.Empty() && q.Partition == "" && !ownOnly {
+		return nil, ErrNoDocuments
+	}
+	if in.Revision != "" {
+		in.Snapshot, in.Source = tree, documents.Tree
+	}
+	if len(in.Templates)+len(in.Stacks) > 0 {
+		if in.context, err = projectionContext(documents.Tree, s); err != nil {
+			return nil, err
+		}
+	}
+	in.Set(in.Units)
+	in.Index, err = source.NewIndex(OverlaySource(tree, documents.Tree, s, in.Units))
+	return in, err
+}
+
+// Files are the files of all documents of the request, in order, each once.
+func (in *Documents) Files() []string {
+	var out []string
+	seen := map[string]bool{}
+	add := func(file string) {
+		if !seen[file] {
+			out = append(out, file)
+		}
+		seen[file] = true
+	}
+	for i := range in.Units {
+		add(in.Units[i].File)
+	}
+	for i := range in.Templates {
+		add(in.Templates[i].File)
+	}
+	for i := range in.Stacks {
+		add(in.Stacks[i].File)
+	}
+	return out
+}
+
+// FirstDesired is the file of the first document that is in desired form, "" when all are authored.
+func (in *Documents) FirstDesired() string {
+	for _, d := range in.Units {
+		if d.Unit == nil {
+			return d.File
+		}
+	}
+	for _, t := range in.Templates {
+		if t.Canonical {
+			return t.File
+		}
+	}
+	for _, s := range in.Stacks {
+		if s.Canonical {
+			return s.File
+		}
+	}
+	return ""
+}
+
+// Set makes these the documents.
+func (in *Documents) Set(documents []desired.Declaration) {
+	in.Declarations = documents
+	in.Producers, in.Given = make(map[string][]string, len(documents)), make(map[string]bool, len(documents))
+	producers := make([][]string, len(documents))
+	parallel.Each(len(documents), func(i int) {
+		if u := documents[i].Unit; u != nil {
+			producers[i] = desired.Producers(u)
+		}
+	})
+	for i := range documents {
+		name := documents[i].Name()
+		in.Given[name] = true
+		if documents[i].Unit != nil {
+			in.Producers[name] = producers[i]
+		}
+	}
+}
+
+// openTree makes the run's source ready for questions.
+func (in *Documents) openTree() error {
+	in.treeOnce.Do(func() { in.tree, in.treeErr = source.NewIndex(in.Snapshot) })
+	return in.treeErr
+}
+
+// requested is one document of a request.
+type requested struct {
+	unit     desired.Declaration
+	template *desired.TemplateInput
+	stack    *desired.StackInput
+}
+
+// admit turns a decoded document into an input of apply: an authored Unit, or a desired one when it carries a UID; a Stack or a
+// StackTemplate, of which a desired one is taken for what its author wrote (chapter E, 2.3).
+func admit(file string, n *document.Node, data []byte) (requested, error) {
+	kind, metadata := n.Get("kind").Str(), n.Get("metadata")
+	api := n.Get("apiVersion").Str()
+	switch {
+	case api == resource.CoreAPI && kind == "StackTemplate":
+		t, err := templateInput(file, n, data)
+		return requested{template: t}, err
+	case api == resource.CoreAPI && kind == "Stack":
+		s, err := stackInput(file, n, data)
+		return requested{stack: s}, err
+	case api != resource.UnitAPI:
+		line, column := n.Locate("/kind")
+		return requested{}, &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
+			Message: fmt.Sprintf("apply takes Units, Stacks and StackTemplates, not %s", strings.Trim(api+" "+kind, " ")),
+			Fix:     "apply the units directory, not the directory of the environment"}
+	case metadata.Has("uid"):
+		u, err := resource.UnitFromNode(file, n)
+		return requested{unit: desired.Declaration{File: file, Node: n, Canonical: u}}, err
+	}
+	u, err := resource.AuthoredUnitFromNode(file, n)
+	return requested{unit: desired.Declaration{File: file, Node: n, Unit: u}}, err
+}
+
+// tellSkipped tells which files among documents are none.
+func (r *Reader) tellSkipped(dir string, skipped []string) {
+	if text := validation.Skipped(dir, skipped); text != "" {
+		r.Emit(report.Note{Word: "SKIP", Text: dir + ": " + text})
+	}
+}

@@ -1,0 +1,269 @@
+package builder
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A run that was queued, delayed or started again may come to its turn when a newer commit has been applied. What it was asked
+// to apply is in the history of that commit: to apply it would roll the environment back, and nobody would have decided that.
+//
+// What is applied, a Unit's source revision tells only when the files of its source changed. So commits that an apply
+// publishes itself say from which commit their documents are, in trailers (candidates do not: their messages identify them):
+//
+//	Source-Revision: what this commit applied
+//	Newest-Source-Revision: what an earlier one applied, when that is newer (other Units are from there)
+
+// An OlderError tells that what a run was to apply is older than what is applied. It is no failure: the run stops.
+type OlderError struct {
+	Ref string
+	// Unit is one that would be taken back, "" when the whole promotion is older.
+	Unit string
+	// Ours is the commit that this run applies, Theirs the newer one.
+	Ours, Theirs string
+	// Flag is how it is done on purpose.
+	Flag string
+}
+
+func (e *OlderError) Error() string {
+	what := "what " + e.Ref + " holds"
+	if e.Unit != "" {
+		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
+	}
+	return fmt.Sprintf("commit %s is older than what is applied: %s is that of the newer commit %s; nothing was changed; "+
+		"to go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), e.Flag)
+}
+
+// Older is what a run goes back behind on purpose, and what its commit has to say of that.
+type Older struct {
+	checked bool
+	// than is the newer commit that is replaced on purpose, "" when this run applies nothing older.
+	Than, Why string
+	// newest is the newest applied commit when it is not this run's own.
+	Newest string
+}
+
+// CheckOlder refuses a candidate that takes Units back to what they were in a commit before the one that they are from, unless
+// that was asked for. It is made once a run, at the state from before the run; what others apply meanwhile, CheckSuperseded
+// finds. A nil candidate is one that could not be built.
+func (a *Intake) CheckOlder(ctx context.Context, p *environment.View, c *desired.Candidate) error {
+	if a.Older.checked || a.Documents.Revision == "" || p.Desired.Revision() == "" {
+		return nil
+	}
+	stale, err := a.findNewer(ctx, p, c)
+	if err != nil {
+		return err
+	}
+	a.Older.checked = true
+	if stale == nil {
+		return nil
+	}
+	switch forced, err := a.forcedBack(ctx); {
+	case err != nil:
+		return err
+	case forced:
+		a.Older.Why = "the push forced " + a.Request.ForcedBranch + " back to it"
+	case a.Request.AllowOlderSource:
+		a.Older.Why = "--allow-older-source"
+	default:
+		return stale
+	}
+	a.Older.Than = stale.Theirs
+	a.Emit(report.Note{Word: "OLDER", Text: a.OlderText()})
+	return nil
+}
+
+// OlderText says what is done on purpose; "" when nothing is.
+func (a *Intake) OlderText() string {
+	if a.Older.Than == "" {
+		return ""
+	}
+	return fmt.Sprintf("commit %s is applied on purpose (%s) although the newer commit %s was applied before",
+		report.Abbreviate(a.Documents.Revision), a.Older.Why, report.Abbreviate(a.Older.Than))
+}
+
+// forcedBack tells whether the push that started this run set its branch back to the source commit, and the branch is still
+// there: a run of it that comes late is as old as any other.
+func (a *Intake) forcedBack(ctx context.Context) (bool, error) {
+	if a.Request.ForcedBranch == "" {
+		return false, nil
+	}
+	head, _, err := a.Store.Head(ctx, a.Request.ForcedBranch)
+	return head == a.Documents.Revision, err
+}
+
+// findNewer finds a Unit that the candidate changes and that is from a newer commit, nil when there is none.
+func (a *Intake) findNewer(ctx context.Context, p *environment.View, c *desired.Candidate) (*OlderError, error) {
+	stale := &OlderError{Ref: a.Scope.Refs.Desired, Ours: a.Documents.Revision,
+		Flag: "--allow-older-source (the input allow-older-source)"}
+	if theirs, err := a.newerPromotion(ctx, p); theirs != "" || err != nil {
+		stale.Theirs = theirs
+		return stale, err
+	}
+	units := a.endangered(p, c)
+	for _, name := range slices.Sorted(maps.Keys(units)) {
+		if u := p.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && p.State.SourceRepository(u) == "." {
+			newer, err := a.isOlderThan(ctx, u.Source().Revision)
+			if newer || err != nil {
+				stale.Unit, stale.Theirs = name, u.Source().Revision
+				return stale, err
+			}
+		}
+	}
+	if len(units) == 0 || a.Promoting != nil {
+		return nil, nil
+	}
+	newest, err := a.newestApplied(ctx, p)
+	if err != nil || newest == "" {
+		return nil, err
+	}
+	if newer, err := a.isOlderThan(ctx, newest); err != nil || !newer {
+		return nil, err
+	}
+	a.Older.Newest = newest
+	// Something newer was applied; but perhaps other Units, by a job of their own.
+	origins, err := a.origins(ctx, p, units)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(origins)) {
+		newer, err := a.isOlderThan(ctx, origins[name])
+		if newer || err != nil {
+			stale.Unit, stale.Theirs = name, origins[name]
+			return stale, err
+		}
+	}
+	return nil, nil
+}
+
+// endangered are the Units that the candidate changes, with the paths that their documents have or get. Without a candidate
+// they are those of the documents.
+func (a *Intake) endangered(p *environment.View, c *desired.Candidate) map[string][]string {
+	out := map[string][]string{}
+	if c == nil {
+		for i := range a.Documents.Declarations {
+			out[a.Documents.Declarations[i].Name()] = nil
+		}
+		return out
+	}
+	for _, edit := range c.Edits() {
+		if name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath); ok {
+			out[name] = append(out[name], edit.Path)
+		}
+	}
+	return out
+}
+
+// newerPromotion is the specification revision of the recorded promotion when this run promotes by an older one.
+func (a *Intake) newerPromotion(ctx context.Context, p *environment.View) (string, error) {
+	if a.Promoting == nil {
+		return "", nil
+	}
+	for _, file := range resource.Representations(resource.PromotionStem) {
+		data, err := p.Desired.ReadFile(file)
+		if err != nil {
+			continue
+		}
+		n, err := document.Decode(file, data)
+		if err != nil {
+			return "", err
+		}
+		recorded := n.Path("spec", "specificationRevision").Str()
+		if newer, err := a.isOlderThan(ctx, recorded); newer || err != nil {
+			return recorded, err
+		}
+	}
+	return "", nil
+}
+
+// isOlderThan tells whether this run's source is a commit in the history of another one. A commit that nobody has any more is
+// not newer.
+func (a *Intake) isOlderThan(ctx context.Context, other string) (bool, error) {
+	ours := a.Documents.Revision
+	if other == "" || other == ours {
+		return false, nil
+	}
+	forward, err := a.inHistory(ctx, other)
+	if err != nil || forward {
+		return false, err
+	}
+	newer, err := a.Store.IsAncestor(ctx, ours, other)
+	var unreachable *gitstate.FetchError
+	if errors.As(err, &unreachable) || ctx.Err() != nil {
+		return false, err
+	}
+	return err == nil && newer, nil
+}
+
+// inHistory tells whether a commit is in the history of this run's source; what nobody has is not.
+func (a *Intake) inHistory(ctx context.Context, revision string) (bool, error) {
+	if a.Scope.Project.SourceRevisionPolicy.UnavailableWhen != resource.Missing {
+		if usable, known := a.usable[revision]; known {
+			return usable, nil
+		}
+	}
+	within, err := a.Store.IsAncestor(ctx, revision, a.Documents.Revision)
+	var unreachable *gitstate.FetchError
+	if err != nil && (errors.As(err, &unreachable) || ctx.Err() != nil) {
+		return false, err
+	}
+	return err == nil && within, nil
+}
+
+// maxTrailerSearch bounds how many commits of the desired branch are looked at for what they applied. Between two applies
+// there are only deletions and rollbacks.
+const maxTrailerSearch = 200
+
+// newestApplied is the newest commit that the desired branch says was applied; "" when it does not say.
+func (a *Intake) newestApplied(ctx context.Context, p *environment.View) (string, error) {
+	newest := ""
+	err := a.Store.Messages(ctx, p.Desired.Revision(), maxTrailerSearch, func(message string) bool {
+		m := publish.Parse(message)
+		newest = cmp.Or(m.Newest, m.Source)
+		return newest == ""
+	})
+	return newest, err
+}
+
+// origins are the commits that some Units are from: of each, what the last commit that changed its document and has a trailer
+// says.
+func (a *Intake) origins(ctx context.Context, p *environment.View, units map[string][]string) (map[string]string, error) {
+	out := map[string]string{}
+	var after *gitstate.Snapshot
+	visited := 0
+	changedBy := func(commit, before *gitstate.Snapshot) {
+		source := publish.Parse(commit.Message()).Source
+		if source == "" {
+			return
+		}
+		for name, paths := range units {
+			if out[name] == "" && slices.ContainsFunc(paths, func(path string) bool { return commit.BlobID(path) != before.BlobID(path) }) {
+				out[name] = source
+			}
+		}
+	}
+	err := a.Store.History(ctx, p.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
+		if after != nil {
+			changedBy(after, s)
+		}
+		after = s
+		visited++
+		return len(out) < len(units) && visited < maxTrailerSearch, nil
+	})
+	if err == nil && after != nil && len(after.Parents()) == 0 {
+		changedBy(after, gitstate.EmptySnapshot())
+	}
+	return out, err
+}

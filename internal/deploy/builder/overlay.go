@@ -1,0 +1,74 @@
+package builder
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// overlay is a source tree in which some files are taken out and some put in.
+type overlay struct {
+	source.Tree
+	files []source.File
+	added map[string]*document.Node // encoded when they are read: few sources hold the authored documents
+}
+
+// OverlaySource is the tree that an apply hashes: the source without the environment's authored units and stacks and
+// without StackTemplates, with each explicit document in their place (chapter B, 2.2). linked is the same source with links
+// followed: the documents of an environment that is a link, or lies in one, are where the link leads.
+func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope, documents []desired.Declaration) source.Tree {
+	o := &overlay{Tree: tree, added: map[string]*document.Node{}}
+	environment := resolved(linked, path.Join(s.Project.EnvironmentsPath, s.Environment))
+	removed := []string{environment + "/units", environment + "/stacks", resolved(linked, s.Project.StackTemplatesPath)}
+	for _, f := range tree.Files("") {
+		if !slices.ContainsFunc(removed, func(dir string) bool { return f.Path == dir || strings.HasPrefix(f.Path, dir+"/") }) {
+			o.files = append(o.files, f)
+		}
+	}
+	for _, d := range documents {
+		if d.Owner != nil {
+			continue // nobody wrote a document of it
+		}
+		p := environment + "/units/" + d.Name() + ".yaml"
+		if _, twice := o.added[p]; twice {
+			continue // reported where documents are admitted
+		}
+		o.added[p] = d.Node
+		o.files = append(o.files, source.File{Path: p, Mode: source.ModeFile})
+	}
+	return o
+}
+
+// resolved is a directory without links, as it is when it does not exist.
+func resolved(linked *authored.Tree, dir string) string {
+	if at, err := linked.Resolve(dir); err == nil {
+		return at
+	}
+	return dir
+}
+
+func (o *overlay) Files(prefix string) []source.File {
+	if prefix == "" {
+		return o.files
+	}
+	var out []source.File
+	for _, f := range o.files {
+		if f.Path == prefix || strings.HasPrefix(f.Path, strings.TrimSuffix(prefix, "/")+"/") {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+func (o *overlay) ReadFile(name string) ([]byte, error) {
+	if n, ok := o.added[name]; ok {
+		return document.Encode(document.YAML, n)
+	}
+	return o.Tree.ReadFile(name)
+}

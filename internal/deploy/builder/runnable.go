@@ -1,0 +1,29 @@
+package builder
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// runnable refuses a Unit that no driver of this program takes, or whose driver will fail for certain: for its sake nothing may be deleted.
+// Where the old Unit is marked already its deletion goes on, and a source can be mended until it is made anew.
+func (a *Intake) runnable(d *desired.Declaration, marked bool) error {
+	line, column := validation.KindPosition(d.Node)
+	if a.Drivers[d.Kind()] == nil {
+		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
+			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the Unit of this name that is there now is not deleted for it", d.Kind()),
+			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
+	}
+	if d.Unit == nil {
+		return nil
+	}
+	if broken := a.surveyed[d.Name()].Broken; broken != nil && !marked {
+		return ownership.FaultsAt(d.Unit, driver.Survey{Faults: []*driver.Error{broken}})
+	}
+	return validation.CheckDriver(a.Drivers, d.File, d.Unit)
+}

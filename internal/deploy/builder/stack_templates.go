@@ -1,0 +1,108 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// takeOwnTemplates adds the StackTemplates that the environment's own Stacks name, from its own directory or the Project's: a Stack
+// and what it is made of belong together.
+func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope) error {
+	wanted := map[string]bool{}
+	for _, st := range in.Stacks {
+		wanted[st.Spec.Get("template").Str()] = true
+	}
+	for _, t := range in.Templates {
+		delete(wanted, t.Name)
+	}
+	if len(wanted) == 0 {
+		return nil
+	}
+	var files []string
+	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {
+		found, err := authored.Documents(tree, dir)
+		if err != nil {
+			return err
+		}
+		for _, file := range found {
+			if name, _ := authored.Stem(path.Base(file)); wanted[name] {
+				files = append(files, file)
+			}
+		}
+		for _, file := range found {
+			name, _ := authored.Stem(path.Base(file))
+			delete(wanted, name)
+		}
+	}
+	var faults []error
+	for _, file := range files {
+		data, err := tree.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		n, err := document.Decode(file, data)
+		if err == nil {
+			var t *desired.TemplateInput
+			if t, err = templateInput(file, n, data); err == nil {
+				t.Implied = true
+				in.Templates = append(in.Templates, *t)
+			}
+		}
+		faults = append(faults, err)
+	}
+	return errors.Join(faults...)
+}
+
+// sourceMoved tells whether the source of a Unit that is pinned to one commit differs in another one: its inputs, or what
+// else its outcome depends on. A commit that may not be kept counts as another source.
+func (a *Intake) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+	src := d.Unit.Source()
+	if src == nil || src.Revision != from || from == to {
+		return false, nil
+	}
+	var usable bool
+	var err error
+	if to == a.Documents.Revision {
+		usable, err = a.revisionUsable(ctx, from)
+	} else {
+		usable, err = a.Store.IsAncestor(ctx, from, to)
+	}
+	if err != nil || !usable {
+		return true, err
+	}
+	before, err := a.Surveys.Index(ctx, from)
+	if err != nil {
+		return false, err
+	}
+	now, err := a.Surveys.Index(ctx, to)
+	if err != nil {
+		return false, err
+	}
+	if before.ID(src.Path) != now.ID(src.Path) {
+		files := func(x *source.Index) ([]source.InputFile, error) {
+			selected, err := x.Select(src.Path, src.Inputs, src.HasInputs)
+			if err != nil {
+				return nil, err
+			}
+			return a.hasher.Hash(ctx, x, selected)
+		}
+		was, err := files(before)
+		if err != nil {
+			return true, nil //nolint:nilerr // what it was cannot be told any more
+		}
+		is, err := files(now)
+		if err != nil || !slices.Equal(was, is) {
+			return true, nil //nolint:nilerr // a fault of the new source is told where it is used
+		}
+	}
+	changed, err := a.Surveys.ChangedParts(ctx, a.beside(d, now), now, from)
+	return len(changed) > 0, err
+}

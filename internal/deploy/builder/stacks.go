@@ -1,0 +1,222 @@
+package builder
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// templateInput reads a StackTemplate of a request: an authored one with its content or where to take that from, see acquire, or a
+// desired one, of which the content is taken.
+func templateInput(file string, n *document.Node, data []byte) (*desired.TemplateInput, error) {
+	in := &desired.TemplateInput{File: file, DocumentDigest: resource.ContentHash(data)}
+	if n.Get("metadata").Has("uid") {
+		t, err := resource.DecodeStackTemplate(file, data)
+		if err != nil {
+			return nil, err
+		}
+		in.Name, in.Spec, in.Canonical = t.Metadata.Name, t.Spec, true
+		return in, canonicalRoot(file, t.Metadata)
+	}
+	t, err := resource.AuthoredStackTemplateFromNode(file, n)
+	if err != nil {
+		return nil, err
+	}
+	in.Name, in.Spec = t.Name, t.Spec
+	return in, nil
+}
+
+// stackInput reads a Stack of a request.
+func stackInput(file string, n *document.Node, data []byte) (*desired.StackInput, error) {
+	if n.Get("metadata").Has("uid") {
+		s, err := resource.DecodeStack(file, data)
+		if err != nil {
+			return nil, err
+		}
+		return &desired.StackInput{File: file, Name: s.Metadata.Name, Canonical: true, Spec: document.NewMap(
+			document.NewField("template", s.Spec.Path("templateRef", "name")), document.NewField("parameters", s.Spec.Get("parameters")),
+			document.NewField("units", s.Spec.Get("units")),
+			document.NewField("artifactImports", s.Spec.Get("artifactImports")))}, canonicalRoot(file, s.Metadata)
+	}
+	s, err := resource.AuthoredStackFromNode(file, n)
+	if err != nil {
+		return nil, err
+	}
+	return &desired.StackInput{File: file, Name: s.Name, Spec: s.Spec}, nil
+}
+
+func canonicalRoot(file string, m resource.Metadata) error {
+	if m.Deletion == nil && m.Owner == nil {
+		return nil
+	}
+	return &document.Error{File: file, Pointer: "/metadata",
+		Message: "a desired document given as input must be a root that is not being deleted",
+		Fix:     "remove metadata.deletion and metadata.ownerReferences"}
+}
+
+// projectionContext records the configuration of a source, with which Stacks are projected (chapter E, 7.1).
+func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Context, error) {
+	project, err := environment.LoadProject(tree)
+	if err != nil {
+		return nil, err
+	}
+	_, file, err := environment.Load(tree, project, s.Environment)
+	if err != nil {
+		return nil, err
+	}
+	c := &stack.Context{Environment: s.Environment, ProjectFile: path.Base(project.File), EnvironmentFile: path.Base(file)}
+	if c.ProjectBytes, err = tree.ReadFile(project.File); err != nil {
+		return nil, err
+	}
+	if c.EnvironmentBytes, err = tree.ReadFile(file); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// project makes the Units of the request's Stacks part of its documents. What came of the same Stacks before is taken again.
+func (a *Intake) project(ctx context.Context, p *environment.View) (*desired.Projection, error) {
+	in := a.Documents
+	if !a.Durable && len(in.Templates)+len(in.Stacks) == 0 {
+		return nil, nil
+	}
+	key, err := a.projectionKey(p)
+	if err != nil || a.projection != nil && a.projectedFor == key {
+		return a.projection, err
+	}
+	if err := a.acquire(ctx, p); err != nil {
+		return nil, err
+	}
+	record, err := a.contextRecord(p)
+	if err != nil {
+		return nil, err
+	}
+	projection, err := desired.Project(desired.ProjectionInput{
+		Project: a.Scope.Project.Project, Environment: a.Scope.Environment, State: p.State, Templates: in.Templates, Stacks: in.Stacks,
+		SourceRevision: in.Revision, Partition: a.Request.Partition, Context: record, Durable: a.Durable, Only: a.Only,
+		Promotion: func(document *document.Node) (*desired.Promotion, error) { return a.openRecorded(ctx, document) },
+		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return a.sourceMoved(ctx, d, from, to) },
+		Within:    func(revision, of string) (bool, error) { return a.Store.IsAncestor(ctx, revision, of) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	a.projection, a.projectedFor = projection, key
+	in.Set(append(slices.Clone(in.Units), projection.Declarations...))
+	a.surveyed, a.surveyFaults = nil, nil
+	a.tellTemplates(projection.TemplateChanges())
+	return projection, nil
+}
+
+// contextRecord is the record of the request's configuration: with the promotion that is being made, else with the one that the
+// desired ref records (chapter F, 3.4 and 3.6). It is nil in durable progress.
+func (a *Intake) contextRecord(p *environment.View) (*document.Node, error) {
+	if a.Documents.context == nil {
+		return nil, nil
+	}
+	c := *a.Documents.context
+	if a.Promoting != nil {
+		c.Promotion = a.Promoting.Document
+		return c.Record()
+	}
+	file, _, err := promotion.File(p.Desired)
+	if err != nil {
+		return nil, err
+	}
+	if file != "" {
+		data, err := p.Desired.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		recorded, err := resource.DecodePromotion(file, data)
+		if err != nil {
+			return nil, err
+		}
+		c.Promotion = recorded.Node()
+	}
+	return c.Record()
+}
+
+// openRecorded opens a promotion that a context records: the one that is being made is open already.
+func (a *Intake) openRecorded(ctx context.Context, recorded *document.Node) (*desired.Promotion, error) {
+	digest := document.Digest(recorded)
+	if a.Promoting != nil && digest == document.Digest(a.Promoting.Document) {
+		return a.Promoting.From, nil
+	}
+	if known := a.recordedPromotions[digest]; known != nil {
+		return known, nil
+	}
+	data, err := document.Encode(document.JSON, recorded)
+	if err != nil {
+		return nil, err
+	}
+	p, err := resource.DecodePromotion("the promotion of a projection context", data)
+	if err != nil {
+		return nil, err
+	}
+	promotion, err := a.promotions().Open(ctx, p)
+	if err != nil {
+		return nil, fmt.Errorf("the promotion from environment %s: %w", p.Environment, err)
+	}
+	if a.recordedPromotions == nil {
+		a.recordedPromotions = map[string]*desired.Promotion{}
+	}
+	a.recordedPromotions[digest] = promotion
+	return promotion, nil
+}
+
+// projectionKey tells apart what the present roots make of the same request: all that they say but what stands for their Units.
+func (a *Intake) projectionKey(p *environment.View) (string, error) {
+	roots, err := p.State.Roots()
+	if err != nil {
+		return "", err
+	}
+	_, promotion, err := promotion.File(p.Desired)
+	if err != nil {
+		return "", err
+	}
+	all := document.NewMap(document.NewField("promotion", document.NewString(promotion)))
+	for name, root := range roots {
+		spec := document.NewMap(document.NewField("identity", root.Spec.Path("structuralProjection", "identity")),
+			document.NewField("contentDigest", root.Spec.Get("contentDigest")),
+			document.NewField("sourceContext", root.Spec.Get("sourceContext")), document.NewField("metadata", root.Metadata.Node()))
+		for i, f := range spec.Fields() {
+			if f.Value == nil {
+				spec.Fields()[i].Value = document.NewNull()
+			}
+		}
+		all.Add(document.NewField(name, spec))
+	}
+	return document.Digest(all), nil
+}
+
+// Durable is the intake of progress without documents: it projects the desired Stacks anew, all or those of a partition (chapter E,
+// 7.6). It is nil where no Stack is alive.
+func (r *Reader) Durable(s *environment.Scope, p *environment.View, q Request) (*Intake, error) {
+	roots, err := p.State.Roots()
+	if err != nil {
+		return nil, err
+	}
+	alive := false
+	for _, root := range roots {
+		alive = alive || root.Kind == "Stack" && root.Metadata.Deletion == nil &&
+			(q.Partition == "" || root.Metadata.Partition() == q.Partition)
+	}
+	if !alive {
+		return nil, nil
+	}
+	only := q.Partition
+	q.Partition = ""
+	a := r.New(s, q, NoDocuments(), nil)
+	a.Durable, a.Only = true, only
+	return a, nil
+}

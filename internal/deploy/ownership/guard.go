@@ -1,0 +1,108 @@
+package ownership
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Guard answers drivers that say what their Unit manages, once they know it for certain and before they do anything. It
+// compares with what is on the desired refs of all environments, and with what this run's other Units said: a claim that nobody
+// could read from the documents is known only then.
+type Guard struct {
+	surveys *Surveys
+	scope   *environment.Scope
+
+	mu sync.Mutex
+	// known are the claims on the desired refs, by key, nil before they were read. Runs for effect of one run share them.
+	known map[string][]*Claimant
+	// said is which Unit of this run said that it has a claim.
+	said map[string]string
+}
+
+// NewGuard is for one run on one environment.
+func NewGuard(surveys *Surveys, s *environment.Scope) *Guard {
+	return &Guard{surveys: surveys, scope: s, said: map[string]string{}}
+}
+
+// Check refuses a claim that another Unit has. A teardown looks anew, since what it destroys is gone, and minds the Units that
+// stay only.
+//
+// present is the source of the Unit in dir, by which the claims of other Units are told as well where they are at other paths:
+// few of their own revisions need be read then.
+func (g *Guard) Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	teardown := action == report.Destroy
+	if g.known == nil || teardown {
+		if err := g.read(ctx, present, dir); err != nil {
+			return fmt.Errorf("is %s anybody else's: %w", claim.Shown, err)
+		}
+	}
+	me := &Claimant{Environment: g.scope.Environment, Unit: unit, Claim: claim}
+	others := g.known[claim.Key]
+	if teardown {
+		var staying []*Claimant
+		for _, o := range others {
+			if !o.Deleting {
+				staying = append(staying, o)
+			}
+		}
+		others = staying
+		for _, o := range g.surveys.authoredHere(g.scope) {
+			if o.Claim.Key == claim.Key {
+				others = append(others, o)
+			}
+		}
+	}
+	other, err := Conflict(ctx, me, others)
+	if err != nil {
+		return err
+	}
+	if other != nil {
+		return g.refusal(me, other, teardown)
+	}
+	if by := g.said[claim.Key]; by != "" && by != unit {
+		return g.refusal(me, &Claimant{Environment: g.scope.Environment, Unit: by, Where: "which ran before in this run"}, teardown)
+	}
+	if !teardown {
+		g.said[claim.Key] = unit
+	}
+	return nil
+}
+
+func (g *Guard) refusal(me, other *Claimant, teardown bool) error {
+	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), Fix: Remedy(me, other)}
+	if teardown {
+		e.Fix = fmt.Sprintf("nothing was destroyed. To let go of %s and leave everything to %s: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
+			me.Unit, other.Unit, me.Environment, me.Unit, uidOf(g.known[me.Claim.Key], me))
+	}
+	return e
+}
+
+// uidOf is the UID of a Unit among claimants.
+func uidOf(all []*Claimant, me *Claimant) string {
+	for _, c := range all {
+		if c.Same(me) {
+			return c.UID
+		}
+	}
+	return "UID"
+}
+
+// read reads the claims on the desired refs of all environments, this one's included, in one fetch.
+func (g *Guard) read(ctx context.Context, present driver.Tree, dir string) error {
+	all, err := g.surveys.Elsewhere(ctx, g.scope, "", present, dir)
+	if err != nil {
+		return err
+	}
+	g.known = map[string][]*Claimant{}
+	for _, c := range all {
+		g.known[c.Claim.Key] = append(g.known[c.Claim.Key], c)
+	}
+	return nil
+}

@@ -1,0 +1,87 @@
+package ownership
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"path"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Surveys read the sources of Units without running anything, at any number of revisions; each is read once. It may be used
+// concurrently.
+type Surveys struct {
+	environments *environment.Repository
+	drivers      driver.Registry
+
+	mu    sync.Mutex
+	trees map[string]*source.Index // by revision, and below it by directory for a part of one
+	// findings are the claims of desired Units that were looked at.
+	findings map[desiredFile]finding
+
+	// here are the claims of the documents in the worktree, by the environment of the run.
+	hereMu sync.Mutex
+	here   map[string]*authoredClaims
+}
+
+// NewSurveys returns the surveys of one run.
+func NewSurveys(environments *environment.Repository, drivers driver.Registry) *Surveys {
+	return &Surveys{environments: environments, drivers: drivers, trees: map[string]*source.Index{}, findings: map[desiredFile]finding{},
+		here: map[string]*authoredClaims{}}
+}
+
+// Index is the whole tree of a revision.
+func (s *Surveys) Index(ctx context.Context, revision string) (*source.Index, error) {
+	return s.Part(ctx, revision, ".")
+}
+
+// Part is one directory of a revision's tree at its place: whoever reads no more of many revisions need not list them whole.
+func (s *Surveys) Part(ctx context.Context, revision, dir string) (*source.Index, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key := revision + " " + dir
+	if x := s.trees[key]; x != nil {
+		return x, nil
+	}
+	snapshot, err := s.environments.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	x, err := source.NewIndex(below{source.OfCommit(snapshot), dir})
+	if err == nil {
+		s.trees[key] = x
+	}
+	return x, err
+}
+
+// below is the part of a source tree at and below a directory.
+type below struct {
+	source.Tree
+	dir string
+}
+
+// Files implements source.Tree.
+func (b below) Files(prefix string) []source.File {
+	if prefix == "" && b.dir != "." {
+		prefix = b.dir
+	}
+	return b.Tree.Files(prefix)
+}
+
+// SurveyDesired surveys a desired Unit at the revision that it is pinned to.
+func (s *Surveys) SurveyDesired(ctx context.Context, environment, run string, u *resource.Unit) (driver.Survey, error) {
+	src := u.Source()
+	if s.drivers.Surveyor(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
+		return driver.Survey{}, nil
+	}
+	x, err := s.Part(ctx, src.Revision, path.Clean(src.Path))
+	if err != nil {
+		return driver.Survey{}, fmt.Errorf("Unit %s: its source: %w", u.Metadata.Name, err)
+	}
+	return s.drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: run, Spec: u.Spec, Tree: x.FileSystem()}), nil
+}

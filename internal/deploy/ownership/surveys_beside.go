@@ -1,0 +1,72 @@
+package ownership
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// What a Unit's outcome depends on may lie outside of its inputs: local Terraform modules above source.path, targets of links.
+// The input hash does not cover it, by its format. So where such parts are there, their content is compared between the revision
+// that a Unit is pinned to and the one of the run, and a difference moves the revision (decision 14). Only content ids are
+// compared, and only for Units that have such parts.
+
+// LinkTargets are the targets of links outside of a Unit's source.
+func LinkTargets(tree *source.Index, src *resource.AuthoredSource) []driver.Part {
+	var parts []driver.Part
+	for _, target := range tree.LinksOut(src.Path, src.Inputs, src.HasInputs) {
+		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
+	}
+	return parts
+}
+
+// ChangedParts names the parts whose content in a tree is not as it was at a revision.
+func (s *Surveys) ChangedParts(ctx context.Context, parts []driver.Part, tree *source.Index, revision string) ([]string, error) {
+	if len(parts) == 0 {
+		return nil, nil
+	}
+	before, err := s.Index(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	var changed []string
+	for _, part := range parts {
+		if tree.ID(part.Path) != before.ID(part.Path) {
+			changed = append(changed, part.Name)
+		}
+	}
+	return changed, nil
+}
+
+// BesideCauses are the same for a desired Unit of which an earlier document is known, as far as their revisions can be read.
+func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
+	before, now := prior.Source(), current.Source()
+	if before == nil || now == nil || before.Revision == now.Revision || before.Revision == "" {
+		return nil
+	}
+	tree, err := s.Index(ctx, now.Revision)
+	if err != nil {
+		return nil
+	}
+	parts := s.drivers.Beside(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
+		Tree: tree.FileSystem()})
+	parts = append(parts, LinkTargets(tree, &resource.AuthoredSource{Path: now.Path, Inputs: now.Inputs, HasInputs: now.Inputs != nil})...)
+	changed, err := s.ChangedParts(ctx, parts, tree, before.Revision)
+	if err != nil {
+		return nil
+	}
+	for i := range changed {
+		changed[i] += " changed"
+	}
+	return changed
+}
+
+// IsBeside tells whether a cause is of changedParts.
+func IsBeside(cause string) bool {
+	return strings.HasSuffix(cause, " changed") &&
+		(strings.HasPrefix(cause, "local module ") || strings.HasPrefix(cause, "link target ") || strings.HasPrefix(cause, "Dockerfile ") ||
+			strings.HasPrefix(cause, "build context ") || strings.HasPrefix(cause, "file "))
+}

@@ -1,0 +1,174 @@
+// Package promotion reads what a promotion is made of: the state of another environment, pinned and proven to work, and the promotion that
+// a desired branch records (chapter F, section 3). It publishes nothing; who may promote to where, the engine decides.
+package promotion
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Reader reads what promotions are made of.
+type Reader struct {
+	Store *gitstate.Store
+	// Emit takes what people are told.
+	Emit func(report.Event)
+}
+
+// A Source is the state of another environment that a promotion takes values from, pinned to one commit of each of its refs.
+type Source struct {
+	Environment       *resource.Environment
+	Refs              resource.Refs
+	Desired, Observed *gitstate.Snapshot // the latter is the empty snapshot where nothing is observed
+	// Head is the desired ref's present commit; the pinned one may be older.
+	Head string
+}
+
+// An UncleanError refuses to promote from a state that is not proven to work (chapter F, 3.2).
+type UncleanError struct {
+	Environment, Revision string
+	// Units are those that are not clean, and what they are instead.
+	Units []observed.Status
+	// Searched tells that the whole observed history was searched for evidence of an older state.
+	Searched bool
+}
+
+func (e *UncleanError) Error() string {
+	parts := make([]string, len(e.Units))
+	for i, u := range e.Units {
+		parts[i] = fmt.Sprintf("%s (%s: %s)", u.Unit, strings.ToLower(string(u.Condition)), u.Reason)
+	}
+	fix := fmt.Sprintf("run converge for %s first, or promote an earlier state with --source-desired-revision", e.Environment)
+	if e.Searched {
+		fix = "no commit of its observed history proves that this state worked; choose a revision that was reconciled as a whole"
+	}
+	return fmt.Sprintf("environment %s is not clean at %s: %s; %s", e.Environment, report.Abbreviate(e.Revision),
+		strings.Join(parts, ", "), fix)
+}
+
+// Pin reads and pins the source: the chosen desired commit, and the observed commit that proves it. For the desired
+// head this is the observed head. For an older desired commit it is the newest observed commit under which it was clean
+// (chapter F, 3.1 steps 5 to 7, and "Do better" 4).
+func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs resource.Refs, revision string) (*Source, error) {
+	s := &Source{Environment: environment, Refs: refs, Observed: gitstate.EmptySnapshot()}
+	heads, err := r.Store.Fetch(ctx, refs.Desired, refs.Observed)
+	if err != nil {
+		return nil, err
+	}
+	if s.Desired = heads[refs.Desired]; s.Desired == nil {
+		return nil, fmt.Errorf("environment %s has no desired state to promote: the branch %s does not exist; apply and converge %s first", environment.Name, refs.Desired, environment.Name)
+	}
+	if o := heads[refs.Observed]; o != nil {
+		s.Observed = o
+	}
+	s.Head = s.Desired.Revision()
+	if revision != "" {
+		full, err := r.Store.ResolveIn(ctx, s.Head, revision)
+		if err != nil {
+			return nil, fmt.Errorf("source desired revision: %w; choose a commit of %s", err, refs.Desired)
+		}
+		if full != s.Head {
+			if s.Desired, err = r.Store.SourceSnapshot(ctx, full); err != nil {
+				return nil, err
+			}
+		}
+	}
+	cache := observed.NewCache()
+	faults, err := s.Faults(s.Observed, cache)
+	if err != nil || len(faults) == 0 {
+		return s, err
+	}
+	unclean := &UncleanError{Environment: environment.Name, Revision: s.Desired.Revision(), Units: faults}
+	if s.Desired.Revision() == s.Head || s.Observed.Revision() == "" {
+		return nil, unclean
+	}
+	proof, err := observed.ProvenAt(ctx, r.Store, s.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
+		faults, err := s.Faults(at, cache)
+		if err != nil || len(faults) == 0 {
+			return observed.Status{}, err
+		}
+		return faults[0], nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if proof == nil {
+		unclean.Searched = true
+		return nil, unclean
+	}
+	s.Observed = proof
+	r.Emit(report.Note{Word: "OBSERVED", Text: fmt.Sprintf("%s was clean at %s of %s",
+		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(proof.Revision()), refs.Observed)})
+	return s, nil
+}
+
+// Faults returns the Units of the pinned desired state that the evidence at does not accept.
+func (s *Source) Faults(at *gitstate.Snapshot, cache *observed.Cache) ([]observed.Status, error) {
+	state, err := observed.Load(
+		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
+		observed.Plane{Ref: s.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	if err != nil {
+		return nil, err
+	}
+	if len(state.Names()) == 0 {
+		return nil, fmt.Errorf("environment %s has no Units at %s, so there is nothing to promote; apply its Units first",
+			s.Environment.Name, report.Abbreviate(s.Desired.Revision()))
+	}
+	if err := state.CheckResolved(); err != nil {
+		return nil, err
+	}
+	statuses, err := state.Statuses(state.Names())
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(statuses, func(u observed.Status) bool {
+		return u.Condition == observed.Clean || u.Condition == observed.Materialized &&
+			s.Environment.MinimumEvidence == resource.MaterializedEvidence
+	}), nil
+}
+
+var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)
+
+// Images are the immutable image references in the source's direct Units, sorted (chapter F, 8.4).
+func (s *Source) Images() ([]string, error) {
+	var out []string
+	var visit func(n *document.Node)
+	visit = func(n *document.Node) {
+		if n == nil {
+			return
+		}
+		if n.Kind == document.String && immutableImage.MatchString(n.Text) {
+			out = append(out, n.Text)
+		}
+		for _, item := range n.Items() {
+			visit(item)
+		}
+		for _, f := range n.Fields() {
+			visit(f.Value)
+		}
+	}
+	for _, f := range s.Desired.Files(resource.UnitsPath) {
+		if name, ok := resource.QualifiedNameOf(f.Path, resource.UnitsPath); !ok || resource.StackOf(name) != "" {
+			continue
+		}
+		data, err := s.Desired.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		n, err := document.DecodeLenient(f.Path, data)
+		if err != nil {
+			return nil, err
+		}
+		visit(n)
+	}
+	slices.Sort(out)
+	return slices.Compact(out), nil
+}

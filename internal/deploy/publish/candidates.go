@@ -1,0 +1,150 @@
+package publish
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Standing is how a candidate stands to the desired branch that it is for.
+type Standing string
+
+// The standings.
+const (
+	Open     Standing = "open"     // it stands on the head, and can be merged
+	Outdated Standing = "outdated" // the branch has moved on, so it has to be proposed again
+	Merged   Standing = "merged"
+)
+
+// A Candidate is a proposed change on a branch of its own.
+type Candidate struct {
+	Ref, Revision, Subject string
+	Standing               Standing
+	// Approved is the merge that approved the change already, of which this is a part; "" for any other.
+	Approved string
+	// Units are those whose documents it changes, sorted.
+	Units []string
+}
+
+// Candidates are those of an environment, sorted by branch. desired is the head of its desired branch. Branches that a person named,
+// with --candidate-ref or a pattern without {id}, are not known as such.
+func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope, desired *gitstate.Snapshot) ([]Candidate, error) {
+	named, err := candidateNames(s)
+	if named == nil || err != nil || desired.Revision() == "" {
+		return nil, err
+	}
+	heads, err := store.Branches(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	var out []Candidate
+	for ref, revision := range heads {
+		if !named.MatchString(ref) {
+			continue
+		}
+		at, err := store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			return nil, err
+		}
+		c := Candidate{Ref: ref, Revision: revision, Subject: at.Subject(), Approved: Parse(at.Message()).Approved}
+		parents := at.Parents()
+		if len(parents) != 1 {
+			continue // no candidate of ours
+		}
+		c.Standing = Open
+		if parents[0] != desired.Revision() {
+			ours, err := store.IsAncestor(ctx, parents[0], desired.Revision())
+			if err != nil {
+				return nil, err
+			}
+			if !ours {
+				continue // another environment's
+			}
+			merged, err := store.IsAncestor(ctx, revision, desired.Revision())
+			if err != nil {
+				return nil, err
+			}
+			if c.Standing = Outdated; merged || at.TreeID() == desired.TreeID() { // a squash has its content
+				c.Standing = Merged
+			}
+		}
+		base, err := store.SourceSnapshot(ctx, parents[0])
+		if err != nil {
+			return nil, err
+		}
+		for _, path := range allDiffering(at, base) {
+			if name, ok := resource.QualifiedNameOf(path, resource.UnitsPath); ok {
+				c.Units = append(c.Units, name)
+			}
+		}
+		slices.Sort(c.Units)
+		c.Units = slices.Compact(c.Units)
+		out = append(out, c)
+	}
+	slices.SortFunc(out, func(a, b Candidate) int { return strings.Compare(a.Ref, b.Ref) })
+	return out, nil
+}
+
+// candidateNames matches the branches of candidates whose names the Project makes, nil when they have no id to know them by.
+func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
+	const operation, id = "gitopsctroperation", "000000000000"
+	ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{}, operation, id)
+	if err != nil || !strings.Contains(ref, id) {
+		return nil, err
+	}
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(ref), id, "[0-9a-f]{12}")
+	return regexp.Compile("^" + strings.ReplaceAll(pattern, operation, "[a-z-]+") + "$")
+}
+
+var objectNames = regexp.MustCompile(`\b[0-9a-f]{12,64}\b`)
+
+// Tidy removes the branches of candidates that were merged, of those that cannot be merged any more since the same was proposed again, and
+// of those whose Units are all in what this run proposes for the same purpose. A branch that somebody moved meanwhile stays.
+func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
+	if !view.Gated() {
+		return nil
+	}
+	if p.CheckMerged(ctx, view) != nil {
+		return nil // somebody has to look at what was merged, and at this
+	}
+	all, err := Candidates(ctx, p.Environments.Store, view.Scope, view.Desired)
+	if err != nil {
+		return err
+	}
+	about := func(c Candidate) string { return objectNames.ReplaceAllString(c.Subject, "") }
+	for _, c := range all {
+		again := slices.ContainsFunc(all, func(other Candidate) bool { return other.Standing == Open && about(other) == about(c) })
+		replaced := slices.ContainsFunc(all, func(other Candidate) bool {
+			return other.Ref == p.proposed && other.Ref != c.Ref && about(other) == about(c) && len(c.Units) > 0 &&
+				!slices.ContainsFunc(c.Units, func(name string) bool { return !slices.Contains(other.Units, name) })
+		})
+		if c.Standing == Open && !replaced || c.Standing == Outdated && !again {
+			continue
+		}
+		err := p.Environments.Store.Push(ctx, []gitstate.RefUpdate{{Ref: c.Ref, Expected: c.Revision}})
+		var push *gitstate.PushError
+		if errors.As(err, &push) && push.Kind == gitstate.Moved {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("remove the candidate branch %s: %w", c.Ref, err)
+		}
+		why := "it is merged"
+		switch c.Standing {
+		case Outdated:
+			why = "the same is proposed anew on the present state"
+		case Open:
+			why = p.proposed + " proposes all of its Units anew"
+		}
+		p.Emit(report.Note{Word: "REMOVED", Text: fmt.Sprintf("%s, as %s", c.Ref, why)})
+	}
+	return nil
+}

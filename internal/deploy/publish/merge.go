@@ -1,0 +1,132 @@
+package publish
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A MergeError refuses to make a desired state true that nobody has reviewed: the merge of a candidate gave another tree than
+// the candidate's, because the branch moved on after the candidate was made, or because somebody changed it while merging.
+type MergeError struct {
+	Ref, Revision, Candidate string
+	// Paths are files that differ, at most a few.
+	Paths []string
+	// Moved tells that the candidate was made for an earlier head.
+	Moved bool
+}
+
+func (e *MergeError) Error() string {
+	why := "somebody changed it while merging"
+	if e.Moved {
+		why = "the branch had moved on since the candidate was made"
+	}
+	return fmt.Sprintf("%s at %s is a merge of the candidate %s, but its content is not the candidate's (%s): %s; nobody has reviewed this state, so no driver runs for it: "+
+		"make a new candidate on it (promote, apply or rollback again) and merge that one",
+		e.Ref, report.Abbreviate(e.Revision), report.Abbreviate(e.Candidate), strings.Join(e.Paths, ", "), why)
+}
+
+// CheckMerged checks a merge commit at the head of a gated desired ref: what was merged must be exactly the candidate that
+// was reviewed; it is known by what it changes, whatever its subject says. Squashes, rebases and fast-forwards leave no trace of their candidate; there the tree alone counts, as it
+// does for commits that people made by hand (chapter F, 5.4).
+func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) error {
+	head := view.Desired
+	parents := head.Parents()
+	if view.Configuration.ChangeGate != resource.PullRequestGate || len(parents) != 2 {
+		return nil
+	}
+	candidate, err := p.mergedCandidate(ctx, parents[1])
+	if err != nil {
+		return err
+	}
+	made := candidate.Parents()
+	if len(made) != 1 || candidate.TreeID() == head.TreeID() {
+		return nil
+	}
+	paths := oursOf(head, candidate)
+	if len(paths) == 0 {
+		return nil
+	}
+	before, err := p.forkOf(ctx, candidate, parents[0])
+	if err != nil {
+		return err
+	}
+	if len(oursOf(candidate, before)) == 0 { // a change of people's own files
+		return nil
+	}
+	return &MergeError{Ref: view.Refs.Desired, Revision: head.Revision(), Candidate: candidate.Revision(),
+		Paths: atMost(paths), Moved: made[0] != parents[0]}
+}
+
+// mergedCandidate finds the candidate behind the branch that was merged: its head, or what that was before somebody brought
+// the branch up to date by merging the accepted state into it.
+func (p *Publisher) mergedCandidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
+	const most = 20 // such merges
+	for n := 0; ; n++ {
+		commit, err := p.Environments.Store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			return nil, err
+		}
+		parents := commit.Parents()
+		if len(parents) != 2 || n == most {
+			return commit, nil
+		}
+		revision = parents[0]
+	}
+}
+
+// forkOf follows a branch of single commits back to where it left the accepted state.
+func (p *Publisher) forkOf(ctx context.Context, candidate *gitstate.Snapshot, accepted string) (*gitstate.Snapshot, error) {
+	const most = 50 // commits of one branch
+	at := candidate
+	for n := 0; n < most && len(at.Parents()) == 1; n++ {
+		before := at.Parents()[0]
+		commit, err := p.Environments.Store.SourceSnapshot(ctx, before)
+		if err != nil {
+			return nil, err
+		}
+		at = commit
+		if in, err := p.Environments.Store.IsAncestor(ctx, before, accepted); err != nil || in {
+			return at, err
+		}
+	}
+	return at, nil
+}
+
+// oursOf are the files of gitopsctr in which two trees differ; what people keep on the branch for themselves does not count.
+func oursOf(a, b *gitstate.Snapshot) []string {
+	return slices.DeleteFunc(allDiffering(a, b), resource.IsForeign)
+}
+
+// Differing names some of the files in which two trees differ.
+func Differing(a, b *gitstate.Snapshot) []string { return atMost(allDiffering(a, b)) }
+
+func allDiffering(a, b *gitstate.Snapshot) []string {
+	var out []string
+	visit := func(x, y *gitstate.Snapshot, both bool) {
+		for _, f := range x.Files("") {
+			blob, ok := y.Blob(f.Path)
+			if !ok || both && blob != f.Blob {
+				out = append(out, f.Path)
+			}
+		}
+	}
+	visit(a, b, true)
+	visit(b, a, false)
+	return out
+}
+
+// atMost are the first few of some paths, and how many more there are.
+func atMost(paths []string) []string {
+	const most = 5
+	if len(paths) <= most {
+		return paths
+	}
+	return append(paths[:most:most], fmt.Sprintf("and %d more", len(paths)-most))
+}

@@ -1,0 +1,136 @@
+package publish
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// The trailers that a commit of this program has on the desired branch itself. Candidates have none of the first two: other
+// implementations know a candidate again by its message.
+const (
+	sourceTrailer = "Source-Revision"
+	newestTrailer = "Newest-Source-Revision"
+	olderTrailer  = "Older-Source-Than"
+	// approvedTrailer names the merge that approved what a commit publishes without another review.
+	approvedTrailer = "Approved-Change"
+)
+
+// A Message is what the commit of an apply or a promotion says. Its subject is that of every implementation, byte for byte.
+type Message struct {
+	Subject string
+	// OlderThan is the newer commit that is replaced on purpose, and OlderWhy the words for it; "" when nothing older is applied.
+	OlderThan, OlderWhy string
+	// Source is the commit that was applied, "" when the message does not say.
+	Source string
+	// Newest is the newest commit that an earlier one applied, "" when that is Source.
+	Newest string
+	// Approved is the merge that approved this already, and Level how far the change is with it: "level 2 of 5"; "" for any other.
+	Approved, Level string
+}
+
+func (m Message) String() string {
+	if m.Approved != "" {
+		plain := m
+		plain.Approved = ""
+		text := strings.TrimRight(plain.String(), "\n")
+		if text == m.Subject {
+			text += "\n"
+		}
+		return text + fmt.Sprintf("\n%s: %s (%s)", approvedTrailer, m.Approved, m.Level)
+	}
+	older := ""
+	if m.OlderThan != "" {
+		older = fmt.Sprintf("%s: %s (%s)", olderTrailer, m.OlderThan, m.OlderWhy)
+	}
+	if m.Source == "" {
+		if older == "" {
+			return m.Subject
+		}
+		return strings.TrimRight(m.Subject, "\n") + "\n\n" + older
+	}
+	lines := []string{m.Subject, ""}
+	if older != "" {
+		lines = append(lines, older)
+	}
+	lines = append(lines, sourceTrailer+": "+m.Source)
+	if older == "" && m.Newest != "" {
+		lines = append(lines, newestTrailer+": "+m.Newest)
+	}
+	return strings.Join(lines, "\n")
+}
+
+var (
+	trailerLine  = regexp.MustCompile(`(?m)^(` + sourceTrailer + `|` + newestTrailer + `): ([0-9a-f]{40})$`)
+	approvedLine = regexp.MustCompile(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+	olderLine    = regexp.MustCompile(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+)
+
+// Parse reads the message of any commit: of one that is not ours only the subject is known. Of a trailer that is there twice
+// the first counts.
+func Parse(text string) Message {
+	subject, body, _ := strings.Cut(text, "\n")
+	m := Message{Subject: subject}
+	for _, line := range trailerLine.FindAllStringSubmatch(body, -1) {
+		switch {
+		case line[1] == sourceTrailer && m.Source == "":
+			m.Source = line[2]
+		case line[1] == newestTrailer && m.Newest == "":
+			m.Newest = line[2]
+		}
+	}
+	if line := olderLine.FindStringSubmatch(body); line != nil {
+		m.OlderThan, m.OlderWhy = line[1], line[2]
+	}
+	if line := approvedLine.FindStringSubmatch(body); line != nil {
+		m.Approved, m.Level = line[1], line[2]
+	}
+	return m
+}
+
+// A Rollback is what the commit of a rollback says, byte for byte (chapter F, 4.5). What was rolled back is recorded nowhere
+// else.
+type Rollback struct {
+	Environment string
+	// From is the desired commit that was rolled back, Target the one whose documents are there again.
+	From, Target string
+	// Proof is the observed commit that proves Target clean, "" for none.
+	Proof string
+	// Requested are the Units that were named, none for all; Materialized those whose documents were taken.
+	Requested, Materialized []string
+	Reason                  string
+}
+
+func (r Rollback) String() string {
+	proof, requested := r.Proof, strings.Join(r.Requested, ", ")
+	if proof == "" {
+		proof = "None"
+	}
+	if len(r.Requested) == 0 {
+		requested = "all"
+	}
+	return fmt.Sprintf("Rollback %s to %s\n\nFrom-Desired-Revision: %s\nTarget-Desired-Revision: %s\nTarget-Observed-Revision: %s\nRequested-Units: %s\nMaterialized-Units: %s\nReason: %s\n",
+		r.Environment, r.Target, r.From, r.Target, proof, requested, strings.Join(r.Materialized, ", "), r.Reason)
+}
+
+var rollbackText = regexp.MustCompile(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-Desired-Revision: ([0-9a-f]{40})\nTarget-Desired-Revision: ([0-9a-f]{40})\n` +
+	`Target-Observed-Revision: (None|[0-9a-f]{40})\nRequested-Units: ([^\n]*)\nMaterialized-Units: ([^\n]*)\nReason: ((?s:.*?))\n*$`)
+
+// ParseRollback reads the message of a rollback; ok is false for any other.
+func ParseRollback(text string) (r Rollback, ok bool) {
+	m := rollbackText.FindStringSubmatch(text)
+	if m == nil {
+		return Rollback{}, false
+	}
+	r = Rollback{Environment: m[1], From: m[2], Target: m[3], Proof: m[4], Reason: m[7]}
+	if r.Proof == "None" {
+		r.Proof = ""
+	}
+	if m[5] != "all" {
+		r.Requested = strings.Split(m[5], ", ")
+	}
+	if m[6] != "" {
+		r.Materialized = strings.Split(m[6], ", ")
+	}
+	return r, true
+}

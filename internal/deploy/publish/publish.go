@@ -1,0 +1,305 @@
+// Package publish brings changes to desired refs: as one commit, or behind a change gate as a candidate that people review and
+// merge (chapter F). It finds its own candidates again, checks merges of them, and reads and writes the messages of commits. What a
+// change is made of, and who may be in its way, it is told by its Maker.
+package publish
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Change is what an operation wants to make of the desired ref. Directly published it is one commit; behind a change gate
+// the same commit stands on a candidate ref, to be reviewed and merged by people (chapter F, section 5).
+type Change struct {
+	// Operation is the token of chapter F, 2.3; Context is what identifies the change besides its content.
+	Operation string
+	Context   *document.Node
+	// Message is the commit's; it is compared when a candidate is used again, so its bytes matter.
+	Message string
+	Edits   []gitstate.Edit
+	Units   []string // whose files change, sorted
+	// Review is the pull request to open; nil leaves that to the calling workflow. Head and Base are filled in here.
+	Review *forge.PullRequest
+}
+
+// A Publication is what an operation published on the desired ref, or would have.
+type Publication struct {
+	// Revision is the published commit, "" when nothing was published.
+	Revision string
+	// TargetRef is the desired ref, CandidateRef the candidate ref behind a change gate ("" without one).
+	TargetRef, CandidateRef string
+	// Status is "published" or "manual".
+	Status string
+	// URL is the pull request, "" when there is none.
+	URL string
+	// Units are those whose documents the change is about, sorted.
+	Units []string
+}
+
+// Result is what a run that ended in the publication has come to.
+func (p Publication) Result() report.Result {
+	if p.CandidateRef != "" {
+		return report.RunProposed
+	}
+	return report.RunPublished
+}
+
+// A CandidateError refuses to publish a candidate: its ref is taken by another proposal.
+type CandidateError struct{ Ref, Revision, Subject, Want string }
+
+func (e *CandidateError) Error() string {
+	return fmt.Sprintf("the candidate ref %s holds another proposal, %s %q, and this one is %q: merge or close that one and delete its branch, or name another ref with --candidate-ref",
+		e.Ref, report.Abbreviate(e.Revision), e.Subject, e.Want)
+}
+
+// maxProposals bounds how often a change is built anew because its base moved.
+const maxProposals = 5
+
+// A Publisher brings changes to the desired refs of a repository, or proposes them where a change gate protects the ref.
+type Publisher struct {
+	Environments *environment.Repository
+	// Emit receives what happens.
+	Emit func(report.Event)
+	// Mask hides secrets in texts of forges.
+	Mask func(string) string
+	// OpenForge returns what opens pull requests for candidates in a repository on a server, both as the remote's address has
+	// them, "" for a remote that is a path. A nil Forge, or no OpenForge, leaves pull requests to people.
+	OpenForge func(server, repository string) (Forge, error)
+
+	proposed string // the branch of the candidate that was published last, "" for none
+}
+
+// A Maker makes what is published.
+type Maker struct {
+	// Make makes the change for what the view holds; it is called again, on newer views, when somebody else published in
+	// between. A change without edits publishes nothing.
+	Make func() (*Change, error)
+	// Admit returns those edits of the change that may be published now, given the lease branch as the publication pins it;
+	// none publish nothing. It is not asked behind a gate, where people merge.
+	Admit func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *Change) ([]gitstate.Edit, error)
+	// Approved tells that people have approved the change already, so that a gate lets it pass.
+	Approved bool
+}
+
+// Publish brings a change to the environment's desired ref, or proposes it behind a gate, and puts the view on what it
+// published. The publication is empty when there was nothing to publish.
+func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Publication, error) {
+	if view.Configuration.ChangeGate == resource.PullRequestGate && !m.Approved {
+		return p.propose(ctx, view, m.Make)
+	}
+	var c *Change
+	withheld := false // whoever admits nothing tells why
+	old := view.Desired.Revision()
+	result, err := p.Environments.Store.UpdatePinned(ctx, view.Refs.Desired, view.LeasePins(),
+		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
+			if current.Revision() != view.Desired.Revision() {
+				p.emitMoved(view)
+				if err := view.MoveOn(ctx, current); err != nil {
+					return nil, err
+				}
+			}
+			old = current.Revision()
+			if c, err = m.Make(); err != nil || len(c.Edits) == 0 {
+				return nil, err
+			}
+			edits, err := m.Admit(ctx, pinned, c)
+			if withheld = len(edits) == 0; err != nil || withheld {
+				return nil, err
+			}
+			return []gitstate.Change{{Message: c.Message, Edits: edits}}, nil
+		})
+	if err != nil {
+		return Publication{}, err
+	}
+	if err := view.SetDesired(result.After); err != nil {
+		return Publication{}, err
+	}
+	if len(result.Commits) == 0 {
+		if !withheld {
+			p.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
+		}
+		return Publication{}, nil
+	}
+	p.Emit(report.RefUpdated{Plane: "desired", Ref: view.Refs.Desired, Old: old, New: view.Desired.Revision(),
+		Message: c.Message, Units: c.Units})
+	return Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published", Units: c.Units}, nil
+}
+
+func (p *Publisher) emitMoved(view *environment.View) {
+	p.Emit(report.Note{Word: "RETRY", Text: view.Refs.Desired + " moved; building the desired state again on its new head"})
+}
+
+// propose publishes a change as a candidate. A desired ref that does not exist yet gets its inert first commit, which a pull
+// request needs as its base; p moves to it.
+func (p *Publisher) propose(ctx context.Context, view *environment.View, build func() (*Change, error)) (Publication, error) {
+	for range maxProposals {
+		c, err := build()
+		if err != nil {
+			return Publication{}, err
+		}
+		if len(c.Edits) == 0 {
+			p.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
+			return Publication{}, nil
+		}
+		if view.Desired.Revision() == "" {
+			if err := p.initialize(ctx, view); err != nil {
+				return Publication{}, err
+			}
+			continue // the candidate replaces what the first commit holds
+		}
+		if err := p.CheckChange(ctx, view, c); err != nil {
+			return Publication{}, err
+		}
+		publication, err := p.publishCandidate(ctx, view, c)
+		if err == nil || !errors.Is(err, errBaseMoved) {
+			return publication, err
+		}
+		p.emitMoved(view)
+		if err := view.MoveOn(ctx, nil); err != nil {
+			return Publication{}, err
+		}
+	}
+	return Publication{}, fmt.Errorf("%s moved each of the %d times that a candidate was built on it: find out who else publishes there, then run this again",
+		view.Refs.Desired, maxProposals)
+}
+
+// errBaseMoved tells that a candidate was built on a head that is no longer the head.
+var errBaseMoved = errors.New("the desired ref moved")
+
+// initialize publishes the first commit of a desired ref behind a gate (chapter F, 5.1). Somebody else may be faster.
+func (p *Publisher) initialize(ctx context.Context, view *environment.View) error {
+	data, err := resource.UnpromotedEnvironment(view.Environment, view.Project.WriteFormat)
+	if err != nil {
+		return err
+	}
+	message := fmt.Sprintf("Initialize desired %s state", view.Environment)
+	result, err := p.Environments.Store.Update(ctx, view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		if current.Revision() != "" {
+			return nil, nil
+		}
+		path := "environment" + view.Project.WriteFormat.Suffix()
+		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
+	})
+	if err != nil {
+		return err
+	}
+	if len(result.Commits) > 0 {
+		p.Emit(report.Note{Word: "INIT", Text: fmt.Sprintf("%s now exists, empty, at %s: the base of pull requests",
+			view.Refs.Desired, report.Abbreviate(result.After.Revision()))})
+	}
+	return view.MoveOn(ctx, result.After)
+}
+
+// publishCandidate publishes one candidate, one commit directly on the desired head, or finds that it is there already (5.2).
+func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View, c *Change) (Publication, error) {
+	tree, err := p.Environments.Store.BuildTree(view.Desired, c.Edits)
+	if err != nil {
+		return Publication{}, err
+	}
+	commit, err := p.Environments.Store.Commit(ctx, tree, []string{view.Desired.Revision()}, c.Message)
+	if err != nil {
+		return Publication{}, err
+	}
+	id, err := CandidateID(view.Scope, view.Desired.Revision(), c, commit)
+	if err != nil {
+		return Publication{}, err
+	}
+	ref, err := view.ProposalRef(c.Operation, id)
+	if err != nil {
+		return Publication{}, err
+	}
+	heads, err := p.Environments.Store.Fetch(ctx, view.Refs.Desired, ref)
+	if err != nil {
+		return Publication{}, err
+	}
+	if h := heads[view.Refs.Desired]; h == nil || h.Revision() != view.Desired.Revision() {
+		return Publication{}, errBaseMoved
+	}
+	var revision string
+	if existing := heads[ref]; existing == nil {
+		p.Environments.KeepPins(view.Scope, ref)
+		if revision, err = p.Environments.Store.Publish(ctx, ref, commit.Revision(), ""); err != nil {
+			var push *gitstate.PushError
+			if errors.As(err, &push) && push.Kind == gitstate.Moved {
+				return Publication{}, errBaseMoved // another run proposes too: look again who was first
+			}
+			return Publication{}, err
+		}
+		p.Emit(report.Note{Word: "CANDIDATE", Text: fmt.Sprintf("%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject())})
+	} else {
+		candidate := []environment.RoleRef{{Environment: view.Environment, Role: resource.CandidateRole, Ref: ref}}
+		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
+			return Publication{}, view.Placed(err)
+		}
+		if !sameProposal(existing, commit) {
+			return Publication{}, &CandidateError{Ref: ref, Revision: existing.Revision(),
+				Subject: existing.Subject(), Want: commit.Subject()}
+		}
+		if err := p.Environments.KeepCandidatePins(ctx, view.Scope, ref, existing); err != nil {
+			return Publication{}, err
+		}
+		revision = existing.Revision()
+		p.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s proposes exactly this already, at %s: %s", ref,
+			report.Abbreviate(revision), commit.Subject())})
+	}
+	p.proposed = ref
+	publication := Publication{Revision: revision, TargetRef: view.Refs.Desired, CandidateRef: ref, Units: c.Units}
+	publication.Status, publication.URL = p.review(ctx, view.Scope, c, ref)
+	return publication, nil
+}
+
+// sameProposal tells whether a candidate that is there is the one that is wanted: the same files on the same base with the
+// same message. Who made it and when does not matter.
+func sameProposal(existing, want *gitstate.Snapshot) bool {
+	return existing.TreeID() == want.TreeID() && slices.Equal(existing.Parents(), want.Parents()) &&
+		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(want.Message(), "\n")
+}
+
+// CheckChange reads the state that a change would make as later operations will, so that nothing unreadable is published.
+func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *Change) error {
+	if len(c.Edits) == 0 {
+		return nil
+	}
+	tree, err := p.Environments.Store.BuildTree(view.Desired, c.Edits)
+	if err != nil {
+		return err
+	}
+	commit, err := p.Environments.Store.Commit(ctx, tree, nil, c.Message) // for its tree; it is never published
+	if err != nil {
+		return err
+	}
+	state, err := observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: commit.Revision(), Tree: commit},
+		observed.Plane{Ref: view.Refs.Observed, Tree: gitstate.EmptySnapshot()}, view.Cache)
+	if err == nil {
+		err = state.CheckGraph()
+	}
+	if err != nil {
+		return fmt.Errorf("the desired state that would be published cannot be read: %w", err)
+	}
+	return nil
+}
+
+// CandidateID is the id of a candidate: it covers the content and the base, so a rerun finds its own candidate again.
+func CandidateID(s *environment.Scope, base string, c *Change, tree *gitstate.Snapshot) (string, error) {
+	identity := resource.CandidateIdentity{Operation: c.Operation, Environment: s.Environment, TargetRef: s.Refs.Desired,
+		TargetRevision: base, Context: c.Context}
+	for _, f := range tree.Files("") {
+		data, err := tree.ReadFile(f.Path)
+		if err != nil {
+			return "", err
+		}
+		identity.Files = append(identity.Files, resource.InputFile{Path: f.Path, SHA256: document.SHA256Hex(data)})
+	}
+	return identity.ID(), nil
+}

@@ -1,0 +1,201 @@
+package publish
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Forge opens pull requests. Nothing depends on it: without one, people open them.
+type Forge interface {
+	// EnsurePullRequest returns the open pull request from Head into Base, and whether it had to be created. The title and
+	// the body of one that is open already stay as they are.
+	EnsurePullRequest(ctx context.Context, p forge.PullRequest) (url string, created bool, err error)
+	// Reviews are the open pull requests into base from heads, by head.
+	Reviews(ctx context.Context, base string, heads []string) (map[string]forge.Review, error)
+}
+
+// The statuses of a change (chapter F, 8.4).
+const (
+	statusCreated  = "created"
+	statusExisting = "existing"
+	statusManual   = "manual"
+)
+
+// review opens the pull request of a candidate, or says how a person does. A forge that fails fails nothing: the candidate
+// is published, and the status is manual (chapter F, 5.3).
+func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change, ref string) (status, address string) {
+	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: FirstLine(c.Message)}
+	if c.Review != nil {
+		pr.Title, pr.Body = p.Mask(c.Review.Title), p.Mask(c.Review.Body)
+	}
+	if c.Review != nil {
+		address, created, err := p.ensurePullRequest(ctx, pr)
+		switch {
+		case err != nil:
+			fix := "the candidate is published: open the pull request by hand, or run this again"
+			if remedy := forge.Remedy(err); remedy != "" {
+				fix = "the candidate is published: open the pull request by hand; " + remedy
+			}
+			p.Emit(report.Problem{Severity: report.Warning,
+				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix})
+		case address != "" && created:
+			p.Emit(report.Note{Word: "REVIEW", Text: "opened " + address})
+			return statusCreated, address
+		case address != "":
+			p.Emit(report.Note{Word: "REVIEW", Text: "is open at " + address})
+			return statusExisting, address
+		}
+	}
+	p.Emit(report.Note{Word: "REVIEW", Text: reviewHint(p.Environments.Store.RemoteURL(), pr)})
+	return statusManual, ""
+}
+
+// ensurePullRequest asks the remote's forge, if there is one to ask; without, the address is "".
+func (p *Publisher) ensurePullRequest(ctx context.Context, pr forge.PullRequest) (address string, created bool, err error) {
+	remote, err := p.forge()
+	if err != nil || remote == nil {
+		return "", false, err
+	}
+	return remote.EnsurePullRequest(ctx, pr)
+}
+
+// forge is that of the remote, nil when there is none to ask, or no token for it.
+func (p *Publisher) forge() (Forge, error) {
+	if p.OpenForge == nil {
+		return nil, nil
+	}
+	server, repository, ok := ForgeOf(p.Environments.Store.RemoteURL())
+	if !ok {
+		server.Host, repository = "", ""
+	}
+	return p.OpenForge(server.Host, repository)
+}
+
+// reviewTime is how long a forge may take to tell what pull requests wait for.
+const reviewTime = 10 * time.Second
+
+// Reviews are the open pull requests of candidates into a desired ref, by candidate ref, without secrets. An error says why nobody knows.
+func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error) {
+	remote, err := p.forge()
+	if err != nil {
+		return nil, err
+	}
+	if remote == nil {
+		return nil, noForge(p.Environments.Store.RemoteURL())
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, reviewTime, fmt.Errorf("it took more than %s", reviewTime))
+	defer cancel()
+	reviews, err := remote.Reviews(ctx, desired, candidates)
+	for ref, review := range reviews {
+		review.URL = p.Mask(review.URL)
+		for _, names := range [][]string{review.Objectors, review.Reviewers, review.Teams, review.Failing, review.Running} {
+			for i := range names {
+				names[i] = p.Mask(names[i])
+			}
+		}
+		reviews[ref] = review
+	}
+	return reviews, err
+}
+
+// noForge says why there is no forge to ask for a remote.
+func noForge(remote string) error {
+	server, _, ok := ForgeOf(remote)
+	switch {
+	case !ok:
+		return errors.New("the remote is on no forge")
+	case server.IsGitHub():
+		return fmt.Errorf("there is no token for %s: set GH_TOKEN", server.Host)
+	}
+	return fmt.Errorf("there is no token for %s, or its API is not known: set GH_TOKEN, GITHUB_SERVER_URL and GITHUB_API_URL", server.Host)
+}
+
+// reviewHint says how to bring a candidate into its desired ref by hand: the page and the command that open the pull request
+// where the remote's forge is known. It never prints a command that publishes to the desired ref past the review.
+func reviewHint(remote string, pr forge.PullRequest) string {
+	server, repository, ok := ForgeOf(remote)
+	switch {
+	case ok && server.IsGitHub():
+		repo := repository
+		if server.Host != "github.com" {
+			repo = server.Host + "/" + repository
+		}
+		return fmt.Sprintf("open a pull request from %s into %s: %s/%s/compare/%s...%s?expand=1 or gh pr create --repo %s --head %s --base %s --title %s --body ''",
+			pr.Head, pr.Base, server.Origin, repository, escapeRef(pr.Base), escapeRef(pr.Head), shellQuote(repo),
+			shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
+	case ok && strings.Contains(server.Host, "gitlab"):
+		return fmt.Sprintf("open a merge request from %s into %s: glab mr create --repo %s --source-branch %s --target-branch %s --title %s --description ''",
+			pr.Head, pr.Base, shellQuote(repository), shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
+	}
+	// No command here: one that merges without a forge is a push that nobody has to review.
+	return fmt.Sprintf("open a pull request from %s into %s on the forge, titled %s, and merge it there once it is reviewed; to look at it: git fetch origin %s && git show FETCH_HEAD",
+		pr.Head, pr.Base, shellQuote(pr.Title), shellQuote("refs/heads/"+pr.Head))
+}
+
+// Server is where a remote's web pages are.
+type Server struct{ Origin, Host string }
+
+// IsGitHub tells whether the server is one of GitHub's, by its name.
+func (f Server) IsGitHub() bool {
+	return f.Host == "github.com" || strings.HasPrefix(f.Host, "github.") || strings.Contains(f.Host, ".github.") ||
+		strings.HasSuffix(f.Host, ".ghe.com")
+}
+
+// ForgeOf takes the server and the repository out of a remote's URL, written as a URL or as [user@]host:path.
+func ForgeOf(remote string) (server Server, repository string, ok bool) {
+	remote = strings.TrimSpace(remote)
+	var host, path string
+	if strings.Contains(remote, "://") {
+		u, err := url.Parse(remote)
+		if err != nil || u.Scheme == "file" {
+			return Server{}, "", false
+		}
+		host, path = u.Hostname(), u.Path
+		server.Origin = "https://" + strings.ToLower(host)
+		if strings.HasPrefix(u.Scheme, "http") {
+			server.Origin = strings.ToLower(u.Scheme + "://" + u.Host)
+		}
+	} else {
+		var rest string
+		if rest, path, ok = strings.Cut(remote, ":"); !ok || strings.Contains(rest, "/") {
+			return Server{}, "", false
+		}
+		host = rest[strings.LastIndexByte(rest, '@')+1:]
+		server.Origin = "https://" + strings.ToLower(host)
+	}
+	server.Host = strings.TrimPrefix(strings.ToLower(host), "www.")
+	repository = strings.TrimSuffix(strings.Trim(path, "/"), ".git")
+	owner, name, found := strings.Cut(repository, "/")
+	return server, repository, server.Host != "" && found && owner != "" && name != ""
+}
+
+func escapeRef(ref string) string {
+	parts := strings.Split(ref, "/")
+	for i := range parts {
+		parts[i] = url.PathEscape(parts[i])
+	}
+	return strings.Join(parts, "/")
+}
+
+// shellQuote makes one word of s for a POSIX shell.
+func shellQuote(s string) string {
+	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:@%+=,"
+	if s != "" && strings.Trim(s, safe) == "" {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// FirstLine is a text up to its first line break.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	return line
+}

@@ -1,0 +1,59 @@
+package publish
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Units are the Units whose desired documents some edits of a tree change, sorted.
+func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit {
+	type versions struct{ oldPath, newPath, old, next string }
+	all := map[string]*versions{}
+	var names []string
+	for _, edit := range edits {
+		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
+		if !ok {
+			continue
+		}
+		v := all[name]
+		if v == nil {
+			v = &versions{oldPath: "/dev/null", newPath: "/dev/null"}
+			all[name] = v
+			names = append(names, name)
+		}
+		if data, err := base.ReadFile(edit.Path); err == nil { // it was readable when the state was loaded; new files are not there
+			v.oldPath, v.old = edit.Path, string(data)
+		}
+		if edit.Delete {
+			continue
+		}
+		v.newPath, v.next = edit.Path, string(edit.Content)
+		if edit.Blob != "" {
+			if data, err := base.ReadBlob(edit.Blob); err == nil {
+				v.next = string(data)
+			}
+		}
+	}
+	slices.Sort(names)
+	out := make([]report.ProposedUnit, 0, len(names))
+	for _, name := range names {
+		v := all[name]
+		u := report.ProposedUnit{Unit: name, Change: "changed"}
+		switch {
+		case v.oldPath == "/dev/null":
+			u.Change = "added"
+		case v.newPath == "/dev/null":
+			u.Change = "removed"
+		}
+		_, u.Diff, _ = strings.Cut(string(diff.Diff(v.oldPath, []byte(v.old), v.newPath, []byte(v.next))),
+			"\n") // without diff's own headline
+		out = append(out, u)
+	}
+	return out
+}

@@ -1,0 +1,168 @@
+package rollback
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// checkLeases refuses to roll back while an effect may be under way anywhere in the environment (4.1 step 3).
+func (b *Rollback) checkLeases(ctx context.Context, p *environment.View) error {
+	s := b.scope
+	leases, err := b.Effects.Leases(ctx, s)
+	if err != nil {
+		return err
+	}
+	reasons := map[string]string{}
+	for _, l := range leases {
+		ours, err := b.Effects.LeaseIsOurs(ctx, p.Desired, l)
+		if err != nil {
+			return err
+		}
+		ended, err := b.Effects.EndedByReceipt(ctx, p.Desired, p.Observed, l)
+		if err != nil {
+			return err
+		}
+		if ours && !ended && !b.Effects.Replaceable(ctx, l) {
+			reasons[l.QualifiedName] = b.Effects.HeldReason(ctx, s, l, "")
+		}
+	}
+	if len(reasons) > 0 {
+		return &runner.LeasedError{Ref: s.Refs.Desired, Reasons: reasons}
+	}
+	return nil
+}
+
+// checkInventory checks that a state can be published as it is: nothing of it is on its way out, unresolved, damaged, made
+// for another version of its driver, or without a Unit that it reads from (4.1 step 6).
+func checkInventory(state *observed.State, what string) error {
+	dependencies, err := deletion.Edges(state)
+	if err != nil {
+		return err
+	}
+	at := fmt.Sprintf("%s, %s,", what, report.Abbreviate(state.Desired.Revision))
+	for _, name := range state.Names() {
+		u := state.Unit(name)
+		kind, _ := resource.UnitKindOf(u.Kind)
+		switch source := u.Source(); {
+		case u.Metadata.Deletion != nil:
+			return fmt.Errorf("%s has the Unit %s that is being deleted; finish the deletion with converge, or choose another revision", at, name)
+		case u.HasReferences():
+			return fmt.Errorf("%s has the Unit %s with an unresolved reference; choose another revision", at, name)
+		case source != nil && source.DriverVersion != 0 && source.DriverVersion != int64(kind.DriverVersion):
+			return fmt.Errorf("%s has the Unit %s for version %d of the driver %s, and this program has version %d; use a program that has it, or choose another revision",
+				at, name, source.DriverVersion, kind.Driver, kind.DriverVersion)
+		}
+		if err := state.CheckPayload(name); err != nil {
+			return fmt.Errorf("%s is damaged: %w", at, err)
+		}
+		for _, producer := range dependencies[name] {
+			if state.Unit(producer) == nil {
+				return fmt.Errorf("%s has the Unit %s but not the Unit %s that it depends on; choose another revision", at, name, producer)
+			}
+		}
+	}
+	return nil
+}
+
+// checkAggregates checks that a full rollback changes no Stack's identity or membership: what a Stack owns comes and goes
+// with its template only (4.3). Different specs are fine.
+func (b *Rollback) checkAggregates() error {
+	now, then, err := b.roots()
+	if err != nil {
+		return err
+	}
+	for _, key := range slices.Sorted(maps.Keys(then)) {
+		root := then[key]
+		grave := resource.Tombstone{GVK: resource.GVK{APIVersion: resource.CoreAPI, Kind: root.Kind},
+			QualifiedName: root.Name, UID: root.Metadata.UID}
+		if _, buried := b.Head.Blob(grave.Path()); buried {
+			return fmt.Errorf("%s was deleted since, for good: a rollback does not bring it back; apply it again as a new one, or choose a later revision", key)
+		}
+	}
+	if a, c := slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(then)); !slices.Equal(a, c) {
+		return fmt.Errorf("the Stacks and StackTemplates are %s now and were %s then: a rollback neither adds nor removes one; apply or delete what differs first, or roll back single Units with --unit",
+			wording.OrNone(a), wording.OrNone(c))
+	}
+	for _, key := range slices.Sorted(maps.Keys(now)) {
+		a, c := now[key], then[key]
+		switch {
+		case a.Metadata.Deletion != nil:
+			return fmt.Errorf("%s is being deleted; finish the deletion with converge first", key)
+		case a.Metadata.UID != c.Metadata.UID:
+			return fmt.Errorf("%s has the UID %s now and had %s then: it is another one of the same name; roll back single Units with --unit", key, a.Metadata.UID, c.Metadata.UID)
+		case a.Kind == "Stack":
+			if err := b.checkMembers(key, a.Name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (b *Rollback) checkMembers(key, stack string) error {
+	members := func(state *observed.State) (names []string) {
+		for _, name := range state.Names() {
+			if strings.HasPrefix(name, stack+"/") {
+				names = append(names, name)
+			}
+		}
+		return names
+	}
+	now, then := members(b.current), members(b.historic)
+	if !slices.Equal(now, then) {
+		return fmt.Errorf("%s owns the Units %s now and owned %s then: a rollback neither adds nor removes one; roll back single Units with --unit", key, wording.OrNone(now), wording.OrNone(then))
+	}
+	for _, name := range now {
+		if a, c := b.current.Unit(name).Metadata.UID, b.historic.Unit(name).Metadata.UID; a != c {
+			return fmt.Errorf("the Unit %s of %s has the UID %s now and had %s then: it is another one of the same name", name, key, a, c)
+		}
+	}
+	return nil
+}
+
+// selectUnits determines the Units whose documents come from history: all of the target, or the requested ones with every
+// Unit that reads from them, directly or not, in the present state (4.1 step 7).
+func (b *Rollback) selectUnits() error {
+	if len(b.request.Units) == 0 {
+		b.materialized = b.historic.Names()
+		return nil
+	}
+	selected, err := b.closure()
+	if err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(selected)) {
+		why := ""
+		if by := selected[name]; by != "" {
+			why = fmt.Sprintf(" (it %s, so it goes back too)", by)
+		}
+		now, then := b.current.Unit(name), b.historic.Unit(name)
+		switch {
+		case then == nil:
+			return fmt.Errorf("the Unit %s%s does not exist at %s; choose a later revision", name, why,
+				report.Abbreviate(b.Target.Revision()))
+		case now.Kind != then.Kind:
+			return fmt.Errorf("the Unit %s%s is a %s now and was a %s at %s; a rollback does not change the driver", name,
+				why, now.Kind, then.Kind, report.Abbreviate(b.Target.Revision()))
+		}
+		b.materialized = append(b.materialized, name)
+	}
+	return nil
+}
+
+// reconciles tells whether a Unit is ever run and observed.
+func reconciles(u *observed.Unit) bool {
+	kind, _ := resource.UnitKindOf(u.Kind)
+	return kind.Reconciles(u.Spec)
+}

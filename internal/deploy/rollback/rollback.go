@@ -1,0 +1,222 @@
+// Package rollback makes an earlier desired state of an environment anew, on top of the present one (chapter F, section 4). It finds what
+// proves that the state worked, which Units go back together, and what must stay although history had it otherwise: deletions, leases and
+// blocks. It publishes nothing and asks nobody.
+package rollback
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Request says what goes back.
+type Request struct {
+	// ToDesiredRevision is a commit in the history of the desired ref.
+	ToDesiredRevision string
+	// Reason is recorded in the commit.
+	Reason string
+	// Units are qualified names, Stacks those of whole Stacks; none is everything. All Units of a Stack are the Stack.
+	Units, Stacks []string
+}
+
+// A Maker makes rollbacks.
+type Maker struct {
+	Store *gitstate.Store
+	// Effects tells of leases.
+	Effects *runner.Executor
+	// Emit takes what people are told.
+	Emit func(report.Event)
+}
+
+// A Rollback is everything that one is made from: the present state, the historic one, and the evidence for it.
+type Rollback struct {
+	Maker
+	scope   *environment.Scope
+	request Request
+	// Head is the present desired state, Target the historic one.
+	Head, Target      *gitstate.Snapshot
+	current, historic *observed.State
+	// stacks and templates are the roots that go back with their Units, sorted; none when everything does.
+	stacks, templates []string
+	owned             map[string][]string // the present Units by Stack, see members
+	// materialized are the Units whose documents are taken from history, sorted.
+	materialized []string
+	// proof is the observed commit under which the target was clean as a whole, "" when nothing of it is ever observed.
+	proof string
+}
+
+func (m Maker) begin(view *environment.View, r Request) *Rollback {
+	return &Rollback{Maker: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State}
+}
+
+// Prepare makes all the checks, in the order of chapter F, 4.1.
+func (m Maker) Prepare(ctx context.Context, view *environment.View, r Request) (*Rollback, error) {
+	b := m.begin(view, r)
+	if err := b.expandStacks(); err != nil {
+		return nil, err
+	}
+	r = b.request
+	for _, name := range r.Units {
+		if view.State.Unit(name) == nil {
+			return nil, view.UnknownUnit(name, view.State.Names())
+		}
+	}
+	if err := b.checkLeases(ctx, view); err != nil {
+		return nil, err
+	}
+	if err := b.openTarget(ctx, view); err != nil {
+		return nil, err
+	}
+	if len(r.Units) == 0 {
+		if err := b.checkAggregates(); err != nil {
+			return nil, err
+		}
+	}
+	if err := checkInventory(b.historic, "the state to go back to"); err != nil {
+		return nil, err
+	}
+	if len(r.Units) > 0 {
+		if err := checkInventory(b.current, "the present state"); err != nil {
+			return nil, err
+		}
+	}
+	if err := b.selectUnits(); err != nil {
+		return nil, err
+	}
+	return b, b.prove(ctx, view)
+}
+
+// Repeat is what a rollback that was proposed before changes. Leases are not asked for: they say when it may be made, not what it is.
+func (m Maker) Repeat(ctx context.Context, view *environment.View, r Request) ([]gitstate.Edit, error) {
+	b := m.begin(view, r)
+	for _, name := range r.Units {
+		if view.State.Unit(name) == nil {
+			return nil, fmt.Errorf("the accepted state has no Unit %s", name)
+		}
+	}
+	if err := b.openTarget(ctx, view); err != nil {
+		return nil, err
+	}
+	if len(r.Units) == 0 {
+		if err := b.checkAggregates(); err != nil {
+			return nil, err
+		}
+	}
+	if err := b.selectUnits(); err != nil {
+		return nil, err
+	}
+	if err := b.prove(ctx, view); err != nil {
+		return nil, err
+	}
+	c, err := b.Change()
+	if err != nil {
+		return nil, err
+	}
+	return c.Edits, nil
+}
+
+// Worked tells whether a state was the end of a change: no Unit waited, and all were observed together.
+func (m Maker) Worked(ctx context.Context, view *environment.View, at *gitstate.Snapshot) (bool, error) {
+	if at.BlobID(resource.BlocksPath) != "" {
+		return false, nil
+	}
+	b := m.begin(view, Request{})
+	b.Target = at
+	var err error
+	if b.historic, err = observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: at.Revision(), Tree: at},
+		view.State.Observed, view.Cache); err != nil {
+		return false, ctx.Err() // of another time, and no state to go back to
+	}
+	if len(b.historic.Names()) == 0 || checkInventory(b.historic, "") != nil {
+		return false, nil
+	}
+	err = b.prove(ctx, view)
+	return err == nil, ctx.Err()
+}
+
+// openTarget finds the commit to go back to in the history of the desired ref.
+func (b *Rollback) openTarget(ctx context.Context, p *environment.View) error {
+	s := b.scope
+	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
+	if err != nil {
+		return fmt.Errorf("the revision to roll back to: %w; choose a commit of %s", err, s.Refs.Desired)
+	}
+	if full == b.Head.Revision() {
+		return fmt.Errorf("%s is the present head of %s: there is nothing to roll back; choose an earlier commit",
+			report.Abbreviate(full), s.Refs.Desired)
+	}
+	if b.Target, err = b.Store.SourceSnapshot(ctx, full); err != nil {
+		return err
+	}
+	b.historic, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, p.State.Observed, p.Cache)
+	return err
+}
+
+// prove finds the observed commit that proves the target: every Unit of it that is ever observed has a valid Receipt of
+// exactly its document (4.1 step 8). The whole target counts, for some Units too.
+func (b *Rollback) prove(ctx context.Context, p *environment.View) error {
+	var reconciled []string
+	for _, name := range b.historic.Names() {
+		if u := b.historic.Unit(name); reconciles(u) {
+			reconciled = append(reconciled, name)
+		}
+	}
+	if len(reconciled) == 0 {
+		return nil
+	}
+	unproven := ""
+	if p.Observed.Revision() != "" {
+		proof, err := observed.ProvenAt(ctx, b.Store, p.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
+			unit, err := b.unprovenAt(at, reconciled, p.Cache)
+			if unit != "" && unproven == "" {
+				unproven = unit
+			}
+			return observed.Status{Unit: unit}, err
+		})
+		if err != nil {
+			return err
+		}
+		if proof != nil {
+			b.proof = proof.Revision()
+			return nil
+		}
+	}
+	if unproven == "" {
+		unproven = reconciled[0]
+	}
+	return fmt.Errorf("the desired state %s was never observed as a whole: no commit of %s holds Receipts for all of its Units (missing first: %s); choose a revision that was fully reconciled",
+		report.Abbreviate(b.Target.Revision()), b.scope.Refs.Observed, unproven)
+}
+
+// unprovenAt returns a Unit of the target that the observed commit at does not prove, "" when it proves all.
+func (b *Rollback) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache *observed.Cache) (string, error) {
+	state, err := observed.Load(b.historic.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range reconciled {
+		u := state.Unit(name)
+		receipt, err := state.Receipt(name)
+		if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
+			return name, nil //nolint:nilerr // a Receipt of old that cannot be read proves nothing
+		}
+		if state.CheckArtifacts(u, receipt) != nil {
+			return name, nil
+		}
+	}
+	return "", nil
+}
+
+// requested are the Units of the request as provenance has them.
+func (b *Rollback) requested() []string {
+	names := slices.Clone(b.request.Units)
+	slices.Sort(names)
+	return slices.Compact(names)
+}

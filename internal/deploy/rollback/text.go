@@ -1,0 +1,81 @@
+package rollback
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Provenance says what was rolled back, from where, and why. It is part of the candidate id, so a rerun finds its own
+// candidate; it is stored nowhere but in the commit message (4.4 and 4.5).
+func (b *Rollback) Provenance() *document.Node {
+	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
+}
+
+func (b *Rollback) provenanceOf(from, target string) *document.Node {
+	requested := document.NewString("all")
+	if len(b.request.Units) > 0 {
+		requested = document.NewStrings(b.requested())
+	}
+	return document.NewMap(
+		document.NewField("environment", document.NewString(b.scope.Environment)),
+		document.NewField("reason", document.NewString(b.request.Reason)),
+		document.NewField("fromDesiredRevision", document.NewString(from)),
+		document.NewField("targetDesiredRevision", document.NewString(target)),
+		document.NewField("targetObservedRevision", document.TextOrNull(b.proof)),
+		document.NewField("requestedUnits", requested),
+		document.NewField("materializedUnits", document.NewStrings(b.materialized)))
+}
+
+// message is the commit message, byte for byte.
+func (b *Rollback) message() string {
+	return publish.Rollback{
+		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
+		Requested: b.requested(), Materialized: b.materialized, Reason: b.request.Reason,
+	}.String()
+}
+
+// review is the pull request's text.
+func (b *Rollback) review(units []report.ProposedUnit) *forge.PullRequest {
+	proof, requested := b.proof, strings.Join(b.requested(), ", ")
+	if proof == "" {
+		proof = "none: no Unit of it is ever observed"
+	}
+	if len(b.request.Units) == 0 {
+		requested = "all"
+	}
+	return &forge.PullRequest{
+		Title: fmt.Sprintf("Roll back %s to %s", b.scope.Environment, report.Abbreviate(b.Target.Revision())),
+		Body: report.ProposalBody(report.Proposal{
+			Lead: fmt.Sprintf("This takes %s back to an earlier desired state that was observed to work. Reason: %s",
+				b.scope.Environment, b.request.Reason),
+			Facts: []report.Fact{
+				{Name: "Target revision", Value: b.Target.Revision()},
+				{Name: "Observed to work at", Value: proof},
+				{Name: "Present revision", Value: b.Head.Revision()},
+				{Name: "Requested Units", Value: requested},
+				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
+			},
+			Units: units,
+			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",
+				b.scope.Environment),
+		}),
+	}
+}
+
+// DescribeUnits says in a line what becomes of Units.
+func DescribeUnits(units []report.ProposedUnit) string {
+	if len(units) == 0 {
+		return "no Unit changes"
+	}
+	parts := make([]string, len(units))
+	for i, u := range units {
+		parts[i] = u.Unit + " (" + u.Change + ")"
+	}
+	return strings.Join(parts, "; ")
+}

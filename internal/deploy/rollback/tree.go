@@ -1,0 +1,238 @@
+package rollback
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A treeFile is a file of the tree that a rollback publishes: a blob that is there, or new content.
+type treeFile struct {
+	blob    string
+	content []byte
+}
+
+// tree is a tree on its way: path to file.
+type tree map[string]treeFile
+
+func (t tree) copyFrom(s *gitstate.Snapshot, prefix string) {
+	for _, f := range s.Files(prefix) {
+		t[f.Path] = treeFile{blob: f.Blob}
+	}
+}
+
+func (t tree) removeBelow(prefix string) {
+	for path := range t {
+		if path == prefix || strings.HasPrefix(path, prefix+"/") {
+			delete(t, path)
+		}
+	}
+}
+
+// replace takes everything at or below prefix from s.
+func (t tree) replace(s *gitstate.Snapshot, prefix string) {
+	t.removeBelow(prefix)
+	t.copyFrom(s, prefix)
+}
+
+// replaceUnit takes a Unit's document and payload from s; what s does not have is removed.
+func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
+	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+		t.replace(s, path)
+	}
+	t.replace(s, resource.MaterializedPath+"/"+name)
+}
+
+// keepForeign takes the files that are none of ours from s: they have no part in a rollback.
+func (t tree) keepForeign(s *gitstate.Snapshot) {
+	for path := range t {
+		if resource.IsForeign(path) {
+			delete(t, path)
+		}
+	}
+	for _, f := range s.Files("") {
+		if resource.IsForeign(f.Path) {
+			t[f.Path] = treeFile{blob: f.Blob}
+		}
+	}
+}
+
+// Change builds the tree and the commit of the rollback (4.1 steps 9 to 12).
+func (b *Rollback) Change() (*publish.Change, error) {
+	t := tree{}
+	if len(b.request.Units) == 0 {
+		t.copyFrom(b.Target, "")
+		t.keepForeign(b.Head)
+	} else {
+		t.copyFrom(b.Head, "")
+		for _, name := range b.materialized {
+			t.replaceUnit(b.Target, name)
+		}
+		if err := b.replaceRoots(t); err != nil {
+			return nil, err
+		}
+	}
+	delete(t, resource.ApprovalPath) // what goes back is approved by itself
+	kept := b.keepCleanup(t)
+	if err := b.keepBlocks(t, kept); err != nil {
+		return nil, err
+	}
+	for _, name := range b.materialized {
+		if !kept[name] {
+			if err := b.adopt(t, name); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if err := b.checkTransition(t); err != nil {
+		return nil, err
+	}
+	edits := t.edits(b.Head)
+	c := &publish.Change{Operation: "rollback", Context: b.Provenance(), Message: b.message(), Edits: edits}
+	for _, u := range publish.Units(b.Head, edits) {
+		c.Units = append(c.Units, u.Unit)
+	}
+	c.Review = b.review(publish.Units(b.Head, edits))
+	return c, nil
+}
+
+// keepCleanup takes what the present state knows of deletions and leases: history must not undo them (step 10). It returns
+// the Units whose present documents stay.
+func (b *Rollback) keepCleanup(t tree) map[string]bool {
+	for _, prefix := range []string{resource.TombstonesPath, resource.CleanupPath, leasesDir} {
+		if prefix == resource.TombstonesPath {
+			t.copyFrom(b.Head, prefix)
+			continue
+		}
+		t.replace(b.Head, prefix)
+	}
+	kept := map[string]bool{}
+	for _, name := range b.current.Names() {
+		if b.current.Unit(name).Metadata.Deletion != nil {
+			t.replaceUnit(b.Head, name)
+			kept[name] = true
+		}
+	}
+	return kept
+}
+
+// leasesDir holds the leases of a lease store that shares the desired branch.
+const leasesDir = ".gitopsctr/effect-leases"
+
+// keepBlocks takes the present transition blocks, and the present documents of the blocked Units: a rollback does not make a
+// blocked Unit go on, a new promotion or apply does (step 10 and 4.2). A Stack that goes back comes back whole.
+func (b *Rollback) keepBlocks(t tree, kept map[string]bool) error {
+	blocks := resource.TransitionBlocks{}
+	for name, reason := range b.current.Blocks {
+		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 || slices.Contains(b.stacks, of)) {
+			continue
+		}
+		blocks[name] = reason
+		if b.current.Unit(name) == nil || kept[name] {
+			continue
+		}
+		t.replaceUnit(b.Head, name)
+		kept[name] = true
+		if slices.Contains(b.materialized, name) {
+			b.Emit(report.Note{Word: "RETAIN",
+				Text: fmt.Sprintf("%s stays as it is: it waits (%s), and a rollback does not end that", name, reason)})
+		}
+	}
+	if maps.Equal(blocks, b.current.Blocks) {
+		t.replace(b.Head, resource.BlocksPath)
+		return nil
+	}
+	delete(t, resource.BlocksPath)
+	data, err := blocks.Encode()
+	if data != nil {
+		t[resource.BlocksPath] = treeFile{blob: document.BlobID(data), content: data}
+	}
+	return err
+}
+
+// adopt gives a historic document the identity that it has now: the present metadata; for a Unit that was finalized since, a
+// new UID, as a new Unit of that source would get; else what it had (step 11).
+func (b *Rollback) adopt(t tree, name string) error {
+	u := b.historic.Unit(name)
+	metadata := u.Metadata
+	if now := b.current.Unit(name); now != nil && now.Kind != u.Kind {
+		// Under one UID the document would become another resource, and what lives now would be nobody's.
+		return &KindError{Unit: name, Now: now.Kind, Then: u.Kind}
+	} else if now != nil {
+		metadata = now.Metadata
+	} else if finalized := b.current.FinalizedUIDs(u.Kind, name); len(finalized) > 0 {
+		metadata.UID = rebornUID(u, finalized)
+	}
+	data, err := u.With(metadata).Encode(document.FormatOf(u.Path))
+	if err != nil {
+		return fmt.Errorf("Unit %s: %w", name, err)
+	}
+	t[u.Path] = treeFile{blob: document.BlobID(data), content: data}
+	return nil
+}
+
+// A KindError refuses to go back to another kind of a Unit that lives: what it manages has to be torn down first.
+type KindError struct{ Unit, Now, Then string }
+
+func (e *KindError) Error() string {
+	return fmt.Sprintf("Unit %s is of kind %s now and was of kind %s then: a rollback would leave behind what it manages now; "+
+		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", e.Unit, e.Now, e.Then)
+}
+
+// rebornUID is the UID of a Unit that comes back after it was finalized (chapter F, 4.2).
+func rebornUID(u *observed.Unit, finalized []string) string {
+	p := resource.UnitProvenance{Kind: u.Kind, Name: u.Metadata.Name, Source: u.Source(), FinalizedUIDs: finalized}
+	if p.Source != nil {
+		p.SourceRevision = p.Source.Revision
+	}
+	return p.UID()
+}
+
+// checkTransition checks that nothing that lives now vanishes without being finalized (chapter A, section 7). UIDs are the
+// present ones by construction.
+func (b *Rollback) checkTransition(t tree) error {
+	var lost []string
+	for _, name := range b.current.Names() {
+		if !slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name),
+			func(path string) bool { _, ok := t[path]; return ok }) {
+			lost = append(lost, name)
+		}
+	}
+	if len(lost) > 0 {
+		return fmt.Errorf("going back to %s would drop what lives now: %s; delete it first (gitopsctr delete), then roll back, or roll back single Units with --unit",
+			report.Abbreviate(b.Target.Revision()), wording.List(lost))
+	}
+	return nil
+}
+
+// edits are the differences between the head and the tree, sorted by path.
+func (t tree) edits(head *gitstate.Snapshot) []gitstate.Edit {
+	var edits []gitstate.Edit
+	old := map[string]string{}
+	for _, f := range head.Files("") {
+		old[f.Path] = f.Blob
+		if _, kept := t[f.Path]; !kept {
+			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(t)) {
+		switch f := t[path]; {
+		case old[path] == f.blob:
+		case f.content != nil:
+			edits = append(edits, gitstate.Edit{Path: path, Content: f.content})
+		default:
+			edits = append(edits, gitstate.Edit{Path: path, Blob: f.blob})
+		}
+	}
+	slices.SortFunc(edits, func(a, b gitstate.Edit) int { return strings.Compare(a.Path, b.Path) })
+	return edits
+}

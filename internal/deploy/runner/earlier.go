@@ -1,0 +1,85 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// earlierBuild are the artifacts of a Unit's last Receipt when the document that it is about built the same from the same files: then
+// only where they go has changed. What cannot be read counts as another build.
+func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document.Node {
+	now := t.Unit.Source()
+	if t.Earlier == nil || t.Receipt == nil || t.Rebuild || now == nil {
+		return nil
+	}
+	prior := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
+	if prior == nil || prior.Kind != t.Unit.Kind || !document.Equal(prior.Spec.Get("build"), t.Unit.Spec.Get("build")) {
+		return nil
+	}
+	before := prior.Source()
+	if before == nil {
+		return nil
+	}
+	old, err := w.inputs(ctx, before)
+	if err != nil {
+		return nil
+	}
+	files, err := w.inputs(ctx, now)
+	if err != nil || !slices.Equal(old, files) {
+		return nil
+	}
+	besideThen, err := w.beside(ctx, prior)
+	if err != nil {
+		return nil
+	}
+	if besideNow, err := w.beside(ctx, t.Unit.Unit); err != nil || besideNow != besideThen {
+		return nil
+	}
+	return t.Earlier
+}
+
+// beside is driver.Unit.Beside of a desired Unit.
+func (w *Session) beside(ctx context.Context, u *resource.Unit) (string, error) {
+	index, err := w.checkouts.Index(ctx, u.Source().Revision)
+	if err != nil {
+		return "", err
+	}
+	subject := driver.Subject{Environment: w.scope.Environment, Run: w.scope.Environment, Spec: u.Spec, Tree: index.FileSystem()}
+	parts := w.executor.Drivers.Beside(u.Kind, subject)
+	if len(parts) == 0 {
+		return "", nil
+	}
+	var ids strings.Builder
+	for _, part := range parts {
+		_, _ = fmt.Fprintf(&ids, "%s %s\n", part.Path, index.ID(part.Path)) // never fails
+	}
+	return document.SHA256Hex([]byte(ids.String())), nil
+}
+
+// An inputFile is one file of a Unit's inputs, by the id of its content.
+type inputFile struct {
+	path, blob string
+	mode       uint32
+}
+
+func (w *Session) inputs(ctx context.Context, src *resource.Source) ([]inputFile, error) {
+	index, err := w.checkouts.Index(ctx, src.Revision)
+	if err != nil {
+		return nil, err
+	}
+	selected, err := index.Select(src.Path, src.Inputs, src.Inputs != nil)
+	if err != nil {
+		return nil, err
+	}
+	files := make([]inputFile, len(selected))
+	for i, in := range selected {
+		files[i] = inputFile{path: in.File.Path, blob: in.File.Blob, mode: in.File.Mode}
+	}
+	return files, nil
+}

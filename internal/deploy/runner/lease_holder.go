@@ -1,0 +1,193 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// LookTimeout bounds the question whether the run that holds a lease is over: its answer only words a message.
+const LookTimeout = 10 * time.Second
+
+// HeldReason says who holds a Unit, since when and where to look, and what can be done about it. uid is that of the Unit that
+// waits, "" when it does not matter. The command that takes the lease away is named only where the holder is known to be over:
+// printed beside a run that works, somebody would use it.
+func (e *Executor) HeldReason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
+	if kept := keptReason(s.Environment, l); kept != "" {
+		return kept
+	}
+	who := "leased by " + l.Owner + e.heldSince(ctx, s, l)
+	if page := e.RunPage(l); page != "" {
+		who += " (" + page + ")"
+	}
+	known, _ := e.HolderOf(ctx, l)
+	local := lease.HolderOf(l, e.LeaseOwner)
+	switch {
+	case uid != "" && l.UID != uid:
+		who += fmt.Sprintf(", for another Unit of this name (UID %s): another environment on the same branch %s, or an earlier Unit", l.UID, s.Leases.Ref())
+	case local == lease.Abandoned:
+		return fmt.Sprintf("%s, a process that is gone; when nothing of it runs any more: %s", who, RecoverCommand(s.Environment, l))
+	case local == lease.Running:
+		return who + ", a process that is running on this host; wait for it to end"
+	case known == HolderOver:
+		return fmt.Sprintf("%s, a workflow run that is over; when nothing of it runs any more: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
+	case known == HolderWorks:
+		return who + ", a workflow run that is under way; wait for it to end"
+	}
+	return fmt.Sprintf("%s; it may be at work, so wait for it to end; if you know that it was killed: gitopsctr status --environment %s --verbose tells how to release the Unit",
+		who, s.Environment)
+}
+
+// heldSince is how long a lease is held, in words; "" when that is not known.
+func (e *Executor) heldSince(ctx context.Context, s *environment.Scope, l *resource.EffectLease) string {
+	if s.Leases == nil {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, LookTimeout)
+	defer cancel()
+	at, exact, err := s.Leases.Since(ctx, l)
+	switch age := report.Duration(e.Now().Sub(at)); {
+	case err != nil || at.IsZero():
+		return "" // the message says what is known
+	case exact:
+		return " for " + age
+	default:
+		return " for more than " + age
+	}
+}
+
+// RunPage is the page of the workflow run that holds a lease, "" when there is none or the forge is not known.
+func (e *Executor) RunPage(l *resource.EffectLease) string {
+	owner, ok := lease.ParseOwner(l.Owner)
+	if !ok || owner.Run == "" {
+		return ""
+	}
+	if base, _, found := strings.Cut(e.Controller.WorkflowURL, "/actions/runs/"); found {
+		return base + "/actions/runs/" + owner.Run
+	}
+	if e.store == nil {
+		return ""
+	}
+	if server, repository, ok := publish.ForgeOf(e.store.RemoteURL()); ok && server.IsGitHub() {
+		return server.Origin + "/" + repository + "/actions/runs/" + owner.Run
+	}
+	return ""
+}
+
+// A Holding is what is known of whoever holds a lease.
+type Holding string
+
+// What can be known of a holder.
+const (
+	HolderUnknown Holding = "unknown" // it may be at work
+	HolderWorks   Holding = "works"   // a process or a run that is known to be under way
+	HolderOver    Holding = "over"    // its process or its run has ended
+)
+
+// settled is how long after the end of a run nothing that it started can be at work any more on a machine that stays: the tool of a
+// cancelled job is killed a minute after the job.
+const settled = 5 * time.Minute
+
+// HolderOf finds out whether the holder of a lease is over. gone tells that nothing which it had started can be at work any more.
+func (e *Executor) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
+	switch lease.HolderOf(l, e.LeaseOwner) {
+	case lease.Abandoned:
+		return HolderOver, false
+	case lease.Running, lease.Ours:
+		return HolderWorks, false
+	}
+	owner, ok := lease.ParseOwner(l.Owner)
+	if !ok || owner.Run == "" || e.WorkflowRun == nil {
+		return HolderUnknown, false
+	}
+	if self, known := lease.ParseOwner(e.LeaseOwner); known && self.Run == owner.Run && self.Attempt == owner.Attempt {
+		return HolderUnknown, false // another job of our own run
+	}
+	run, err := strconv.ParseInt(owner.Run, 10, 64)
+	if err != nil {
+		return HolderUnknown, false
+	}
+	attempt, err := strconv.Atoi(owner.Attempt)
+	if err != nil {
+		return HolderUnknown, false
+	}
+	ctx, cancel := context.WithTimeout(ctx, LookTimeout)
+	defer cancel()
+	found, err := e.workflowRun(ctx, run, attempt)
+	switch {
+	case err != nil:
+		return HolderUnknown, false // without an answer nobody claims anything
+	case !found.Over:
+		return HolderWorks, false
+	}
+	return HolderOver, found.Vanished || !found.At.IsZero() && e.Now().Sub(found.At) >= settled
+}
+
+// runsAnswer is how long an answer of the forge about a run that is under way is good for.
+const runsAnswer = 10 * time.Second
+
+// knownRuns are answers of the forge about workflow runs: one run may hold many Units.
+type knownRuns struct {
+	sync.Mutex
+	answers map[[2]int64]runAnswer // by run and attempt
+}
+
+type runAnswer struct {
+	run forge.Run
+	err error
+	at  time.Time
+}
+
+// workflowRun asks the forge about a run, not twice in a short time.
+func (e *Executor) workflowRun(ctx context.Context, run int64, attempt int) (forge.Run, error) {
+	e.runs.Lock()
+	defer e.runs.Unlock()
+	key := [2]int64{run, int64(attempt)}
+	if known, ok := e.runs.answers[key]; ok && e.Now().Sub(known.at) < runsAnswer {
+		return known.run, known.err
+	}
+	found, err := e.WorkflowRun(ctx, run, attempt)
+	if ctx.Err() != nil {
+		return found, err
+	}
+	if e.runs.answers == nil {
+		e.runs.answers = map[[2]int64]runAnswer{}
+	}
+	e.runs.answers[key] = runAnswer{found, err, e.Now()}
+	return found, err
+}
+
+// Stuck tells whether a Unit that is held waits for a person: its holder is over, or left something that has to be dealt with.
+func (e *Executor) Stuck(ctx context.Context, l *resource.EffectLease) bool {
+	if _, _, kept := lease.Kept(l); kept {
+		return true
+	}
+	known, _ := e.HolderOf(ctx, l)
+	return known == HolderOver
+}
+
+// Replaceable tells whether a lease may be taken over without asking: nothing of the run that left it can be at work any more,
+// and no tool left anything for people.
+func (e *Executor) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
+	if _, _, kept := lease.Kept(l); kept {
+		return false
+	}
+	_, gone := e.HolderOf(ctx, l)
+	return gone
+}
+
+// RecoverCommand is the one command that removes a lease, with its arguments.
+func RecoverCommand(environment string, l *resource.EffectLease) string {
+	return fmt.Sprintf("gitopsctr recover-effect-lease --environment %s --unit %s --uid %s --token %s --confirm-stopped",
+		environment, l.QualifiedName, l.UID, l.Token)
+}

@@ -1,0 +1,203 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// A Lock keeps others from running a Unit: by its lease, or without leases by the lock of this machine.
+type Lock struct {
+	lease  *resource.EffectLease // nil without leases
+	unlock func()
+	// file holds the lock of this machine, nil without one.
+	file *os.File
+}
+
+// Lock gets hold of the Unit and then looks again whether there is anything to do: its document must still be the desired
+// one, and nobody may have made it true meanwhile. When the effect must not start, ok is false and the result says why. The
+// task learns the lease's token.
+func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, result report.UnitResult, ok bool) {
+	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
+		Producers: t.Unit.Producers()}
+	if destroy {
+		result.State = report.Wait
+	}
+	done, waited := false, false
+	reason := ""
+	err := e.holdEverywhere(ctx, s, t.Unit.Name)
+	if err == nil {
+		reason, err = e.heldLocally(s, t.Unit.Name)
+	}
+	result.Stuck = reason != ""
+	if t.Contended && err == nil && reason == "" {
+		reason, done, err = e.recheck(ctx, s, *t, destroy)
+	}
+	if err == nil && reason == "" && t.Evidence == nil {
+		err = e.checkRecordable(ctx, s)
+	}
+	if err == nil && reason == "" {
+		h, waited, err = e.lockOrLease(ctx, s, t, destroy)
+	}
+	var held *lease.HeldError
+	if errors.As(err, &held) {
+		result.Reason, result.Stuck = e.HeldReason(ctx, s, held.Lease, t.Unit.Metadata.UID), e.Stuck(ctx, held.Lease)
+		return nil, result, false
+	}
+	if err == nil && h != nil && (waited || destroy) {
+		if reason, done, err = e.recheck(ctx, s, *t, destroy); err != nil || reason != "" {
+			e.Unlock(ctx, s, h)
+		}
+	}
+	switch {
+	case err != nil:
+		result.Outcome, result.Err = report.Failed, e.Masker.String(fmt.Sprintf("nothing was run: %s", err))
+		return nil, result, false
+	case done:
+		result.State, result.Outcome = report.Clean, report.Unchanged
+	}
+	result.Reason = reason
+	return h, result, reason == ""
+}
+
+// lockOrLease acquires the lease, or without leases the lock of this machine. waited tells that time has passed since the state was
+// read, so that it has to be read again.
+func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, waited bool, err error) {
+	if s.Leases == nil {
+		f, waited, err := e.lockFile(ctx, s, t.Unit.Name)
+		return &Lock{unlock: func() { unlockFile(f) }, file: f}, waited, err
+	}
+	l, err := e.acquireLease(ctx, s, t, destroy)
+	var held *lease.HeldError
+	if err != nil {
+		if !errors.As(err, &held) { // it may be there nevertheless
+			e.releaseLease(ctx, s, l)
+		}
+		return nil, false, err
+	}
+	t.lease = l.Token
+	return &Lock{lease: l, unlock: func() {}}, true, nil
+}
+
+// Unlock lets go of a Unit.
+func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
+	e.releaseLease(ctx, s, h.lease)
+	h.unlock()
+}
+
+// acquireLease takes the lease for what the Unit is at the task's desired revision.
+func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (*resource.EffectLease, error) {
+	desired, err := e.store.SourceSnapshot(ctx, t.DesiredRevision)
+	if err != nil {
+		return nil, err
+	}
+	snapshot, err := lease.SnapshotOf(desired, t.Unit.Name)
+	if err != nil {
+		return nil, err
+	}
+	return s.Leases.Acquire(ctx, lease.Claim{
+		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.DesiredRevision, Snapshot: snapshot,
+		Resume: destroy && t.Evidence != nil,
+		Ended: func(held *resource.EffectLease) (bool, error) {
+			ended, err := e.effectEnded(ctx, desired, t.controller(), held)
+			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Replaceable(ctx, held) {
+				return ended, err
+			}
+			ours, err := e.LeaseIsOurs(ctx, desired, held)
+			if ours {
+				e.Emit(report.Note{Word: "RECOVERED",
+					Text: fmt.Sprintf("%s: the lease of %s, a workflow run that is over and of which nothing can be at work any more", held.QualifiedName, held.Owner)})
+			}
+			return ours, err
+		},
+	})
+}
+
+// recheck reads the heads after the lease was acquired. A reason means that the effect must not start; done, that another
+// run has done it.
+func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, destroy bool) (reason string, done bool, err error) {
+	heads, err := e.store.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
+	if err != nil {
+		return "", false, err
+	}
+	d, o := heads[s.Refs.Desired], heads[s.Refs.Observed]
+	if d == nil || d.BlobID(t.Unit.Path) != t.Unit.Blob {
+		return fmt.Sprintf("its desired document changed on %s before its driver started; the next run works on the new one",
+			s.Refs.Desired), false, nil
+	}
+	if destroy && d.Revision() != t.DesiredRevision {
+		state, err := e.Environments.LoadDesired(s, d)
+		if err != nil {
+			return "", false, err
+		}
+		if blockers := deletion.Blockers(state, t.Unit.Name); len(blockers) > 0 {
+			return deletion.Pending(t.Unit.Metadata, blockers), false, nil
+		}
+	}
+	if o == nil || t.Reapply || destroy {
+		return "", false, nil
+	}
+	receipt, err := existingReceipt(o, t.Unit.Name)
+	if err != nil || receipt == nil || receipt.UnitBlob != t.Unit.Blob {
+		return "", false, err
+	}
+	return "another run has just made it true", true, nil
+}
+
+// unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed
+// nobody knows what it did, or still does elsewhere; then the lease stays and the result says how to recover it (chapter D,
+// 6.6 and specification README, decision 7).
+func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Lock, t Task, effect error, result *report.UnitResult) {
+	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
+		result.Err += "\n" + e.Masker.String(e.holdForRecovery(ctx, s, h, t, left))
+		h.unlock()
+		return
+	}
+	if h.lease != nil && effectUnknown(effect) {
+		result.Err += fmt.Sprintf("\nNobody knows what it changed, so the Unit stays leased. When you are sure that nothing of it runs any more: %s", RecoverCommand(s.Environment, h.lease))
+		h.unlock()
+		return
+	}
+	e.Unlock(ctx, s, h)
+}
+
+// releaseLease gives a lease back; a failure is a warning, since the effect's outcome stands.
+func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) {
+	if l == nil {
+		return
+	}
+	ctx, cancel := pause.AfterEffect(ctx)
+	defer cancel()
+	if err := s.Leases.Release(ctx, l); err != nil {
+		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
+			Message: "its lease was not released: " + e.Masker.String(err.Error()),
+			Fix:     "run " + RecoverCommand(s.Environment, l)})
+	}
+}
+
+// effectUnknown tells whether any error in err's tree is a tool that was killed.
+func effectUnknown(err error) bool {
+	if known, ok := err.(*driver.Error); ok && known.EffectUnknown { //nolint:errorlint // the whole tree is walked below
+		return true
+	}
+	switch e := err.(type) { //nolint:errorlint // walks the tree itself
+	case interface{ Unwrap() error }:
+		return effectUnknown(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, inner := range e.Unwrap() {
+			if effectUnknown(inner) {
+				return true
+			}
+		}
+	}
+	return false
+}

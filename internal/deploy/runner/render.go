@@ -1,0 +1,105 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// A Renderer lets the drivers render what the desired state needs, each in a checkout of the Unit's source. A run builds its
+// candidate again and again, so what was rendered for a spec is kept as long as the Unit's spec stays the same.
+type Renderer struct {
+	executor    *Executor
+	environment string
+	stranger    string
+	trees       func(ctx context.Context, revision string) (*source.Index, error)
+
+	mu        sync.Mutex
+	checkouts *source.Checkouts // nil before the first rendering
+	last      map[string]rendered
+}
+
+// rendered is the payload that a Unit's spec came to last.
+type rendered struct {
+	spec    *document.Node
+	payload desired.Payload
+}
+
+// NewRenderer returns the renderer of one apply. stranger is why the sources are a stranger's, "" when they are not; trees are the
+// sources, by revision.
+func (e *Executor) NewRenderer(environment, stranger string,
+	trees func(ctx context.Context, revision string) (*source.Index, error)) *Renderer {
+	return &Renderer{executor: e, environment: environment, stranger: stranger, trees: trees, last: map[string]rendered{}}
+}
+
+// Materializes implements desired.Materializer.
+func (r *Renderer) Materializes(kind string) bool {
+	return r.executor.Drivers.Materializer(kind) != nil
+}
+
+// Materialize implements desired.Materializer.
+func (r *Renderer) Materialize(ctx context.Context, asked desired.Rendering) (desired.Payload, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if known, ok := r.last[asked.Unit]; ok && document.Equal(known.spec, asked.Spec) {
+		return known.payload, nil
+	}
+	payload, err := r.render(ctx, asked)
+	if err != nil {
+		return desired.Payload{}, renderFault(asked, err)
+	}
+	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
+	r.last[asked.Unit] = rendered{asked.Spec, out}
+	return out, nil
+}
+
+// render calls the driver in private directories, and removes them again.
+func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ driver.Payload, err error) {
+	e := r.executor
+	temp, err := e.tempDir("render-")
+	if err != nil {
+		return driver.Payload{}, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: asked.Unit, Line: line}) }}
+	defer log.flush()
+	task := driver.Rendering{Environment: r.environment, QualifiedName: asked.Unit, Kind: asked.Kind, Spec: asked.Spec,
+		TempDir: temp, Log: e.Masker.Writer(log), Stranger: r.stranger}
+	if src := asked.Source; src != nil {
+		if r.checkouts == nil {
+			dir, err := e.tempDir("sources-")
+			if err != nil {
+				return driver.Payload{}, err
+			}
+			r.checkouts = source.NewCheckouts(dir, r.trees)
+		}
+		dir, remove, err := r.checkouts.Private(ctx, src.Revision, src.Path)
+		if err != nil {
+			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)
+		}
+		defer func() { _ = remove() }() // the run's directory is removed as a whole in the end
+		task.SourceDir = dir
+	}
+	return e.Drivers.Materializer(asked.Kind).Materialize(ctx, task)
+}
+
+// renderFault is a driver's failure as a fault of the Unit's document, where it names the part of the spec that caused it.
+func renderFault(asked desired.Rendering, err error) error {
+	var fault *driver.Error
+	if !errors.As(err, &fault) || fault.Pointer == "" {
+		return fmt.Errorf("render its payload: %w", err)
+	}
+	message := fault.Detail
+	if message == "" {
+		message = "render the payload of Unit " + asked.Unit + ": " + fault.Error()
+	}
+	return &document.Error{Pointer: "/spec" + fault.Pointer, Message: message, Fix: fault.Fix}
+}

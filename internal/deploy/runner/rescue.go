@@ -1,0 +1,130 @@
+package runner
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A tool outlives a run that is killed, and may leave a state that its backend did not take when nobody waits for it any more. So
+// before an effect the run writes down, beside its temporary files, whose effect it is and where such a state goes; the run that
+// removes these files looks for one first.
+
+// effectNote is what a run leaves of an effect while it is under way.
+type effectNote struct {
+	Unit, Environment, UID string
+	// Source is the tool's private copy of the source, Keep where a state from there is kept.
+	Source, Keep string
+	// Hold is the file that holds the Unit on this machine, "" when there is no place for it.
+	Hold string
+	// Commit and Path are those of the source.
+	Commit, Path string
+}
+
+const effectNoteName = "effect.json"
+
+// unsavedState is where terraform and OpenTofu write a state that they could not store.
+const unsavedState = "errored.tfstate"
+
+// noteEffect writes the note of an effect into the Unit's temporary directory.
+func (w *Session) noteEffect(t Task, u *driver.Unit) error {
+	e := w.executor
+	note := effectNote{
+		Unit: t.Unit.Name, Environment: w.scope.Environment, UID: t.Unit.Metadata.UID, Source: u.SourceDir, Keep: u.KeepDir,
+		Hold: e.localHoldPath(w.scope, t.Unit.Name),
+	}
+	if src := t.Unit.Source(); src != nil {
+		note.Commit, note.Path = src.Revision, src.Path
+	}
+	data, err := json.Marshal(note)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(u.TempDir, effectNoteName)
+	if err := os.WriteFile(path+".new", data, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path) // a kill leaves no half of it, which nobody could read and everybody would warn of
+}
+
+// Rescue keeps the states that tools left in the temporary directory of a dead run, and holds their Units. It returns what people
+// have to know of them. After an error the directory has to stay.
+func Rescue(dir string, now time.Time) ([]report.Problem, error) {
+	notes, err := filepath.Glob(filepath.Join(dir, "unit-*", effectNoteName))
+	if err != nil {
+		return nil, err
+	}
+	var told []report.Problem
+	for _, path := range notes {
+		var note effectNote
+		data, err := os.ReadFile(path)
+		if err == nil {
+			err = json.Unmarshal(data, &note)
+		}
+		if err != nil {
+			return told, fmt.Errorf("read what a killed run left: %w", err)
+		}
+		state := filepath.Join(note.Source, note.Path, unsavedState)
+		if info, err := os.Lstat(state); errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
+			continue
+		}
+		problem, err := note.rescue(state, now)
+		if err != nil {
+			return told, fmt.Errorf("a killed run of Unit %s left a state that its backend did not take in %s, and it could not be kept elsewhere: %w", note.Unit, state, err)
+		}
+		told = append(told, problem)
+	}
+	return told, nil
+}
+
+func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) {
+	if n.Keep == "" {
+		return report.Problem{}, errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")
+	}
+	kept := filepath.Join(n.Keep, "killed-"+now.UTC().Format("20060102T150405.000000000Z")+"."+unsavedState)
+	if err := copyPrivate(state, kept); err != nil {
+		return report.Problem{}, err
+	}
+	next := fmt.Sprintf("git checkout %s, init in %s with the Unit's backend, and terraform state push %s", n.Commit, n.Path, kept)
+	fix := "store it: " + next
+	if n.Hold != "" {
+		data, err := json.MarshalIndent(localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}, "", "  ")
+		if err == nil {
+			err = errors.Join(os.MkdirAll(filepath.Dir(n.Hold), 0o700), os.WriteFile(n.Hold, append(data, '\n'), 0o600))
+		}
+		if err != nil {
+			return report.Problem{}, err
+		}
+		fix += "; the Unit is held until then: " + confirmCommand(n.Environment, n.Unit)
+	} else {
+		fix += "; do that before another run applies the Unit"
+	}
+	return report.Problem{Severity: report.Warning, Unit: n.Unit,
+		Message: "a run for " + n.Environment + " was killed, and its tool left a state that the backend did not take: " + kept, Fix: fix}, nil
+}
+
+// copyPrivate copies a file to a new one that only its owner can read.
+func copyPrivate(from, to string) error {
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+		return err
+	}
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = in.Close() }()
+	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Sync(), out.Close())
+}

@@ -1,0 +1,64 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// EqualInputs says what is done about a Unit whose new document says the same as the one that its Receipt is about, and differs by
+// the fingerprints of what it was resolved from only.
+type EqualInputs string
+
+// What may be done about it.
+const (
+	RunEqual   EqualInputs = "run"   // the driver runs, as for any other change
+	PlanEqual  EqualInputs = "plan"  // the driver plans, and runs only if there is something to do
+	CarryEqual EqualInputs = "carry" // the last result is recorded for the new document
+)
+
+// restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
+func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult, ok bool) {
+	if t.Equal != PlanEqual && t.Equal != CarryEqual || t.Receipt == nil {
+		return result, false
+	}
+	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),
+		Outcome: report.Unchanged, Restamped: true,
+		Reason: "same values as before; its result stands"}
+	if t.Equal == PlanEqual {
+		planned, plan := w.Plan(ctx, t)
+		if planned.Outcome != report.Planned || plan.Changes.Any() || !outputsStand(plan.Outputs, t.Receipt.Result.Get("outputs")) {
+			return result, false
+		}
+		result.Duration = planned.Duration
+	}
+	t.driverEnded()
+	e := w.executor
+	rec, err := e.publishReceipt(ctx, w.scope, t, driver.Result{Result: t.Receipt.Result})
+	if err != nil {
+		result.Outcome, result.Restamped = report.Failed, false
+		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))
+		return result, true
+	}
+	result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.path, rec.revision
+	if rec.moved {
+		result.State = report.Ready
+	}
+	return result, true
+}
+
+// outputsStand tells whether a plan shows no output that is another one than recorded. Those that are not observed do not count.
+func outputsStand(planned, recorded *document.Node) bool {
+	if planned == nil || recorded == nil {
+		return true
+	}
+	for _, f := range recorded.Fields() {
+		if now := planned.Get(f.Key); now != nil && !document.Equal(now, f.Value) {
+			return false
+		}
+	}
+	return true
+}

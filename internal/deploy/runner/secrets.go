@@ -1,0 +1,96 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Whatever a driver says comes in through Session.reportCall, which hides secrets with the one Masker that drivers hide with as well.
+
+// hiddenSecrets remembers whose recorded secrets are hidden already.
+type hiddenSecrets struct {
+	mu    sync.Mutex
+	known map[string]bool // by Unit and Receipt
+}
+
+// HideRecorded lets the Masker hide what the Receipts of the named Units, and of all that they read from, hold in secret: a
+// sensitive output that its author allowed to be recorded stays out of the logs and reports of every consumer.
+func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, names ...string) {
+	e.hidden.mu.Lock()
+	defer e.hidden.mu.Unlock()
+	if e.hidden.known == nil {
+		e.hidden.known = map[string]bool{}
+	}
+	// The producers of the named Units are always looked at, those behind them only through Units that are not known yet: in a
+	// whole run each edge is walked a few times.
+	for _, name := range slices.Clone(names) {
+		if u := state.Unit(name); u != nil {
+			names = append(names, u.Producers()...)
+		}
+	}
+	for len(names) > 0 {
+		name := names[len(names)-1]
+		names = names[:len(names)-1]
+		u := state.Unit(name)
+		if u == nil {
+			continue
+		}
+		receipt, err := state.Receipt(name)
+		if err != nil || receipt == nil { // without Receipt there is nothing recorded; a faulty one is read by nobody
+			continue
+		}
+		key := name + "\x00" + receipt.UnitBlob + "\x00" + receipt.DesiredRevision
+		if e.hidden.known[key] {
+			continue
+		}
+		e.hidden.known[key] = true
+		names = append(names, u.Producers()...)
+		e.Masker.Add(e.recordedSecrets(ctx, u.Unit, receipt.Result)...)
+	}
+}
+
+// recordedSecrets asks the Unit's driver. When its source cannot be read any more, all that is recorded counts as secret.
+func (e *Executor) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
+	d, ok := e.Drivers[u.Kind].(driver.Discreet)
+	src := u.Source()
+	if !ok || src == nil || len(texts(result.Get("outputs"))) == 0 {
+		return nil
+	}
+	snapshot, err := e.store.SourceSnapshot(ctx, src.Revision)
+	if err == nil {
+		var secrets []string
+		if secrets, err = d.Secrets(snapshot, u.Spec, result); err == nil {
+			return secrets
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) { // the source has no such directory, and so allows nothing
+		return nil
+	}
+	return texts(result.Get("outputs"))
+}
+
+// texts are all texts in a document.
+func texts(n *document.Node) []string {
+	if n == nil {
+		return nil
+	}
+	var out []string
+	if n.Kind == document.String {
+		out = append(out, n.Text)
+	}
+	for _, item := range n.Items() {
+		out = append(out, texts(item)...)
+	}
+	for _, f := range n.Fields() {
+		out = append(out, texts(f.Value)...)
+	}
+	return out
+}

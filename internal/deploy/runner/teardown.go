@@ -1,0 +1,195 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Destroy progresses the deletion of one marked Unit on which nothing depends (chapter D, 7.3): its driver tears down
+// what it made, the evidence of that is published on the observed ref, and then the Unit is finalized: a tombstone takes its
+// place on the desired ref. A run that was stopped in between is resumed where it was: evidence is never repeated.
+func (w *Session) Destroy(ctx context.Context, t Task) report.UnitResult {
+	e := w.executor
+	result := e.tearDownAndFinalize(ctx, w, t)
+	e.Emit(report.UnitFinished{Result: result})
+	return result
+}
+
+func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) report.UnitResult {
+	s := w.scope
+	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Wait, Outcome: report.Waiting,
+		Producers: t.Unit.Producers()}
+	if err := errors.Join(s.RequireLiveDesired(), t.Unit.CheckMark()); err != nil {
+		result.Outcome, result.Err = report.Failed, err.Error()
+		return result
+	}
+	if _, can := e.Drivers[t.Unit.Kind].(driver.Destroyer); !can && t.Evidence == nil {
+		result.Reason = e.noTeardown(t)
+		return result
+	}
+	held, refused, ok := e.Lock(ctx, s, &t, true)
+	if !ok {
+		return refused
+	}
+	var details *document.Node
+	var effect error
+	if t.Evidence == nil {
+		ctx := driver.WithHeld(ctx, held.file)
+		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
+			if !errors.Is(effect, driver.ErrUnsupported) {
+				result, details, effect = w.destroyMended(ctx, t, result, effect)
+			}
+		}
+		if result.Outcome == report.Failed {
+			if errors.Is(effect, driver.ErrUnsupported) {
+				result.Outcome, result.Err, result.Reason = report.Waiting, "", e.noTeardown(t)
+			} else if ctx.Err() == nil {
+				result.Err += "\n" + e.teardownRemedies(s, t)
+			}
+			e.unlockAfter(ctx, s, held, t, effect, &result)
+			return result
+		}
+	}
+	t.driverEnded()
+	free, cancel := pause.AfterEffect(ctx)
+	defer cancel()
+	if err := e.FinishTeardown(free, s, t, details); err != nil {
+		result.Outcome = report.Failed
+		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
+	} else {
+		result.State, result.Outcome, result.Reason = "", report.Destroyed, "deleted"
+	}
+	e.unlockAfter(ctx, s, held, t, nil, &result)
+	return result
+}
+
+// destroy runs the driver's teardown.
+func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult, details *document.Node, failure error) {
+	result = w.reportCall(ctx, t, report.Destroy, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+		destroyer, ok := d.(driver.Destroyer)
+		if !ok {
+			return account{}, driver.ErrUnsupported
+		}
+		details, failure = destroyer.Destroy(ctx, u)
+		return account{}, failure
+	})
+	if result.Outcome == report.Failed && failure == nil {
+		failure = errors.New(result.Err)
+	}
+	return result, details, failure
+}
+
+// FinishTeardown publishes the evidence, if it is not there yet, and the tombstone.
+func (e *Executor) FinishTeardown(ctx context.Context, s *environment.Scope, t Task, details *document.Node) error {
+	evidence := t.Evidence
+	if evidence == nil {
+		evidence = &resource.TeardownEvidence{
+			Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name, UID: t.Unit.Metadata.UID,
+			DeletionGeneration: t.Unit.Metadata.Deletion.Generation,
+			DesiredRevision:    t.DesiredRevision, EffectLeaseRef: s.LeaseRef(), Details: details,
+		}
+	}
+	if err := e.RecordTeardown(ctx, s, evidence); err != nil {
+		return err
+	}
+	return e.finalize(ctx, s, t.Unit, evidence.EffectLeaseRef)
+}
+
+// RecordTeardown publishes teardown evidence and removes the Receipt and the artifacts in the same commit (chapter D, 7.4).
+func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *resource.TeardownEvidence) error {
+	data, err := evidence.Encode()
+	if err != nil {
+		return err
+	}
+	message := fmt.Sprintf("Record teardown of %s generation %d", evidence.QualifiedName, evidence.DeletionGeneration)
+	result, err := e.store.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		edits := []gitstate.Edit{{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true}}
+		for _, path := range resource.Representations(resource.UnitsPath + "/" + evidence.QualifiedName) {
+			edits = append(edits, gitstate.Edit{Path: path, Delete: true})
+		}
+		if current.BlobID(evidence.Path()) == "" {
+			edits = append(edits, gitstate.Edit{Path: evidence.Path(), Content: data})
+		}
+		return []gitstate.Change{{Message: message, Together: "Record teardown of %d Units", Edits: edits}}, nil
+	})
+	if err != nil {
+		return fmt.Errorf("publish the teardown evidence: %w", err)
+	}
+	e.emitCommit("observed", s.Refs.Observed, result, message, evidence.QualifiedName)
+	return nil
+}
+
+// finalize replaces a torn down Unit by its tombstone (chapter D, 7.3 step 9). A change gate does not stop it: the mark was
+// what had to be approved.
+func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observed.Unit, leaseRef string) error {
+	grave := &resource.Tombstone{
+		GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: u.Metadata.Deletion.Generation,
+		EffectLeaseRef: leaseRef,
+	}
+	message := "Finalize deletion of Unit " + u.Name
+	result, err := e.store.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		switch blob := current.BlobID(u.Path); {
+		case blob == "" && current.BlobID(grave.Path()) != "": // another run finalized it
+			return nil, nil
+		case blob != u.Blob:
+			return nil, fmt.Errorf("%s changed on %s while the Unit was torn down; a deleting resource is frozen", u.Path, s.Refs.Desired)
+		}
+		var state *observed.State // what is asked of it is about the owner
+		together := "Finalize deletion of %d Units"
+		grave.Partition = u.Metadata.Partition()
+		if u.Metadata.Owner != nil {
+			var err error
+			if state, err = e.Environments.LoadDesired(s, current); err != nil {
+				return nil, err
+			}
+			grave.Partition = state.PartitionOf(u)
+			together = "" // the last Unit of a Stack takes the Stack with it
+		}
+		data, err := grave.Encode()
+		if err != nil {
+			return nil, err
+		}
+		edits := []gitstate.Edit{
+			{Path: u.Path, Delete: true},
+			{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
+			{Path: grave.Path(), Content: data},
+		}
+		blocks, err := deletion.WithoutBlock(current, u.Name)
+		if err != nil {
+			return nil, err
+		}
+		roots, err := deletion.Cascade(current, state, u)
+		return []gitstate.Change{{Message: message, Together: together, Edits: slices.Concat(edits, blocks, roots)}}, err
+	})
+	if err != nil {
+		return fmt.Errorf("finalize the deletion: %w", err)
+	}
+	e.emitCommit("desired", s.Refs.Desired, result, message, u.Name)
+	return nil
+}
+
+// emitCommit tells what an update published, if anything.
+func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, message, unit string) {
+	if n := len(result.Commits); n > 0 {
+		e.Emit(report.RefUpdated{Plane: plane, Ref: ref, Old: result.Before.Revision(), New: result.Commits[n-1],
+			Message: message, Units: []string{unit}})
+	}
+}
+
+// noTeardown says what to do about a Unit that no driver can tear down.
+func (e *Executor) noTeardown(t Task) string {
+	return fmt.Sprintf("drivers of kind %s do not tear down: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment ENVIRONMENT --name %s --uid %s --torn-down-by-hand",
+		t.Unit.Kind, t.Unit.Name, t.Unit.Name, t.Unit.Metadata.UID)
+}

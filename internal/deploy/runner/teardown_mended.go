@@ -1,0 +1,109 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A marked Unit is frozen, with the source revision that it is pinned to. When the tool cannot tear down with that source,
+// because it never was valid or protects what it made, the Unit would stay for ever. So a teardown that failed is tried once
+// more with the source as it is in the run's revision, if it differs: from the Unit's document where it is among those of the
+// run, else at the same path. Where the state is stays as the frozen document and the pinned source say.
+
+// destroyMended tries a failed teardown once more with the mended source, if there is one.
+func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitResult,
+	failure error) (report.UnitResult, *document.Node, error) {
+	if t.Mended == nil || ctx.Err() != nil || effectUnknown(failure) {
+		return result, nil, failure
+	}
+	if same, err := w.sameSource(ctx, t.Unit.Source(), t.Mended.Source()); same || err != nil {
+		return result, nil, failure // without the mended source the first failure is what there is to tell
+	}
+	if why := w.keptElsewhere(ctx, t); why != "" {
+		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
+		return result, nil, failure
+	}
+	w.executor.Emit(report.Note{Word: "MENDED",
+		Text: fmt.Sprintf("%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
+			t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Mended.Source().Revision))})
+	again := t
+	again.Unit, again.Reason = t.Mended, "marked for deletion; with the mended source"
+	return w.destroy(ctx, again)
+}
+
+// sameSource tells whether two sources are the same files, so that another try would end as the first one. Only sources that
+// read nothing beside themselves are compared.
+func (w *Session) sameSource(ctx context.Context, a, b *resource.Source) (bool, error) {
+	x, err := w.checkouts.Index(ctx, b.Revision)
+	if err != nil {
+		return false, err
+	}
+	after, err := x.Content(b.Path)
+	if err != nil {
+		return false, err
+	}
+	if y, err := w.checkouts.Index(ctx, a.Revision); err == nil { // the pinned source may be what is missing
+		if before, err := y.Content(a.Path); err == nil && before == after {
+			return x.SelfContained(b.Path)
+		}
+	}
+	return false, nil
+}
+
+// keptElsewhere says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
+// it would find nothing to destroy and what is there would be lost. It is "" when both keep it in one place.
+func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
+	keeper, ok := w.executor.Drivers[t.Unit.Kind].(driver.Keeper)
+	if !ok {
+		return ""
+	}
+	var places [2]string
+	for i, src := range []*resource.Source{t.Unit.Source(), t.Mended.Source()} {
+		files, err := w.filesAt(ctx, src)
+		if err != nil {
+			return fmt.Sprintf("where the source of %s keeps its state cannot be read (%s)", report.Abbreviate(src.Revision), err)
+		}
+		places[i] = keeper.Keeps(files)
+	}
+	if places[0] != places[1] {
+		return "it keeps its state elsewhere than the pinned source; put the backend block back as it was, and change it once the Unit is gone"
+	}
+	return ""
+}
+
+// filesAt are the files directly in a source's directory, by name.
+func (w *Session) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
+	snapshot, err := w.executor.store.SourceSnapshot(ctx, src.Revision)
+	if err != nil {
+		return nil, err
+	}
+	dir := path.Clean(src.Path)
+	files := map[string][]byte{}
+	for _, f := range snapshot.Files(dir) {
+		if path.Dir(f.Path) != dir {
+			continue
+		}
+		if files[path.Base(f.Path)], err = snapshot.ReadFile(f.Path); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
+
+// teardownRemedies says what a person can do about a teardown that fails.
+func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
+	byHand := fmt.Sprintf("remove by hand what it made, and record that with gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
+		s.Environment, t.Unit.Name, t.Unit.Metadata.UID)
+	if src := t.Unit.Source(); src != nil && s.Configuration.ChangeGate != resource.PullRequestGate {
+		return fmt.Sprintf("it stays marked, and each run tries again. If that cannot work there are two ways out: mend %s and run gitopsctr converge --environment %s --authored --source-revision HEAD, "+
+			"which then tears down with the mended source; or %s", src.Path, s.Environment, byHand)
+	}
+	return "it stays marked, and each run tries again. If that cannot work, " + byHand
+}

@@ -1,0 +1,69 @@
+package validation
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// cycles reports Units that wait for each other, and warns of producers that no document defines: both wait for ever. Of broken
+// documents, whose faults are told, nothing more is.
+func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn map[string][]string, broken map[string]bool) error {
+	producers := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(units)) {
+		producers[name] = slices.Clone(dependsOn[name])
+		for _, p := range desired.Producers(units[name]) {
+			if p == name {
+				continue // reported as a self reference
+			}
+			if units[p] != nil {
+				producers[name] = append(producers[name], p)
+			} else if !strings.Contains(p, "/") && !broken[p] {
+				v.problems = append(v.problems, unknownProducer(units[name], p, slices.Collect(maps.Keys(units))))
+			}
+		}
+	}
+	g := &graph.Graph{}
+	for name, from := range producers {
+		g.Add(name, from...)
+	}
+	for _, cycle := range g.Cycles() {
+		at := referenceTo(units[cycle[0]], cycle[1])
+		if err := v.fault(&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
+			Message: "Units wait for each other: " + strings.Join(cycle, " -> "), Fix: "remove one of the references"}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unknownProducer warns at the first reference to a Unit that the environment does not define.
+func unknownProducer(u *resource.AuthoredUnit, producer string, known []string) report.Problem {
+	fix := "correct the name, or ignore this when a Stack provides it"
+	if near := wording.Nearest(producer, known); near != "" {
+		fix = fmt.Sprintf("did you mean %q?", near)
+	}
+	return report.Problem{Severity: report.Warning, Unit: u.Name, Position: referenceTo(u, producer),
+		Message: fmt.Sprintf("no document of this environment defines the Unit %q that it reads", producer), Fix: fix}
+}
+
+// referenceTo is the place of a Unit's first reference to a producer.
+func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
+	at := report.Position{File: u.File}
+	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // parsed before
+		if r.Unit == producer && at.Line == 0 && r.Node != nil {
+			at.Line, at.Column, at.Pointer = int(r.Node.Line), int(r.Node.Column), u.At+"/spec"+r.At
+		}
+		return nil
+	})
+	return at
+}

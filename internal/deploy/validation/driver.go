@@ -1,0 +1,24 @@
+package validation
+
+import (
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// CheckDriver asks the Unit's driver for faults that would else show only when it runs (chapter G, 9).
+func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
+	checker, ok := drivers[u.Kind].(driver.Checker)
+	if !ok {
+		return nil
+	}
+	err := checker.Check(u.Spec)
+	var fault *driver.Error
+	if !errors.As(err, &fault) {
+		return err
+	}
+	line, column := u.Spec.Locate(fault.Pointer)
+	return &document.Error{File: file, Line: line, Column: column, Pointer: "/spec" + fault.Pointer, Message: fault.Detail, Fix: fault.Fix}
+}

@@ -1,0 +1,107 @@
+package validation
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// A sourceCheck looks at the inputs of Units as apply would select them, in the worktree. Where Git LFS gives the worktree other
+// content than the commit has, the commit counts. The zero value is ready; the trees are listed when the first Unit has a source.
+type sourceCheck struct {
+	worktree, committed *source.Index
+	err                 error
+	listed              bool
+}
+
+// sources refuses inputs that no apply can have: files that Git LFS or a submodule keeps elsewhere, names that are not UTF-8,
+// links that leave the repository. A path that does not exist may be right in another commit, so it is warned of.
+func (v *validation) sources(u *resource.AuthoredUnit) error {
+	s := u.Source()
+	if s == nil {
+		return nil
+	}
+	if !v.sourceCheck.listed {
+		v.sourceCheck.list(v)
+	}
+	if v.sourceCheck.err != nil {
+		return v.sourceCheck.err
+	}
+	var fault *source.InputError
+	err := v.sourceCheck.check(s)
+	if err == nil {
+		v.unhashed(u, s)
+	}
+	if !errors.As(err, &fault) {
+		return err
+	}
+	if errors.Is(fault, source.ErrMissing) || errors.Is(fault, source.ErrNoMatch) {
+		v.warn(v.missingSource(u, fault))
+		return nil
+	}
+	for _, of := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
+		if errors.Is(fault, of) {
+			pointer := "/spec" + fault.Pointer()
+			line, column := u.Spec.Locate(fault.Pointer())
+			return &document.Error{File: u.File, Line: line, Column: column, Pointer: pointer, Message: fault.Error()}
+		}
+	}
+	return nil
+}
+
+// missingSource says that a Unit has no such source, and which directory was probably meant.
+func (v *validation) missingSource(u *resource.AuthoredUnit, fault *source.InputError) *document.Error {
+	at, what, fix := fault.Pointer(), fmt.Sprintf("%q matches no file", fault.Pattern), "correct the pattern, or remove it"
+	if fault.Index == source.NoIndex {
+		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", fault.Pattern), "correct the path"
+		var near []string
+		entries, err := fs.ReadDir(v.Repository.Work, path.Dir(path.Clean(fault.Pattern)))
+		for _, e := range entries {
+			if e.IsDir() && err == nil {
+				near = append(near, path.Join(path.Dir(path.Clean(fault.Pattern)), e.Name()))
+			}
+		}
+		if meant := wording.Nearest(path.Clean(fault.Pattern), near); meant != "" {
+			fix = fmt.Sprintf("did you mean %q?", meant)
+		}
+	}
+	line, column := u.Spec.Locate(at)
+	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + at,
+		Message: what + ", and no apply takes the Unit without", Fix: fix}
+}
+
+func (c *sourceCheck) list(v *validation) {
+	c.listed = true
+	tree, err := v.Sources(v.ctx)
+	if err != nil {
+		c.err = err
+		return
+	}
+	if c.worktree, c.err = source.NewIndex(tree); c.err != nil || !c.worktree.UsesLFS() {
+		return
+	}
+	if head, known := v.Repository.Store.Known(v.ctx, "HEAD"); known {
+		c.committed, c.err = source.NewIndex(source.OfCommit(head))
+	}
+}
+
+func (c *sourceCheck) check(s *resource.AuthoredSource) error {
+	selected, err := c.worktree.Select(s.Path, s.Inputs, s.HasInputs)
+	if err == nil {
+		err = c.worktree.CheckPointers(selected)
+	}
+	if err != nil || c.committed == nil {
+		return err
+	}
+	selected, err = c.committed.Select(s.Path, s.Inputs, s.HasInputs)
+	if err != nil {
+		return nil //nolint:nilerr // the worktree is what is validated
+	}
+	return c.committed.CheckPointers(selected)
+}

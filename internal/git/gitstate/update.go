@@ -1,0 +1,332 @@
+package gitstate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+)
+
+// A Change is one commit to make: its message and its edits to what comes before it.
+type Change struct {
+	Message string
+	Edits   []Edit
+	// Together, when set, lets the change share a commit with others that are published at the same time: its text is the
+	// first line of the shared message, with %d for their number, and the changes' own messages follow. Whoever sets it
+	// promises that the change depends on nothing of the tree but the paths that it edits. See sharing.
+	Together string
+}
+
+// An UpdateResult says what an [Store.Update] did.
+type UpdateResult struct {
+	// Before and After are the branch's head as it was read, and as it was left. Before has the revision "" when the
+	// branch did not exist. They are the same snapshot when nothing was to do.
+	Before, After *Snapshot
+	// Commits are the full ids of the commits made of this call's changes, oldest first. A change that changes no file
+	// makes none; so does one that an earlier attempt published without our coming to know it.
+	Commits []string
+	// Attempts is how many pushes were tried; 0 when nothing was to do.
+	Attempts int
+}
+
+// Update changes a branch, whatever others do to it meanwhile: it reads the head, lets build say what to change, commits
+// and publishes, and begins again from the new head when somebody else was faster. The branch is created if need be.
+//
+// build gets the newest tree, an empty snapshot if there is none, and may be called several times, from another
+// goroutine too. No changes mean that nothing is to do. Its error ends the update as it is.
+//
+// Updates of one branch that come in while another is under way are published together, in one push.
+func (s *Store) Update(ctx context.Context, ref string, build func(current *Snapshot) ([]Change, error)) (UpdateResult, error) {
+	return s.UpdateReading(ctx, ref, nil, func(current *Snapshot, _ map[string]*Snapshot) ([]Change, error) { return build(current) })
+}
+
+// UpdateReading is as Update, for changes that depend on other branches too: build also gets the heads of those, as they are
+// when the branch is published and not before UpdateReading was called. A branch that does not exist is absent.
+func (s *Store) UpdateReading(
+	ctx context.Context, ref string, beside []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
+) (UpdateResult, error) {
+	return s.update(ref, &update{ctx: ctx, beside: beside, build: build, done: make(chan struct{})})
+}
+
+// UpdatePinned is UpdateReading that publishes only if the other branches are where build saw them: one atomic push holds the
+// server's locks on all of them, so that nobody can move one of them in between. A branch that does not exist cannot be
+// locked; then, and with a server that knows no atomic pushes, the push looks at it when it begins.
+func (s *Store) UpdatePinned(
+	ctx context.Context, ref string, pins []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
+) (UpdateResult, error) {
+	return s.update(ref, &update{ctx: ctx, beside: pins, pinned: true, build: build, done: make(chan struct{})})
+}
+
+func (s *Store) update(ref string, u *update) (UpdateResult, error) {
+	ctx := u.ctx
+	q := s.queue(ref)
+	q.add(u)
+	select {
+	case <-u.done:
+	case q.turn <- struct{}{}:
+		if !u.finished() {
+			q.gather(ctx, s.retry.Gather)
+			begun := time.Now()
+			s.publishTogether(ref, q.drain())
+			q.published(begun, time.Now())
+		}
+		<-q.turn
+	case <-ctx.Done():
+		if q.withdraw(u) {
+			return UpdateResult{}, fmt.Errorf("publish %s: %w", ref, ctx.Err())
+		}
+		<-u.done
+	}
+	return u.result, u.err
+}
+
+// A queue holds the updates of one branch that wait for their turn. Whoever has the turn publishes all of them.
+type queue struct {
+	turn chan struct{} // capacity 1; full while somebody publishes
+
+	mu      sync.Mutex
+	waiting []*update
+	// hurry is nil as long as nobody gathers, and closed when that ends.
+	hurry chan struct{}
+	// ended is when the last publication did, and took how long it went on.
+	ended time.Time
+	took  time.Duration
+}
+
+// gatherShare is how many times longer than the last publication took the next one waits for more updates.
+const gatherShare = 3
+
+// Gather says whether updates of a branch may wait for others after each publication, so that a quarter of the time is spent on pushes,
+// and the server has fewer of them: while more work goes on and nobody waits for the updates. Those that wait go out at once when it ends.
+func (s *Store) Gather(ref string, on bool) {
+	q := s.queue(ref)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch {
+	case on && q.hurry == nil:
+		q.hurry = make(chan struct{})
+	case !on && q.hurry != nil:
+		close(q.hurry)
+		q.hurry = nil
+	}
+}
+
+// gather waits for more updates.
+func (q *queue) gather(ctx context.Context, most time.Duration) {
+	q.mu.Lock()
+	hurry, rest := q.hurry, time.Until(q.ended.Add(min(gatherShare*q.took, most)))
+	q.mu.Unlock()
+	if hurry == nil || rest <= 0 {
+		return
+	}
+	timer := time.NewTimer(rest)
+	defer timer.Stop()
+	select {
+	case <-hurry:
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+}
+
+func (q *queue) published(begun, ended time.Time) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.ended, q.took = ended, ended.Sub(begun)
+}
+
+type update struct {
+	ctx    context.Context
+	beside []string
+	pinned bool // the branches beside must not move
+	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
+	done   chan struct{} // closed when result and err are set
+	result UpdateResult
+	err    error
+}
+
+func (s *Store) queue(ref string) *queue {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	q := s.queues[ref]
+	if q == nil {
+		q = &queue{turn: make(chan struct{}, 1)}
+		s.queues[ref] = q
+	}
+	return q
+}
+
+func (q *queue) add(u *update) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.waiting = append(q.waiting, u)
+}
+
+func (q *queue) drain() []*update {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	taken := q.waiting
+	q.waiting = nil
+	return taken
+}
+
+// withdraw removes an update that nobody has taken yet.
+func (q *queue) withdraw(u *update) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i, w := range q.waiting {
+		if w == u {
+			q.waiting = append(q.waiting[:i:i], q.waiting[i+1:]...)
+			return true
+		}
+	}
+	return false
+}
+
+func (u *update) finished() bool {
+	select {
+	case <-u.done:
+		return true
+	default:
+		return false
+	}
+}
+
+func (u *update) finish(err error) {
+	u.err = err
+	close(u.done)
+}
+
+// publishTogether carries out updates until each is published or has failed. It is cancelled when all of them are.
+func (s *Store) publishTogether(ref string, updates []*update) {
+	ctx, cancel := joinContexts(updates)
+	defer cancel()
+	end := time.Now().Add(s.retry.Window)
+	var failed failures
+	for attempt := 1; ; attempt++ {
+		var err error
+		begun := time.Now()
+		updates, err = s.tryTogether(ctx, ref, updates, attempt)
+		if len(updates) == 0 {
+			return
+		}
+		if kindOf(err) == Timeout && failed.silences < maxSilences { // one unanswered request is not the whole window
+			failed.silences++
+			end = end.Add(time.Since(begun))
+		}
+		if ctx.Err() == nil && time.Now().Add(afterOf(err)).Before(end) && s.again(ctx, err, &failed) {
+			continue
+		}
+		for _, u := range updates {
+			u.finish(err)
+		}
+		return
+	}
+}
+
+// maxSilences is how many attempts that nobody answers extend the window by the time that they took.
+const maxSilences = 2
+
+// failures count the attempts that came to nothing.
+type failures struct {
+	races   int // somebody else was faster
+	outages int
+	// silences are the attempts that nobody answered, as far as they extend the window.
+	silences int
+	// lockedSince is when a lock file was found in the way that has been there ever since.
+	lockedSince time.Time
+}
+
+// again says whether to try again after err, and waits for the right time. A lost race is no sign that anything is wrong:
+// who backs off from it for long only loses against those who come later, so these delays stay short.
+func (s *Store) again(ctx context.Context, err error, failed *failures) bool {
+	var push *PushError
+	locked := errors.As(err, &push) && push.locked
+	switch {
+	case !locked:
+		failed.lockedSince = time.Time{}
+	case failed.lockedSince.IsZero():
+		failed.lockedSince = time.Now()
+	case time.Since(failed.lockedSince) >= staleAfter:
+		return false
+	}
+	switch kind := kindOf(err); {
+	case kind == Moved:
+		failed.races++
+		return failed.races < s.retry.Races && s.backOff(ctx, failed.races, maxRaceDelay)
+	case kind.transient():
+		failed.outages++
+		if after := afterOf(err); after > 0 && pause.For(ctx, after) != nil {
+			return false
+		}
+		return failed.outages < s.retry.Attempts && s.backOff(ctx, failed.outages, maxDelay)
+	}
+	return false
+}
+
+// kindOf is the kind of a failure of the remote, "" for any other error.
+func kindOf(err error) Kind {
+	var push *PushError
+	var fetch *FetchError
+	switch {
+	case errors.As(err, &push):
+		return push.Kind
+	case errors.As(err, &fetch):
+		return fetch.Kind
+	}
+	return ""
+}
+
+// afterOf is how long the server asks to wait, 0 when it does not.
+func afterOf(err error) time.Duration {
+	var push *PushError
+	var fetch *FetchError
+	switch {
+	case errors.As(err, &push):
+		return push.after
+	case errors.As(err, &fetch):
+		return fetch.after
+	}
+	return 0
+}
+
+// These bound the mean delay between attempts.
+const (
+	maxDelay     = 2 * time.Second
+	maxRaceDelay = 300 * time.Millisecond
+)
+
+// backOff waits before the next attempt: between half and one and a half times a delay that doubles each time up to a
+// limit. It is false when the context ended meanwhile.
+func (s *Store) backOff(ctx context.Context, attempt int, limit time.Duration) bool {
+	delay := s.retry.Delay
+	for i := 1; i < attempt && delay < limit; i++ {
+		delay *= 2
+	}
+	return sleep(ctx, min(delay, limit), s.rand())
+}
+
+// joinContexts returns a context that ends when all the updates' contexts have ended.
+func joinContexts(updates []*update) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(updates[0].ctx))
+	var mu sync.Mutex
+	running := len(updates)
+	stops := make([]func() bool, len(updates))
+	for i, u := range updates {
+		stops[i] = context.AfterFunc(u.ctx, func() {
+			mu.Lock()
+			defer mu.Unlock()
+			if running--; running == 0 {
+				cancel()
+			}
+		})
+	}
+	return ctx, func() {
+		for _, stop := range stops {
+			stop()
+		}
+		cancel()
+	}
+}

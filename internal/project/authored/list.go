@@ -1,0 +1,166 @@
+package authored
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// IsDocument tells whether a file name is that of a document: its suffix is .yaml, .yml or .json in any spelling (chapter
+// B, 2.1).
+func IsDocument(name string) bool {
+	_, ok := Stem(name)
+	return ok
+}
+
+// Stem is the name of a document's file without directory and suffix; false when it is none.
+func Stem(name string) (string, bool) {
+	base, suffix := path.Base(name), path.Ext(name)
+	switch strings.ToLower(suffix) {
+	case ".yaml", ".yml", ".json":
+		return base[:len(base)-len(suffix)], true
+	}
+	return "", false
+}
+
+// A Listing is what stands at or below a path.
+type Listing struct {
+	// Documents are the files, in the order in which they are read: by the components of their paths.
+	Documents []string
+	// Skipped are the other files, but for hidden ones and Markdown.
+	Skipped []string
+}
+
+// ErrNoDocument is for a file that is named as a document and has another suffix.
+var ErrNoDocument = errors.New("is no document: its name must end in .yaml, .yml or .json")
+
+// List finds the documents at or below a path, in directories of any depth and through links. All faults come joined:
+// links that cannot be followed, names that are not UTF-8, repositories within the repository. A path that does not exist
+// is fs.ErrNotExist.
+func List(t *Tree, at string) (Listing, error) {
+	info, err := t.Stat(at)
+	if err != nil {
+		return Listing{}, err
+	}
+	if !info.IsDir() {
+		if !IsDocument(at) {
+			return Listing{}, ErrNoDocument
+		}
+		return Listing{Documents: []string{at}}, nil
+	}
+	l := lister{tree: t}
+	l.directory(at, nil)
+	slices.SortFunc(l.Documents, source.ComparePaths)
+	slices.SortFunc(l.Skipped, source.ComparePaths)
+	return l.Listing, errors.Join(l.faults...)
+}
+
+// maxLinkedDirectories bounds how many directories one listing enters through links: links to directories of links multiply.
+const maxLinkedDirectories = 1000
+
+type lister struct {
+	Listing
+	tree   *Tree
+	linked int
+	faults []error
+}
+
+func (l *lister) fault(file, message, fix string) {
+	l.faults = append(l.faults, &document.Error{File: file, Message: message, Fix: fix})
+}
+
+// directory lists a directory; above are the directories that it was entered from, without links.
+func (l *lister) directory(dir string, above []string) {
+	at, err := l.tree.Resolve(dir)
+	if err != nil {
+		l.faults = append(l.faults, err)
+		return
+	}
+	if slices.Contains(above, at) {
+		l.fault(dir, "is a symbolic link to a directory that it is in itself", "remove the link")
+		return
+	}
+	entries, err := l.tree.ReadDir(dir)
+	if err != nil {
+		l.faults = append(l.faults, err)
+		return
+	}
+	if above != nil && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ".git" }) {
+		l.submodule(dir)
+		return
+	}
+	above = append(slices.Clip(above), at)
+	for _, entry := range entries {
+		l.entry(path.Join(dir, entry.Name()), entry, above)
+	}
+}
+
+func (l *lister) submodule(dir string) {
+	l.fault(dir, "is a repository of its own, whose files are not in this one's commits",
+		"copy its documents into this repository, or move it to another directory")
+}
+
+func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
+	isDocument := IsDocument(entry.Name())
+	switch mode := entry.Type(); {
+	case entry.Name() == ".git":
+	case !utf8.ValidString(entry.Name()) && (entry.IsDir() || isDocument):
+		l.fault(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
+	case entry.IsDir():
+		if _, through := entry.(linkedEntry); through {
+			if l.linked++; l.linked > maxLinkedDirectories {
+				if l.linked == maxLinkedDirectories+1 {
+					l.fault(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories),
+						"link to fewer directories")
+				}
+				return
+			}
+		}
+		l.directory(file, above)
+	case mode&fs.ModeSymlink != 0:
+		if _, err := l.tree.Resolve(file); err != nil { // why it could not be followed
+			l.faults = append(l.faults, err)
+		}
+	case mode&fs.ModeIrregular != 0:
+		l.submodule(file)
+	case isDocument && !mode.IsRegular():
+		l.fault(file, "is "+kindOf(mode)+" and no regular file", "put a file in its place")
+	case isDocument:
+		l.Documents = append(l.Documents, file)
+	case !strings.HasPrefix(entry.Name(), ".") && !strings.EqualFold(path.Ext(entry.Name()), ".md"):
+		l.Skipped = append(l.Skipped, file)
+	}
+}
+
+// Find returns the one file directly in a directory that holds the document with this stem, "" when there is none. Two such
+// files are a *resource.DuplicateRepresentationError.
+func Find(t *Tree, stem string) (string, error) {
+	entries, err := t.ReadDir(path.Dir(stem))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	var found []string
+	for _, entry := range entries {
+		if name, ok := Stem(entry.Name()); ok && name == path.Base(stem) && !entry.IsDir() {
+			found = append(found, path.Join(path.Dir(stem), entry.Name()))
+		}
+	}
+	switch len(found) {
+	case 0:
+		return "", nil
+	case 1:
+		return found[0], nil
+	}
+	return "", &resource.DuplicateRepresentationError{Paths: found}
+}

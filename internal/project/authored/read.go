@@ -1,0 +1,70 @@
+package authored
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+)
+
+// Read finds and decodes the documents of a Selection, on all CPUs: there may be thousands. admit makes of each document what the
+// caller wants; file is the path as people know it, and data are the bytes that the document is of (chapter E, 4.2). All faults come joined, in file order. ownOnly tells that the request named
+// nothing but the environment's own collections, so that no documents are no mistake.
+func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.Node, data []byte) (T,
+	error)) (admitted []T, ownOnly bool, err error) {
+	from := selector{Selection: s}
+	defer from.close()
+	files, ownOnly, err := from.expand()
+	if err != nil {
+		return nil, false, err
+	}
+	documents, faults := make([][]T, len(files)), make([]error, len(files))
+	parallel.Each(len(files), func(i int) { documents[i], faults[i] = read(files[i], in, admit) })
+	if err := errors.Join(faults...); err != nil {
+		return nil, false, err
+	}
+	return slices.Concat(documents...), ownOnly, nil
+}
+
+// read decodes the documents of one file; standard input may hold several.
+func read[T any](f selected, in io.Reader, admit func(file string, n *document.Node, data []byte) (T, error)) ([]T, error) {
+	if f.path == stdin {
+		return readStream(in, admit)
+	}
+	data, err := f.tree.ReadFile(f.path)
+	if err != nil {
+		return nil, f.placed(err)
+	}
+	n, err := document.Decode(f.shown, data)
+	if err != nil {
+		return nil, err
+	}
+	one, err := admit(f.shown, n, data)
+	if err != nil {
+		return nil, err
+	}
+	return []T{one}, nil
+}
+
+func readStream[T any](in io.Reader, admit func(file string, n *document.Node, data []byte) (T, error)) ([]T, error) {
+	data, err := io.ReadAll(io.LimitReader(in, document.MaxSize+1))
+	if err != nil {
+		return nil, fmt.Errorf("read standard input: %w", err)
+	}
+	parts, err := document.DecodeStream(data)
+	if err != nil {
+		return nil, err
+	}
+	var out []T
+	for _, part := range parts {
+		one, err := admit(stdin, part.Node, data[part.Offset:part.End])
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, one)
+	}
+	return out, nil
+}

@@ -1,0 +1,234 @@
+package authored
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// A Selection says which documents a request is about (chapter B, section 2.1).
+type Selection struct {
+	// Root is the absolute directory of the repository, and Tree its files: those of the worktree or, when Committed is set,
+	// those of a commit. Relative paths start at the absolute Directory.
+	Root, Directory string
+	Tree            *Tree
+	Committed       bool
+	// Files are paths of documents and directories, or "-" for standard input. Own adds the Collections, the directories of
+	// the environment's own documents in the Tree.
+	Files       []string
+	Own         bool
+	Collections []string
+	// Skipped is told which files among the documents of a directory are none; it is called with an empty list too.
+	Skipped func(dir string, skipped []string)
+}
+
+// A SelectionError is a Selection that nothing can be read by, whatever the files hold.
+type SelectionError struct{ Message string }
+
+func (e *SelectionError) Error() string { return e.Message }
+
+// stdin is the argument and the path that stand for standard input.
+const stdin = "-"
+
+// A selected file is one file to read.
+type selected struct {
+	shown string // for people: relative to the repository where possible
+	tree  *Tree
+	path  string // in the tree; "-" is standard input
+}
+
+// placed names a file as people know it in an error about it.
+func (f selected) placed(err error) error {
+	var fault *document.Error
+	if errors.As(err, &fault) {
+		shown := *fault
+		shown.File = f.shown
+		return &shown
+	}
+	return fmt.Errorf("read %s: %w", f.shown, err)
+}
+
+// A selector finds the files of a Selection.
+type selector struct {
+	Selection
+	opened []*os.Root // of paths outside of the repository
+}
+
+func (s *selector) close() {
+	for _, root := range s.opened {
+		_ = root.Close() // it was only read from
+	}
+}
+
+// expand turns the file arguments into files, in order: an argument's own files sorted by path components. ownOnly tells that all
+// paths are the environment's own collections, which may be empty: an environment is made before its first Unit, and outlives
+// its last.
+func (s *selector) expand() (out []selected, ownOnly bool, err error) {
+	if slices.Contains(s.Files, stdin) {
+		if s.Committed {
+			return nil, false, &SelectionError{"standard input cannot be read together with --source-revision; commit the document and name its file"}
+		}
+		out = append(out, selected{shown: stdin, path: stdin})
+	}
+	ownOnly = true
+	for _, arg := range s.Files {
+		if arg == stdin {
+			ownOnly = false
+			continue
+		}
+		at, files, err := s.argument(arg)
+		own := at.tree == s.Tree && slices.Contains(s.Collections, at.path)
+		ownOnly = ownOnly && own
+		if own && errors.Is(err, fs.ErrNotExist) {
+			err = nil // Git has no empty directories
+		}
+		if err != nil {
+			return nil, false, err
+		}
+		out = append(out, files...)
+	}
+	if !s.Own {
+		return out, ownOnly, nil
+	}
+	for _, collection := range s.Collections {
+		files, err := s.list(selected{shown: collection, tree: s.Tree, path: collection})
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, false, err
+		}
+		out = append(out, files...)
+	}
+	return out, ownOnly, nil
+}
+
+// argument is one --file value: a file or a directory.
+func (s *selector) argument(arg string) (selected, []selected, error) {
+	absolute := arg
+	if !filepath.IsAbs(arg) {
+		absolute = filepath.Join(s.Directory, arg)
+	}
+	at, err := s.place(arg, filepath.Clean(absolute))
+	if err != nil {
+		return at, nil, err
+	}
+	files, err := s.list(at)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && s.Committed:
+		err = notThere(at.shown, "file does not exist in the source revision")
+	case errors.Is(err, fs.ErrNotExist):
+		err = notThere(at.shown, "file does not exist")
+	case errors.Is(err, ErrNoDocument):
+		err = &document.Error{File: at.shown, Message: err.Error(), Fix: "name a document or a directory of documents"}
+	}
+	return at, files, err
+}
+
+// A missingPathError is a file argument that does not exist: fs.ErrNotExist, told as a *document.Error.
+type missingPathError struct{ fault *document.Error }
+
+func (e missingPathError) Error() string { return e.fault.Error() }
+
+func (e missingPathError) Is(target error) bool { return target == fs.ErrNotExist }
+
+func (e missingPathError) Unwrap() error { return e.fault }
+
+func notThere(shown, message string) error {
+	return missingPathError{&document.Error{File: shown, Message: message, Fix: "name a document or a directory of documents"}}
+}
+
+// place finds the tree that a path is in: the repository's, or, for one outside, a tree of that file or directory alone.
+func (s *selector) place(arg, absolute string) (selected, error) {
+	real := absolute
+	rel, inside := Within(s.Root, absolute)
+	if !inside {
+		// The working directory, or the repository, may have been come to through a link.
+		if resolved, err := filepath.EvalSymlinks(absolute); err == nil {
+			real = resolved
+		} else if dir, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
+			real = filepath.Join(dir, filepath.Base(absolute))
+		}
+		rel, inside = Within(s.Root, real)
+	}
+	switch {
+	case inside:
+		return selected{shown: rel, tree: s.Tree, path: rel}, nil
+	case s.Committed:
+		return selected{}, &SelectionError{fmt.Sprintf("%s lies outside the repository %s, so it is not in the source revision; name a path inside", arg, s.Root)}
+	}
+	info, err := os.Stat(real)
+	if err != nil {
+		return selected{}, notThere(arg, "file does not exist")
+	}
+	dir, file := real, "."
+	if !info.IsDir() {
+		dir, file = filepath.Dir(real), filepath.Base(real)
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return selected{}, fmt.Errorf("read %s: %w", arg, err)
+	}
+	s.opened = append(s.opened, root)
+	files, ok := root.FS().(Files)
+	if !ok {
+		return selected{}, fmt.Errorf("read %s: %w", arg, errors.ErrUnsupported)
+	}
+	return selected{shown: arg, tree: Follow(files), path: file}, nil
+}
+
+// Within is a path relative to a directory that it lies in, with slashes; false when it does not.
+func Within(dir, absolute string) (string, bool) {
+	rel, err := filepath.Rel(dir, absolute)
+	if err != nil || !filepath.IsLocal(rel) {
+		return "", false
+	}
+	return filepath.ToSlash(rel), true
+}
+
+// list finds the documents at or below a path, and tells what else is there.
+func (s *selector) list(at selected) ([]selected, error) {
+	listing, err := List(at.tree, at.path)
+	if err != nil {
+		if at.tree != s.Tree {
+			err = relocated(err, at.shown)
+		}
+		return nil, err
+	}
+	s.Skipped(at.shown, listing.Skipped)
+	var out []selected
+	for _, file := range listing.Documents {
+		shown := file
+		switch {
+		case at.tree == s.Tree:
+		case at.path == ".":
+			shown = path.Join(at.shown, file)
+		default:
+			shown = at.shown
+		}
+		out = append(out, selected{shown: shown, tree: at.tree, path: file})
+	}
+	return out, nil
+}
+
+// relocated names the files of a tree outside of the repository as people know them.
+func relocated(err error, shown string) error {
+	var several interface{ Unwrap() []error }
+	if errors.As(err, &several) {
+		var out []error
+		for _, part := range several.Unwrap() {
+			out = append(out, relocated(part, shown))
+		}
+		return errors.Join(out...)
+	}
+	var fault *document.Error
+	if !errors.As(err, &fault) {
+		return err
+	}
+	moved := *fault
+	moved.File = path.Join(shown, fault.File)
+	return &moved
+}

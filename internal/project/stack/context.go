@@ -1,0 +1,125 @@
+package stack
+
+import (
+	"encoding/base64"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// ContextsPath is the directory of projection context records on a desired ref.
+const ContextsPath = ".gitopsctr/projection-contexts"
+
+// A Context is the configuration in which a Stack was projected: the very bytes of the project and environment files. It goes
+// to the desired ref as it is, so these files must hold no secrets (chapter E, 7.1).
+type Context struct {
+	Environment string
+	// ProjectFile and EnvironmentFile are base names; the bytes are those of the files.
+	ProjectFile, EnvironmentFile   string
+	ProjectBytes, EnvironmentBytes []byte
+	// Promotion is the Promotion document, "$schema" included; nil outside of promoted environments.
+	Promotion *document.Node
+}
+
+// Record returns the record with its digest.
+func (c Context) Record() (*document.Node, error) {
+	project, err := document.Decode(c.ProjectFile, c.ProjectBytes)
+	if err != nil {
+		return nil, err
+	}
+	environment, err := document.Decode(c.EnvironmentFile, c.EnvironmentBytes)
+	if err != nil {
+		return nil, err
+	}
+	base64Of := func(data []byte) *document.Node {
+		return document.NewString(base64.StdEncoding.EncodeToString(data))
+	}
+	record := document.NewMap(
+		document.NewField("schema", document.NewInt(1)),
+		document.NewField("kind", document.NewString("ProjectionContext")),
+		document.NewField("environment", document.NewString(c.Environment)),
+		document.NewField("projectFile", document.NewString(c.ProjectFile)),
+		document.NewField("environmentFile", document.NewString(c.EnvironmentFile)),
+		document.NewField("projectDocument", project),
+		document.NewField("environmentDocument", environment),
+		document.NewField("projectBytes", base64Of(c.ProjectBytes)),
+		document.NewField("environmentBytes", base64Of(c.EnvironmentBytes)))
+	if c.Promotion != nil {
+		record = record.With("promotionDocument", c.Promotion)
+	}
+	return record.With("digest", document.NewString(resource.ProjectionContextDigest(record))), nil
+}
+
+// ContextPath is where the record with a digest lies on a desired ref.
+func ContextPath(digest string) string {
+	return ContextsPath + "/" + strings.TrimPrefix(digest, "sha256:") + ".json"
+}
+
+// EncodeContext writes a record: always JSON, whatever the Project's format.
+func EncodeContext(record *document.Node) ([]byte, error) {
+	return document.Encode(document.JSON, record)
+}
+
+var contextKeys = []string{"schema", "kind", "environment", "projectFile", "environmentFile", "projectDocument",
+	"environmentDocument", "projectBytes", "environmentBytes", "digest"}
+
+// DecodeContext reads a record of an environment and verifies it: its keys, that its digest is that of its content and of its
+// name, and that bytes and documents say the same.
+func DecodeContext(file, environment string, data []byte) (*Context, error) {
+	n, err := document.DecodeLenient(file, data)
+	if err != nil {
+		return nil, err
+	}
+	fault := func(key, message string) error {
+		return &document.Error{File: file, Pointer: "/" + key, Message: message,
+			Fix: "restore the file from the ref's history; a record is never changed"}
+	}
+	for _, key := range contextKeys {
+		if !n.Has(key) {
+			return nil, fault(key, "is missing")
+		}
+	}
+	for _, f := range n.Fields() {
+		if f.Key != "promotionDocument" && !slices.Contains(contextKeys, f.Key) {
+			return nil, fault(f.Key, "is not a member of a projection context")
+		}
+	}
+	c := &Context{Environment: n.Get("environment").Str(), ProjectFile: n.Get("projectFile").Str(),
+		EnvironmentFile: n.Get("environmentFile").Str(), Promotion: n.Get("promotionDocument")}
+	schema, _ := n.Get("schema").Int64()
+	digest := resource.ProjectionContextDigest(n)
+	switch {
+	case schema != 1:
+		return nil, fault("schema", "is not 1")
+	case n.Get("kind").Str() != "ProjectionContext":
+		return nil, fault("kind", "is not ProjectionContext")
+	case c.Environment != environment:
+		return nil, fault("environment", fmt.Sprintf("is %q, not %q", c.Environment, environment))
+	case n.Get("digest").Str() != digest:
+		return nil, fault("digest", "is not that of the record")
+	case path.Base(file) != path.Base(ContextPath(digest)):
+		return nil, fault("digest", "is not that of the file's name")
+	}
+	for _, part := range []struct {
+		key, file string
+		bytes     *[]byte
+	}{{"project", c.ProjectFile, &c.ProjectBytes}, {"environment", c.EnvironmentFile, &c.EnvironmentBytes}} {
+		bytes, err := base64.StdEncoding.Strict().DecodeString(n.Get(part.key + "Bytes").Str())
+		if err != nil {
+			return nil, fault(part.key+"Bytes", "is not base64")
+		}
+		parsed, err := document.Decode(part.file, bytes)
+		if err != nil {
+			return nil, fault(part.key+"Bytes", "holds no document: "+err.Error())
+		}
+		if string(document.CanonicalJSON(parsed)) != string(document.CanonicalJSON(n.Get(part.key+"Document"))) {
+			return nil, fault(part.key+"Document", "is not what the bytes say")
+		}
+		*part.bytes = bytes
+	}
+	return c, nil
+}

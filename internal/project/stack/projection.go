@@ -1,0 +1,112 @@
+package stack
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// An Identity is what a structural projection was made from.
+type Identity struct {
+	StackUID, TemplateUID, TemplateContentDigest, ContextDigest string
+}
+
+// Structural returns structuralProjection of a Stack (chapter E, 7.2).
+func Structural(id Identity, units []Unit) *document.Node {
+	declared := document.NewMap()
+	for _, u := range units {
+		declared.Add(document.NewField(u.Name, document.NewMap(
+			document.NewField("apiVersion", document.NewString(u.APIVersion)),
+			document.NewField("kind", document.NewString(u.Kind)),
+			document.NewField("spec", u.Spec),
+			document.NewField("dependsOn", document.NewStrings(u.DependsOn)))))
+	}
+	identity := document.NewMap(
+		document.NewField("stackUid", document.NewString(id.StackUID)),
+		document.NewField("templateUid", document.NewString(id.TemplateUID)),
+		document.NewField("templateContentDigest", document.NewString(id.TemplateContentDigest)),
+		document.NewField("projectionContextDigest", document.NewString(id.ContextDigest)))
+	projection := document.NewMap(document.NewField("identity", identity), document.NewField("units", declared))
+	digest := resource.StructuralProjectionDigest(projection)
+	return projection.With("identity", identity.With("projectionDigest", document.NewString(digest)))
+}
+
+// Declared returns the Units of a structural projection, in its order.
+func Declared(structural *document.Node) []Unit {
+	var out []Unit
+	if units := structural.Get("units"); units != nil {
+		for _, f := range units.Fields() {
+			out = append(out, Unit{Name: f.Key, APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str(),
+				Spec: f.Value.Get("spec"), DependsOn: f.Value.Get("dependsOn").Strs()})
+		}
+	}
+	return out
+}
+
+// Binding returns the entry of an active projection for a Unit that stands for a declaration of the structural projection
+// (chapter E, 7.3).
+func Binding(structural *document.Node, declared Unit, u *resource.Unit) *document.Node {
+	id := structural.Get("identity")
+	return document.NewMap(
+		document.NewField("apiVersion", document.NewString(resource.UnitAPI)),
+		document.NewField("kind", document.NewString(u.Kind)),
+		document.NewField("name", document.NewString(declared.Name)),
+		document.NewField("uid", document.NewString(u.Metadata.UID)),
+		document.NewField("desiredDigest", document.NewString(u.BindingDigest())),
+		document.NewField("sourceProjectionDigest", id.Get("projectionDigest")),
+		document.NewField("projectionContextDigest", id.Get("projectionContextDigest")),
+		document.NewField("dependsOn", document.NewStrings(declared.DependsOn)))
+}
+
+// Active returns activeProjection with these bindings, for the structural projection that they were made for.
+func Active(structural *document.Node, bindings []document.Field) *document.Node {
+	id := structural.Get("identity")
+	projection := document.NewMap(
+		document.NewField("sourceProjectionDigest", id.Get("projectionDigest")),
+		document.NewField("projectionContextDigest", id.Get("projectionContextDigest")),
+		document.NewField("units", document.NewMap(bindings...)))
+	return projection.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(projection)))
+}
+
+// Compatible tells whether a new structural projection may be taken over Unit by Unit (chapter E, 7.5): every Unit that is
+// bound is still declared, with its kind and its dependencies. Else the fields name the first Unit of which that is not so.
+func Compatible(previous, structural *document.Node) (string, bool) {
+	if previous.IsNull() {
+		return "", true
+	}
+	for _, b := range previous.Get("units").Fields() {
+		now := structural.Get("units").Get(b.Key)
+		if now == nil || now.Get("apiVersion").Str() != b.Value.Get("apiVersion").Str() ||
+			now.Get("kind").Str() != b.Value.Get("kind").Str() ||
+			!slices.Equal(sorted(now.Get("dependsOn")), sorted(b.Value.Get("dependsOn"))) {
+			return b.Key, false
+		}
+	}
+	return "", true
+}
+
+func sorted(n *document.Node) []string { return slices.Sorted(slices.Values(n.Strs())) }
+
+// DropUnbound removes bindings whose dependencies are not bound, until none is left: a first apply binds a closed part of the
+// Stack (chapter E, 7.5). It returns the rest and the names of those removed.
+func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []string) {
+	rest = slices.Clone(bindings)
+	for {
+		bound := map[string]bool{}
+		for _, b := range rest {
+			bound[b.Key] = true
+		}
+		before := len(rest)
+		rest = slices.DeleteFunc(rest, func(b document.Field) bool {
+			open := slices.ContainsFunc(b.Value.Get("dependsOn").Strs(), func(d string) bool { return !bound[d] })
+			if open {
+				dropped = append(dropped, b.Key)
+			}
+			return open
+		})
+		if len(rest) == before {
+			return rest, dropped
+		}
+	}
+}

@@ -1,0 +1,153 @@
+// Package deletion knows the rules by which marked resources go (chapter D, section 7): what stands before a Unit's teardown, which
+// evidence says that it is done, and what takes the place of the documents.
+//
+// It runs no driver and publishes nothing: it reads trees and states, and answers with names and edits. A mark is never taken back,
+// so whatever cannot be told for certain stands in the way.
+package deletion
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Blockers are what keeps a marked Unit from being torn down: the Units that read from it, deleting or not, and
+// every opaque cleanup root, which may read from anything (chapter D, 7.3 step 3); sorted. Who reads from those need not be
+// asked: they stand before it as long as they are there.
+func Blockers(state *observed.State, name string) []string {
+	var out []string
+	for _, other := range state.Consumers(name) {
+		if other != name {
+			out = append(out, other)
+		}
+	}
+	if resource.StackOf(name) != "" {
+		out = append(out, orderedAfter(state, name)...)
+	}
+	for _, root := range state.OpaqueRoots() {
+		if root != name {
+			out = append(out, root)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// orderedAfter are the Units that a Stack puts after the named one by dependsOn.
+func orderedAfter(state *observed.State, name string) []string {
+	edges, err := Edges(state)
+	if err != nil {
+		return []string{"a Stack that cannot be read (" + err.Error() + ")"}
+	}
+	var out []string
+	for other, producers := range edges {
+		if state.Unit(other) != nil && slices.Contains(producers, name) {
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
+// Edges are the Units that each Unit of a state depends on: those that it was resolved from, and those that its Stack puts before it.
+func Edges(state *observed.State) (map[string][]string, error) {
+	edges := map[string][]string{}
+	for _, name := range state.Names() {
+		edges[name] = state.Unit(name).Producers()
+	}
+	stacks, err := stacks(state)
+	if err != nil {
+		return nil, err
+	}
+	for _, stack := range stacks {
+		units := stack.Spec.Path("activeProjection", "units")
+		if units.IsNull() {
+			continue
+		}
+		for _, binding := range units.Fields() {
+			name := stack.Name + "/" + binding.Key
+			for _, before := range binding.Value.Get("dependsOn").Strs() {
+				edges[name] = append(edges[name], stack.Name+"/"+before)
+			}
+		}
+	}
+	return edges, nil
+}
+
+func stacks(state *observed.State) ([]*observed.Root, error) {
+	if len(state.Desired.Tree.Files(resource.StacksPath)) == 0 {
+		return nil, nil
+	}
+	roots, err := state.Roots()
+	if err != nil {
+		return nil, err
+	}
+	var out []*observed.Root
+	for _, key := range slices.Sorted(maps.Keys(roots)) {
+		if roots[key].Kind == "Stack" {
+			out = append(out, roots[key])
+		}
+	}
+	return out, nil
+}
+
+// Pending says why a marked Unit is still there.
+func Pending(m resource.Metadata, blockers []string) string {
+	reason := fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", m.UID, m.Deletion.Generation)
+	if len(blockers) > 0 {
+		reason += "; still needed by " + wording.List(blockers) + ": delete that first, or change what it reads"
+	}
+	return reason
+}
+
+// Evidence finds the evidence of the Unit's present deletion. A file beside it that cannot be read, or that is not
+// what its name says, is an error: it might be that evidence.
+func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvidence, error) {
+	dir := resource.TeardownsPath + "/" + u.Name + "/"
+	var found *resource.TeardownEvidence
+	for _, f := range tree.Files(dir) {
+		if strings.Contains(strings.TrimPrefix(f.Path, dir), "/") { // of a Unit below this name
+			continue
+		}
+		data, err := tree.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		evidence, err := resource.DecodeTeardownEvidence(f.Path, data)
+		if err != nil {
+			return nil, err
+		}
+		if evidence.Path() != f.Path {
+			return nil, &document.Error{File: f.Path, Message: "holds the evidence that belongs at " + evidence.Path(),
+				Fix: "restore the file from the history of the branch"}
+		}
+		if evidence.UID == u.Metadata.UID && evidence.DeletionGeneration == u.Metadata.Deletion.Generation {
+			found = evidence
+		}
+	}
+	return found, nil
+}
+
+// WithoutBlock drops the reason that a finalized Unit waited for: nobody would ever drop it otherwise.
+func WithoutBlock(current *gitstate.Snapshot, unit string) ([]gitstate.Edit, error) {
+	if current.BlobID(resource.BlocksPath) == "" {
+		return nil, nil
+	}
+	data, err := current.ReadFile(resource.BlocksPath)
+	if err != nil {
+		return nil, err
+	}
+	blocks, err := resource.DecodeTransitionBlocks(resource.BlocksPath, data)
+	if err != nil || blocks[unit] == "" {
+		return nil, err
+	}
+	delete(blocks, unit)
+	data, err = blocks.Encode()
+	return []gitstate.Edit{{Path: resource.BlocksPath, Content: data, Delete: data == nil}}, err
+}

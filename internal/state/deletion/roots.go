@@ -1,0 +1,108 @@
+package deletion
+
+// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it (chapter D, 7.3
+// steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Owns tells whether a Unit belongs to a root.
+func Owns(root *observed.Root, u *observed.Unit) bool {
+	owner := u.Metadata.Owner
+	return owner != nil && owner.Kind == root.Kind && owner.Name == root.Name && owner.UID == root.Metadata.UID
+}
+
+// FinalizableRoots are the marked Stacks and StackTemplates that nothing on the desired tree needs any more, once the Unit
+// named gone is removed; a StackTemplate counts as unused when its last Stack is among them. The order is by kind and name.
+func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, error) {
+	if len(state.Desired.Tree.Files(resource.StacksPath))+len(state.Desired.Tree.Files(resource.StackTemplatesPath)) == 0 {
+		return nil, nil
+	}
+	all, err := state.Roots()
+	if err != nil {
+		return nil, err
+	}
+	roots := maps.Clone(all)
+	var out []*observed.Root
+	for _, key := range slices.Sorted(maps.Keys(roots)) { // Stacks come before StackTemplates
+		root := roots[key]
+		if root.Metadata.Deletion != nil && !needed(state, roots, root, gone) {
+			out = append(out, root)
+			delete(roots, key)
+		}
+	}
+	return out, nil
+}
+
+func needed(state *observed.State, roots map[string]*observed.Root, root *observed.Root, gone string) bool {
+	for _, name := range state.Names() {
+		if name != gone && Owns(root, state.Unit(name)) {
+			return true
+		}
+	}
+	for _, other := range roots {
+		if root.Kind == "StackTemplate" && other.Kind == "Stack" && other.Spec.Path("templateRef", "uid").Str() == root.Metadata.UID {
+			return true
+		}
+	}
+	return false
+}
+
+// Bury are the edits that replace a root by its tombstone. A Stack must have lost its Units by finalization: one that is
+// missing without a tombstone was removed by somebody else, who may have left its resources behind (7.3 step 1).
+func Bury(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
+	if units := root.Spec.Path("activeProjection", "units"); root.Kind == "Stack" && !units.IsNull() {
+		for _, f := range units.Fields() {
+			child := &resource.Tombstone{GVK: resource.GVK{APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str()},
+				QualifiedName: root.Name + "/" + f.Key, UID: f.Value.Get("uid").Str()}
+			if child.QualifiedName != gone && tree.BlobID(child.Path()) == "" {
+				return nil, &document.Error{File: root.Path, Pointer: "/spec/activeProjection/units/" + document.PointerToken(f.Key),
+					Message: fmt.Sprintf("the Unit %s is neither on this ref nor finalized", child.QualifiedName),
+					Fix:     "restore its document from the history of the branch"}
+			}
+		}
+	}
+	grave := &resource.Tombstone{GVK: resource.GVK{APIVersion: resource.CoreAPI, Kind: root.Kind},
+		Name: root.Name, QualifiedName: root.Name,
+		UID: root.Metadata.UID, DeletionGeneration: root.Metadata.Deletion.Generation, Partition: root.Metadata.Partition()}
+	data, err := grave.Encode()
+	return []gitstate.Edit{{Path: root.Path, Delete: true}, {Path: grave.Path(), Content: data}}, err
+}
+
+// Cascade are the edits that finalize the roots which the removal of their last Unit leaves without anything to wait for: the
+// owner, and the StackTemplate that it used, in the same partition.
+func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) ([]gitstate.Edit, error) {
+	if u.Metadata.Owner == nil {
+		return nil, nil
+	}
+	roots, err := FinalizableRoots(state, u.Name)
+	if err != nil {
+		return nil, err
+	}
+	var edits []gitstate.Edit
+	i := slices.IndexFunc(roots, func(root *observed.Root) bool { return Owns(root, u) })
+	if i < 0 {
+		return nil, nil
+	}
+	owner := roots[i]
+	for _, root := range roots {
+		uses := root.Kind == "StackTemplate" && owner.Spec.Path("templateRef", "uid").Str() == root.Metadata.UID
+		if root != owner && !uses || root.Metadata.Partition() != owner.Metadata.Partition() {
+			continue
+		}
+		more, err := Bury(tree, root, u.Name)
+		if err != nil {
+			return nil, err
+		}
+		edits = append(edits, more...)
+	}
+	return edits, nil
+}

@@ -1,0 +1,322 @@
+package desired
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// An IncompatibleStackError refuses a change of a Stack's topology that cannot be taken over while Units of it wait.
+type IncompatibleStackError struct {
+	Stack, File string
+	// Unit is the Unit whose bond cannot be kept, Waits who waits, with the reason.
+	Unit, Waits, Reason string
+}
+
+func (e *IncompatibleStackError) Error() string {
+	return fmt.Sprintf("%s: the Stack %s changes what %s/%s depends on while %s waits (%s), and would never get on; "+
+		"apply the change without that of the dependencies, converge, and then change the dependencies", e.File, e.Stack,
+		e.Stack, e.Unit, e.Waits, e.Reason)
+}
+
+// bind writes the projected Stacks with the Units that stand for them (chapter E, 7.5).
+func (b *builder) bind() error {
+	if b.Projection == nil {
+		return nil
+	}
+	roots, err := b.State.Roots()
+	if err != nil {
+		return err
+	}
+	b.roots = roots
+	for path, f := range b.Projection.files {
+		b.root(path, f)
+	}
+	stacks := b.Projection.stacks
+	from, complete := make([]string, len(stacks)), make([]*stackDocument, len(stacks))
+	parallel.Each(len(stacks), func(i int) {
+		if from[i] = b.boundFrom(stacks[i]); stacks[i].bound.path == "" || stacks[i].bound.from != from[i] {
+			if active := b.completeProjection(stacks[i]); active != nil {
+				complete[i] = b.stackDocument(stacks[i], active)
+			}
+		}
+	})
+	for i, s := range stacks {
+		if err := b.bindStack(s, from[i], complete[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// completeProjection is the active projection of a Stack with all of its Units; nil when one waits or is missing.
+func (b *builder) completeProjection(s *projected) *document.Node {
+	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
+	bindings := make([]document.Field, 0, len(s.declared))
+	for _, u := range s.declared {
+		unit := b.candidate.units[name+"/"+u.Name]
+		if unit == nil || b.candidate.Blocks[name+"/"+u.Name] != "" {
+			return nil
+		}
+		bindings = append(bindings, document.NewField(u.Name, stack.Binding(structural, u, unit.Unit)))
+	}
+	if _, dropped := stack.DropUnbound(bindings); len(dropped) > 0 {
+		return nil
+	}
+	return stack.Active(structural, bindings)
+}
+
+// root writes a root document; an older one in another format goes.
+func (b *builder) root(path string, f File) {
+	if stem, dotted := strings.CutSuffix(path, path[strings.LastIndexByte(path, '.'):]); dotted && !isControl(path) {
+		for _, other := range resource.Representations(stem) {
+			if other != path {
+				if _, there := b.candidate.Files[other]; there {
+					b.candidate.drop(other)
+				}
+			}
+		}
+	}
+	b.candidate.set(path, f)
+}
+
+// bound is what a Stack's document came to the last time, and what of.
+type bound struct {
+	from, path string
+	file       File
+}
+
+// boundFrom names what a Stack's document depends on in the candidate.
+func (b *builder) boundFrom(s *projected) string {
+	name := s.resource.Metadata.Name
+	var from strings.Builder
+	if was := b.roots["Stack "+name]; was != nil {
+		from.WriteString(was.Path + " " + was.Blob)
+	}
+	for _, u := range s.declared {
+		from.WriteByte('\n')
+		if unit := b.candidate.units[name+"/"+u.Name]; unit != nil {
+			from.WriteString(unit.blob)
+		}
+		if b.candidate.Blocks[name+"/"+u.Name] != "" {
+			from.WriteString(" waits")
+		}
+	}
+	return from.String()
+}
+
+// bindStack writes one Stack. A run builds its candidate after each Receipt, and most Stacks are as they were then. complete is
+// its document with all of its Units, nil when it has to be put together Unit by Unit.
+func (b *builder) bindStack(s *projected, from string, complete *stackDocument) error {
+	if s.bound.path != "" && s.bound.from == from {
+		b.root(s.bound.path, s.bound.file)
+		return nil
+	}
+	before := b.unstable
+	b.unstable = false
+	var err error
+	if complete != nil {
+		err = b.writeStack(complete)
+	} else {
+		err = b.bindAnew(s)
+	}
+	if err == nil && !b.unstable {
+		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
+		s.bound = bound{from, path, b.candidate.Files[path]}
+	}
+	b.unstable = b.unstable || before
+	return err
+}
+
+func (b *builder) bindAnew(s *projected) error {
+	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
+	var previous *document.Node
+	if was := b.roots["Stack "+name]; was != nil {
+		previous = was.Spec.Get("activeProjection")
+	}
+	var bindings []document.Field
+	waits := ""
+	for _, u := range s.declared {
+		qualified := name + "/" + u.Name
+		if b.candidate.Blocks[qualified] != "" {
+			if waits == "" {
+				waits = qualified
+			}
+			old := previous.Get("units").Get(u.Name)
+			if old == nil {
+				continue
+			}
+			bindings = append(bindings, document.NewField(u.Name, old)) // staged: document and binding stay as they are
+			if !sameDependencies(old, u) {
+				return b.incompatible(s, u.Name, waits, previous)
+			}
+			continue
+		}
+		unit := b.candidate.units[qualified]
+		if unit == nil {
+			return fmt.Errorf("Stack %s: its Unit %s has neither a document nor a reason to wait", name, u.Name)
+		}
+		bindings = append(bindings, document.NewField(u.Name, stack.Binding(structural, u, unit.Unit)))
+	}
+	rest, dropped := stack.DropUnbound(bindings)
+	for _, unit := range dropped {
+		if previous.Get("units").Has(unit) {
+			return b.incompatible(s, unit, waits, previous)
+		}
+		b.omit(name+"/"+unit, waits)
+	}
+	return b.writeStack(b.stackDocument(s, stack.Active(structural, rest)))
+}
+
+func sameDependencies(binding *document.Node, u stack.Unit) bool {
+	was, is := binding.Get("dependsOn").Strs(), slices.Clone(u.DependsOn)
+	slices.Sort(was)
+	slices.Sort(is)
+	return binding.Get("kind").Str() == u.Kind && slices.Equal(was, is)
+}
+
+// A stackDocument is the document of a Stack, which may be the one that is there.
+type stackDocument struct {
+	resource.Stack
+	path  string
+	there bool
+}
+
+func (b *builder) stackDocument(s *projected, active *document.Node) *stackDocument {
+	d := &stackDocument{Stack: *s.resource, path: rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)}
+	d.Spec = d.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
+	was := b.roots["Stack "+d.Metadata.Name]
+	d.there = was != nil && was.Path == d.path && was.Metadata.Equal(d.Metadata) && document.Equal(was.Spec, d.Spec)
+	return d
+}
+
+func (b *builder) writeStack(d *stackDocument) error {
+	if d.there {
+		b.root(d.path, File{Blob: blobIn(b.State.Desired.Tree, d.path)})
+		return nil
+	}
+	data, err := d.Encode(b.Project.WriteFormat)
+	if err != nil {
+		return fmt.Errorf("Stack %s: %w", d.Metadata.Name, err)
+	}
+	b.root(d.path, written(data))
+	return nil
+}
+
+// incompatible refuses a change of a Stack's topology that nobody could finish. Progress without documents keeps the Stack as it
+// is instead: what it bound stays bound.
+func (b *builder) incompatible(s *projected, unit, waits string, previous *document.Node) error {
+	name := s.resource.Metadata.Name
+	if s.asked || b.Projection.moved != nil {
+		return &IncompatibleStackError{Stack: name, File: s.file, Unit: unit, Waits: waits, Reason: b.candidate.Blocks[waits]}
+	}
+	for _, f := range previous.Get("units").Fields() {
+		b.retain(name + "/" + f.Key)
+	}
+	for _, u := range s.declared {
+		if !previous.Get("units").Has(u.Name) {
+			b.omit(name+"/"+u.Name, waits)
+		}
+	}
+	return b.writeStack(b.stackDocument(s, previous))
+}
+
+// omit takes a Unit out of the candidate that depends on one which is not there yet.
+func (b *builder) omit(name, waitsFor string) {
+	b.decide(name, func(d *Decision) {
+		d.Disposition, d.Changed = Omitted, false
+		if d.Reason == "" {
+			d.Reason = "depends on Units that are not there yet: " + waitsFor + " waits"
+		}
+	})
+	b.altered(name)
+}
+
+// retain keeps a Unit's documents as they are now.
+func (b *builder) retain(name string) {
+	current := b.State.Unit(name)
+	if current == nil {
+		return
+	}
+	b.altered(name)
+	b.candidate.setFor(name, current.Path, File{Blob: current.Blob})
+	b.carryPayload(name)
+	b.decide(name, func(d *Decision) { d.Disposition, d.Changed = Retained, false })
+}
+
+// altered takes out what the candidate has of a Unit. Such a candidate is no base for the next one.
+func (b *builder) altered(name string) {
+	b.unstable = true
+	for _, path := range b.candidate.owned[name] {
+		b.candidate.drop(path)
+	}
+	delete(b.candidate.owned, name)
+	delete(b.candidate.units, name)
+}
+
+func (b *builder) decide(name string, change func(*Decision)) {
+	for i := range b.decisions {
+		if b.decisions[i].Unit == name {
+			change(&b.decisions[i])
+			return
+		}
+	}
+}
+
+// released tells whether a Unit belongs to a projected Stack that no longer declares it: then it is to go.
+func (b *builder) released(u *observed.Unit) bool {
+	owner := u.Metadata.Owner
+	if owner == nil || u.Metadata.Deletion != nil || b.Projection == nil {
+		return false
+	}
+	at, found := slices.BinarySearchFunc(b.Projection.stacks, owner.Name, func(s *projected, name string) int { // they are sorted
+		return strings.Compare(s.resource.Metadata.Name, name)
+	})
+	return found && b.Projection.stacks[at].resource.Metadata.UID == owner.UID
+}
+
+// prune finds the Stacks and StackTemplates of the partition that are not among its documents (chapter E, section 10).
+func (b *builder) prune() error {
+	if b.Partition == "" {
+		return nil
+	}
+	roots, err := b.State.Roots()
+	if err != nil {
+		return err
+	}
+	b.pruned = map[string]bool{}
+	for name, root := range roots {
+		if root.Metadata.Partition() == b.Partition && root.Metadata.Deletion == nil && (b.Projection == nil || !b.Projection.given[name]) {
+			b.pruned[name] = true
+		}
+	}
+	return nil
+}
+
+// markPruned marks them for deletion, as they are now.
+func (b *builder) markPruned() error {
+	roots, err := b.State.Roots()
+	if err != nil || len(b.pruned) == 0 {
+		return err
+	}
+	for name := range b.pruned {
+		root := roots[name]
+		var data []byte
+		if root.Kind == "Stack" {
+			data, err = (&resource.Stack{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+		} else {
+			data, err = (&resource.StackTemplate{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+		}
+		if err != nil {
+			return fmt.Errorf("mark %s for deletion: %w", name, err)
+		}
+		b.candidate.set(root.Path, written(data))
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package desired
+
+import (
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+)
+
+// An expansion is one Stack that is projected, and what its template made of it. Stacks are expanded by themselves, several at a time.
+type expansion struct {
+	file     string // where people find the Stack
+	asked    bool   // the request names it
+	metadata resource.Metadata
+	template *projectedTemplate
+	spec     *document.Node
+	context  string // the digest of its projection context
+
+	units      []stack.Unit
+	made       []madeUnit // of units
+	structural *document.Node
+	err        error
+}
+
+// A madeUnit is the document that a Stack's Unit would have if somebody wrote it.
+type madeUnit struct {
+	node *document.Node
+	unit *resource.AuthoredUnit
+	uid  string
+	// readsPromotion tells whether it holds fromPromotion.
+	readsPromotion bool
+	err            error
+}
+
+// expandAll expands the Stacks that have no fault yet.
+func (p *projector) expandAll() {
+	var asking sync.Mutex
+	within := func(revision, of string) (bool, error) {
+		asking.Lock()
+		defer asking.Unlock()
+		return p.Within(revision, of)
+	}
+	parallel.Each(len(p.expansions), func(i int) {
+		if e := p.expansions[i]; e.err == nil {
+			e.expand(within)
+		}
+	})
+}
+
+func (e *expansion) expand(within func(revision, of string) (bool, error)) {
+	t, revision := e.template, e.template.context.Get("revision").Str()
+	e.units, e.err = stack.Expansion{Template: t.content, File: e.file, Parameters: e.spec.Get("parameters"),
+		Units: e.spec.Get("units"), Revision: revision,
+		Within: func(own string) (bool, error) { return within(own, revision) }}.Expand()
+	if e.err != nil {
+		return
+	}
+	e.structural = stack.Structural(stack.Identity{StackUID: e.metadata.UID, TemplateUID: t.metadata.UID,
+		TemplateContentDigest: t.digest, ContextDigest: e.context}, e.units)
+	e.made = make([]madeUnit, len(e.units))
+	for i, u := range e.units {
+		made := &e.made[i]
+		made.node = stack.Concrete(e.metadata.Name, u, e.units)
+		if made.unit, made.err = resource.AuthoredUnitFromNode(t.content.File, made.node); made.err != nil {
+			made.err = Below(stack.UnitTemplate(u.Name), made.err)
+			continue
+		}
+		made.unit.At = stack.UnitTemplate(u.Name)
+		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
+		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})
+	}
+}

@@ -1,0 +1,143 @@
+package desired
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Imports are the artifacts that a Stack takes from the environment it is promoted from, in place of those of Units that it does not
+// make (chapter E, section 8).
+type Imports struct {
+	// Entries are the Stack's spec.artifactImports, StackUID is its UID.
+	Entries  *document.Node
+	StackUID string
+}
+
+// find returns the import that a reference means, nil for none.
+func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
+	var found *document.Node
+	if i == nil {
+		return nil, nil
+	}
+	for _, entry := range i.Entries.Items() {
+		unit := entry.Get("unit").Str()
+		if entry.Get("name").Str() != ref.Name || entry.Get("apiVersion").Str() != ref.APIVersion ||
+			entry.Get("kind").Str() != ref.ArtifactKind ||
+			unit != ref.Unit && !strings.HasSuffix(ref.Unit, "--"+unit) {
+			continue
+		}
+		if found != nil {
+			return nil, fmt.Errorf("the Stack imports the artifact %s of %s twice", ref.Name, ref.Unit)
+		}
+		found = entry
+	}
+	return found, nil
+}
+
+// Artifact implements expression.Lookup: a Unit of the environment goes before an import.
+func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+	if l.imports == nil || l.known(ref.Unit) {
+		return l.Evidence.Artifact(ref)
+	}
+	entry, err := l.imports.find(ref)
+	switch {
+	case err != nil:
+		return expression.Evidence{}, err
+	case entry == nil:
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoReceipt, Producer: ref.Unit}
+	case l.promotion == nil:
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoPromotion}
+	case l.promotion.Lapsed != "":
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.LapsedPromotion, Detail: l.promotion.Lapsed}
+	}
+	evidence, digest, err := l.promotion.artifact(entry, ref)
+	if err != nil {
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoImport, Detail: err.Error()}
+	}
+	evidence = evidence.With("targetStackUid", document.NewString(l.imports.StackUID))
+	return expression.Evidence{Document: evidence.Get("artifactDocument"), Fingerprint: digest, Imported: evidence}, nil
+}
+
+// artifact is the evidence of an artifact of a promoted Stack: that which its own Unit made, or, when it imported the artifact itself,
+// the evidence that it was imported by.
+func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (evidence *document.Node, digest string, err error) {
+	name, unit := entry.Path("fromPromotion", "stack").Str(), entry.Get("unit").Str()
+	state, _, root, err := p.stack(name)
+	if err != nil {
+		return nil, "", err
+	}
+	producer := state.Unit(name + "/" + unit)
+	if producer == nil {
+		producer = state.Unit(ref.Unit)
+	}
+	if producer == nil {
+		return p.chained(root, unit, ref)
+	}
+	if owner := producer.Metadata.Owner; owner == nil || owner.UID != root.Metadata.UID {
+		return nil, "", fmt.Errorf("the Unit %s of environment %s does not belong to its Stack %s", producer.Name, p.Environment, name)
+	}
+	made := *ref
+	made.Unit = producer.Name
+	found, err := (&observed.Evidence{State: state,
+		Candidate: func(string) (*resource.Unit, string, bool) { return producer.Unit, producer.Blob, true }}).Artifact(&made)
+	if err != nil {
+		return nil, "", fmt.Errorf("environment %s: %w", p.Environment, err)
+	}
+	receipt, err := state.Receipt(producer.Name)
+	if err != nil {
+		return nil, "", fmt.Errorf("environment %s: %w", p.Environment, err)
+	}
+	text := document.NewString
+	return document.NewMap(
+		document.NewField("sourceStack", text(name)), document.NewField("sourceStackUid", text(root.Metadata.UID)),
+		document.NewField("sourceUnit", text(producer.Metadata.Name)), document.NewField("sourceUnitUid", text(producer.Metadata.UID)),
+		document.NewField("sourceDesiredRevision", text(p.DesiredRevision)),
+		document.NewField("sourceObservedRevision", text(p.Observed.Revision)),
+		document.NewField("receiptUnitBlob", text(receipt.UnitBlob)), document.NewField("artifactName", text(ref.Name)),
+		document.NewField("apiVersion", text(ref.APIVersion)), document.NewField("kind", text(ref.ArtifactKind)),
+		document.NewField("artifactDigest", text(found.Fingerprint)), document.NewField("targetStackUid", text("")),
+		document.NewField("artifactDocument", found.Document)), found.Fingerprint, nil
+}
+
+// chained is the evidence by which a promoted Stack imported an artifact itself: it goes on as it is, to where the artifact was made.
+func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Reference) (*document.Node, string, error) {
+	imported := root.Spec.Get("resolvedArtifactImports")
+	if !imported.IsNull() {
+		for _, f := range imported.Fields() {
+			if key := unit + "/" + ref.Name; (f.Key == key || strings.HasSuffix(f.Key, "--"+key)) &&
+				f.Value.Get("artifactName").Str() == ref.Name &&
+				f.Value.Get("apiVersion").Str() == ref.APIVersion && f.Value.Get("kind").Str() == ref.ArtifactKind {
+				return f.Value, f.Value.Get("artifactDigest").Str(), nil
+			}
+		}
+	}
+	return nil, "", fmt.Errorf("the Stack %s of environment %s has neither a Unit %s nor an import of its artifact %s",
+		root.Name, p.Environment, unit, ref.Name)
+}
+
+// resolvedImports are the evidence of all that the Units of a Stack import, null for nothing.
+func (b *builder) resolvedImports(s *projected) *document.Node {
+	all := document.NewMap()
+	for _, u := range s.declared {
+		unit := b.candidate.units[s.resource.Metadata.Name+"/"+u.Name]
+		if unit == nil || s.resource.Spec.Get("artifactImports").IsNull() {
+			continue
+		}
+		if evidence := unit.Spec.Path("resolvedInputs", "importedArtifactEvidence"); !evidence.IsNull() {
+			for _, f := range evidence.Fields() {
+				if !all.Has(f.Key) {
+					all.Add(f)
+				}
+			}
+		}
+	}
+	if len(all.Fields()) == 0 {
+		return document.NewNull()
+	}
+	return all
+}

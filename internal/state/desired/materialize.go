@@ -1,0 +1,116 @@
+package desired
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A Materializer renders the payloads of Units whose kind publishes files beside the desired document (chapter B, section 8).
+// It has no effects: the same Rendering gives the same Payload.
+type Materializer interface {
+	// Materializes tells whether Units of a kind can be rendered.
+	Materializes(kind string) bool
+	// Materialize renders one Unit. A *document.Error with a Pointer below the document is placed in its file.
+	Materialize(ctx context.Context, r Rendering) (Payload, error)
+}
+
+// A Rendering is a Unit whose payload is wanted.
+type Rendering struct {
+	// Unit is the qualified name.
+	Unit, Kind string
+	// Spec is the desired spec, resolved and complete, spec.materialization null.
+	Spec *document.Node
+	// Source says where the Unit's files are: at the revision that the Unit is pinned to, which need not be that of the run.
+	Source *resource.Source
+}
+
+// A Payload are the files that are published for a Unit, and what its document says of them.
+type Payload struct {
+	// Files are the contents by path below materialized/<qualified name>/; at least one. All are published with mode 100644.
+	Files map[string][]byte
+	// MediaType and Metadata become members of spec.materialization, beside the digest.
+	MediaType string
+	Metadata  *document.Node
+}
+
+// materializeIn is Materialize within the context of one build.
+func (in *Input) materializeIn(ctx context.Context) func(Rendering) (Payload, error) {
+	m := in.Materializer // alone: in would keep the candidate before, which has one of its own, and so all of a run's candidates
+	return func(r Rendering) (Payload, error) { return m.Materialize(ctx, r) }
+}
+
+func (in *Input) materializes(kind string) bool {
+	return in.Materializer != nil && in.Materializer.Materializes(kind)
+}
+
+// NotRendered is the fault of a Unit of a kind whose payload this program does not render.
+func NotRendered(file, kind string) *document.Error {
+	return &document.Error{File: file, Pointer: "/kind", Message: "this version of gitopsctr does not render " + kind + " Units",
+		Fix: "leave the Unit out of the documents of this apply"}
+}
+
+// materialization gives a Unit its payload, and returns what spec.materialization says of it; nil for a kind without. The payload of
+// a Unit whose document did not change otherwise is kept, and nothing is rendered, whatever the renderer's version. What a blocked
+// Unit would come to is rendered and not kept: nothing may be torn down for the sake of manifests that cannot be made.
+func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
+	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
+	if !kind.Materializes() {
+		return nil, nil
+	}
+	if current := b.State.Unit(in.name); current != nil && in.blocked == "" && !current.Spec.Get("materialization").IsNull() {
+		payload := current.Spec.Get("materialization")
+		same, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, payload)
+		if err != nil {
+			return nil, in.typeFault(err)
+		}
+		if document.Equal(same, current.Spec) {
+			b.carryPayload(in.name)
+			return payload, nil
+		}
+	}
+	if !b.materializes(kind.Kind) {
+		return nil, in.locate(NotRendered(in.doc.File, kind.Kind))
+	}
+	resolved, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, nil)
+	if err != nil {
+		return nil, in.typeFault(err)
+	}
+	payload, err := b.materialize(Rendering{Unit: in.name, Kind: kind.Kind, Spec: resolved, Source: in.source})
+	if err != nil {
+		return nil, in.locate(err)
+	}
+	if in.blocked != "" {
+		return nil, nil
+	}
+	return b.writePayload(in, payload)
+}
+
+// writePayload puts the payload's files into the candidate and returns spec.materialization.
+func (b *builder) writePayload(in *unitInput, payload Payload) (*document.Node, error) {
+	if len(payload.Files) == 0 {
+		return nil, fmt.Errorf("Unit %s: its %s driver rendered no files", in.name, in.doc.Kind())
+	}
+	var files []resource.InputFile
+	for _, path := range slices.Sorted(maps.Keys(payload.Files)) {
+		if !fs.ValidPath(path) || path == "." {
+			return nil, fmt.Errorf("Unit %s: its %s driver rendered a file at %q, which is no path below the payload",
+				in.name, in.doc.Kind(), path)
+		}
+		content := payload.Files[path]
+		if content == nil {
+			content = []byte{} // nil would be a file that is carried
+		}
+		b.candidate.setFor(in.name, resource.MaterializedPath+"/"+in.name+"/"+path, written(content))
+		files = append(files, resource.InputFile{Path: path, Mode: "100644", SHA256: document.SHA256Hex(content)})
+	}
+	return document.NewMap(
+		document.NewField("digest", document.NewString(resource.MaterializationDigest(files))),
+		document.NewField("mediaType", document.NewString(payload.MediaType)),
+		document.NewField("metadata", payload.Metadata)), nil
+}

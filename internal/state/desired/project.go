@@ -1,0 +1,355 @@
+package desired
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A StackInput is a Stack of the request.
+type StackInput struct {
+	File, Name string
+	// Spec is the authored one, complete.
+	Spec *document.Node
+	// Canonical tells that it was given in desired form.
+	Canonical bool
+}
+
+// A ProjectionInput is what Stacks are projected from (chapter E, 7.4 steps 1 and 2).
+type ProjectionInput struct {
+	Project     *resource.Project
+	Environment string
+	State       *observed.State
+	Templates   []TemplateInput
+	Stacks      []StackInput
+	// SourceRevision is the commit of the request, "" for the worktree.
+	SourceRevision, Partition string
+	// Context is the record of the request's configuration, nil in durable progress.
+	Context *document.Node
+	// Durable projects every living Stack anew from what is desired already (chapter E, 7.6), or those of the partition Only.
+	Durable bool
+	Only    string
+	// Promotion opens a promotion that a context records; it is asked for Stacks that read from one. It gives the same value for the
+	// same document as long as the run lasts.
+	Promotion func(document *document.Node) (*Promotion, error)
+	// Moved tells whether the source of a declaration, which is pinned to the commit from, is another one in the commit to.
+	Moved func(d *Declaration, from, to string) (bool, error)
+	// Within tells whether a commit is in the history of another.
+	Within func(revision, of string) (bool, error)
+}
+
+// A Projection is what the Stacks of a request come to: root documents to write, and the Units that they declare.
+type Projection struct {
+	// Declarations are the Units of the projected Stacks, sorted by Stack and in the template's order.
+	Declarations []Declaration
+	stacks       []*projected
+	files        map[string]File
+	given        map[string]bool // the roots that the request names, by kind and name
+	// moved are the Stacks that a template of the request projects anew though the request does not name them.
+	moved []string
+}
+
+// Stacks are the names of the projected Stacks, sorted.
+func (p *Projection) Stacks() []string {
+	var out []string
+	for _, s := range p.stacks {
+		out = append(out, s.resource.Metadata.Name)
+	}
+	return out
+}
+
+// projected is one Stack with a new structural projection; what stands for it is decided when the Units are.
+type projected struct {
+	resource *resource.Stack
+	declared []stack.Unit
+	file     string // where people find it
+	asked    bool   // the request names it
+	// before is the spec that is desired now, nil for a new Stack; template is the one of the request where that changes, else nil.
+	before   *document.Node
+	template *projectedTemplate
+	bound    bound
+}
+
+type projector struct {
+	ProjectionInput
+	roots      map[string]*observed.Root
+	out        *Projection
+	templates  map[string]*projectedTemplate
+	faults     []error
+	expansions []*expansion
+
+	contexts map[string]*boundContext // by digest
+}
+
+// Project makes the root documents of a request's StackTemplates and Stacks and the declarations of their Units. It projects
+// the Stacks that the request names and every other living one whose template it names. Faults come joined.
+func Project(in ProjectionInput) (*Projection, error) {
+	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}},
+		templates: map[string]*projectedTemplate{}, contexts: map[string]*boundContext{}}
+	var err error
+	if p.roots, err = in.State.Roots(); err != nil {
+		return nil, err
+	}
+	for i := range in.Templates {
+		p.note(p.template(&in.Templates[i]))
+	}
+	if err := errors.Join(p.faults...); err != nil {
+		return nil, err
+	}
+	for i := range in.Templates {
+		p.note(p.writeTemplate(&in.Templates[i]))
+	}
+	asked := map[string]*StackInput{}
+	for i := range in.Stacks {
+		s := &in.Stacks[i]
+		if other := asked[s.Name]; other != nil {
+			p.note(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
+		}
+		asked[s.Name] = s
+		p.out.given["Stack "+s.Name] = true
+	}
+	again := map[string]*observed.Root{}
+	for key, root := range p.roots {
+		name, isStack := strings.CutPrefix(key, "Stack ")
+		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
+			continue
+		}
+		if in.Partition != "" && root.Metadata.Partition() == in.Partition {
+			continue // it is no longer in the partition, and goes
+		}
+		if in.Durable && in.Only != "" && root.Metadata.Partition() != in.Only {
+			continue
+		}
+		if t := p.templates[root.Spec.Path("templateRef", "name").Str()]; in.Durable || t != nil && t.applied {
+			again[name] = root
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(asked)) {
+		p.expansions = append(p.expansions, p.applied(asked[name]))
+	}
+	for _, name := range slices.Sorted(maps.Keys(again)) {
+		p.expansions = append(p.expansions, p.again(again[name]))
+		if !in.Durable {
+			p.out.moved = append(p.out.moved, name)
+		}
+	}
+	p.expandAll()
+	for _, e := range p.expansions {
+		if e.err == nil {
+			e.err = p.project(e)
+		}
+		p.note(e.err)
+	}
+	slices.SortFunc(p.out.stacks, func(a, b *projected) int {
+		return strings.Compare(a.resource.Metadata.Name, b.resource.Metadata.Name)
+	})
+	if err := Once(p.faults...); err != nil {
+		return nil, err
+	}
+	if in.Context != nil && len(in.Templates)+len(in.Stacks) > 0 {
+		data, err := stack.EncodeContext(in.Context)
+		if err != nil {
+			return nil, err
+		}
+		p.out.files[stack.ContextPath(in.Context.Get("digest").Str())] = written(data)
+	}
+	return p.out, nil
+}
+
+func (p *projector) note(err error) {
+	if err != nil {
+		p.faults = append(p.faults, err)
+	}
+}
+
+// Once joins faults, the same one once: one of a template comes from every Stack of it.
+func Once(faults ...error) error {
+	var out []error
+	told := map[string]bool{}
+	var add func(err error)
+	add = func(err error) {
+		if several, ok := err.(interface{ Unwrap() []error }); ok {
+			for _, one := range several.Unwrap() {
+				add(one)
+			}
+		} else if text := err.Error(); !told[text] {
+			told[text] = true
+			out = append(out, err)
+		}
+	}
+	for _, err := range faults {
+		if err != nil {
+			add(err)
+		}
+	}
+	return errors.Join(out...)
+}
+
+// metadata is the identity of a root (chapter E, section 5).
+func (p *projector) metadata(file, kind, name, partition string) (resource.Metadata, error) {
+	fault := func(message, fix string) error {
+		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
+	}
+	if root := p.roots[kind+" "+name]; root != nil {
+		m := root.Metadata
+		switch {
+		case m.Deletion != nil:
+			return m, fault(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst())
+		case partition == "" || m.Partition() == partition:
+			return m, nil
+		case m.Partition() != "":
+			return m, fault(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, name, m.Partition(), partition),
+				"apply it with its own partition, or delete it there first")
+		}
+		return m.WithLabel(resource.PartitionLabel, partition), nil
+	}
+	m := resource.Metadata{Name: name, UID: resource.RootUID(kind, name, p.SourceRevision, p.State.FinalizedRootUIDs(kind, name))}
+	if partition != "" {
+		m = m.WithLabel(resource.PartitionLabel, partition)
+	}
+	return m, nil
+}
+
+// finishFirst is the way out when a document is there of what is being deleted. A converge with documents is refused as an apply is.
+func (p *projector) finishFirst() string {
+	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it anew"
+}
+
+func rootPath(collection, name string, f document.Format) string {
+	return collection + strings.TrimPrefix(resource.UnitPath(name, f), resource.UnitsPath)
+}
+
+// applied is what a Stack of the request is projected from.
+func (p *projector) applied(in *StackInput) *expansion {
+	metadata, err := p.metadata(in.File, "Stack", in.Name, p.Partition)
+	if err != nil {
+		return &expansion{err: err}
+	}
+	name := in.Spec.Get("template").Str()
+	t, err := p.templateOf(name)
+	at := in.Spec.Get("template")
+	fault := func(message, fix string) *expansion {
+		return &expansion{err: &document.Error{File: in.File, Line: at.Line, Column: at.Column, Pointer: "/spec/template",
+			Message: message, Fix: fix}}
+	}
+	switch {
+	case err != nil:
+		return &expansion{err: err}
+	case t == nil:
+		return fault(fmt.Sprintf("the StackTemplate %q is neither desired nor among the documents", name),
+			"correct the name, or apply the template too: --file takes several paths")
+	case t.metadata.Deletion != nil:
+		return fault(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
+	case p.Partition != "" && !t.applied && t.metadata.Partition() == p.Partition:
+		return fault(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
+	}
+	return &expansion{file: in.File, asked: true, metadata: metadata, template: t, spec: in.Spec, context: p.Context.Get("digest").Str()}
+}
+
+// again is what a desired Stack is projected from, in its own context.
+func (p *projector) again(root *observed.Root) *expansion {
+	t, err := p.templateOf(root.Spec.Path("templateRef", "name").Str())
+	if err == nil && t == nil {
+		err = &document.Error{File: root.Path, Pointer: "/spec/templateRef/name",
+			Message: "names a StackTemplate that is not on this ref", Fix: "apply the template again"}
+	}
+	return &expansion{file: root.Path, metadata: root.Metadata, template: t, spec: root.Spec, err: err,
+		context: root.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str()}
+}
+
+// project takes in what a Stack was expanded to.
+func (p *projector) project(e *expansion) error {
+	file, t, spec, name := e.file, e.template, e.spec, e.metadata.Name
+	bound, err := p.context(e.context)
+	if err != nil {
+		return err
+	}
+	owner := &resource.OwnerReference{APIVersion: resource.CoreAPI, Kind: "Stack", Name: name, UID: e.metadata.UID}
+	var imports *Imports
+	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
+		imports = &Imports{Entries: entries, StackUID: e.metadata.UID}
+	}
+	var faults []error
+	for i, u := range e.units {
+		made := e.made[i]
+		if made.err != nil {
+			faults = append(faults, made.err)
+			continue
+		}
+		if err := p.canReturn(file, name, u, made.uid); err != nil {
+			faults = append(faults, err)
+			continue
+		}
+		d := Declaration{File: t.content.File, Unit: made.unit, Owner: owner, Node: made.node,
+			Environment: bound.environment, Imports: imports}
+		if imports != nil || made.readsPromotion {
+			if d.Promotion, err = p.promotion(bound); err != nil {
+				return err
+			}
+		}
+		p.out.Declarations = append(p.out.Declarations, d)
+	}
+	if err := errors.Join(faults...); err != nil {
+		return err
+	}
+	made := &projected{declared: e.units, file: file, asked: e.asked}
+	if old := p.roots["StackTemplate "+t.content.Name]; t.applied && old != nil &&
+		(old.Spec.Get("contentDigest").Str() != t.digest || !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
+		made.template = t
+	}
+	if current := p.roots["Stack "+name]; current != nil {
+		made.before = current.Spec
+	}
+	p.out.stacks = append(p.out.stacks, made)
+	made.resource = &resource.Stack{Metadata: e.metadata, Spec: document.NewMap(
+		document.NewField("templateRef", document.NewMap(
+			document.NewField("name", document.NewString(t.content.Name)),
+			document.NewField("uid", document.NewString(t.metadata.UID)),
+			document.NewField("contentDigest", document.NewString(t.digest)))),
+		document.NewField("parameters", spec.Get("parameters")),
+		document.NewField("units", orNull(spec.Get("units"))),
+		document.NewField("artifactImports", spec.Get("artifactImports")),
+		document.NewField("resolvedArtifactImports", document.NewNull()),
+		document.NewField("structuralProjection", e.structural),
+		document.NewField("activeProjection", document.NewNull()))}
+	return nil
+}
+
+// canReturn refuses what the desired ref can never hold again: a Unit whose UID is finalized, and one of another kind than its
+// current document (chapter E, section 5, and 7.4 step 5).
+func (p *projector) canReturn(file, stackName string, u stack.Unit, uid string) error {
+	name := stackName + "/" + u.Name
+	fault := func(message, fix string) error {
+		return &document.Error{File: file, Pointer: "/spec/units", Message: message, Fix: fix}
+	}
+	again := "give the Unit another name, or delete the Stack and apply it anew"
+	current := p.State.Unit(name)
+	switch {
+	case current != nil && current.Kind != u.Kind:
+		return fault(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), again)
+	case current != nil && current.Metadata.Owner == nil:
+		return fault(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), again)
+	case current != nil && current.Metadata.Deletion != nil:
+		return fault(fmt.Sprintf("the Unit %s was taken out of the Stack and is being deleted; it cannot come back", name), again)
+	}
+	for _, kind := range resource.UnitKinds() {
+		if slices.Contains(p.State.FinalizedUIDs(kind, name), uid) {
+			return fault(fmt.Sprintf("the Unit %s was taken out of this Stack before, and its UID is finalized", name), again)
+		}
+	}
+	return nil
+}
+
+func orNull(n *document.Node) *document.Node {
+	if n == nil {
+		return document.NewNull()
+	}
+	return n
+}

@@ -1,0 +1,51 @@
+package desired
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+)
+
+// A boundContext is the configuration that Stacks are bound to.
+type boundContext struct {
+	environment *document.Node // what fromEnvironment reads
+	recorded    *document.Node // the Promotion document, nil without one
+	promotion   *Promotion     // nil before somebody reads from it
+}
+
+// context reads the record of a digest.
+func (p *projector) context(digest string) (*boundContext, error) {
+	if known := p.contexts[digest]; known != nil {
+		return known, nil
+	}
+	file, record := stack.ContextPath(digest), []byte(nil)
+	var err error
+	if p.Context != nil && p.Context.Get("digest").Str() == digest {
+		record, err = stack.EncodeContext(p.Context)
+	} else {
+		record, err = p.State.Desired.Tree.ReadFile(file)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the projection context of a Stack: %w", err)
+	}
+	c, err := stack.DecodeContext(file, p.Environment, record)
+	if err != nil {
+		return nil, err
+	}
+	environment, err := resource.DecodeEnvironment(c.EnvironmentFile, c.EnvironmentBytes, p.Environment)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	p.contexts[digest] = &boundContext{environment: environment.ReferenceValue(), recorded: c.Promotion}
+	return p.contexts[digest], nil
+}
+
+// promotion opens that of a context, nil when it has none.
+func (p *projector) promotion(c *boundContext) (_ *Promotion, err error) {
+	if c.promotion == nil && c.recorded != nil {
+		c.promotion, err = p.Promotion(c.recorded)
+	}
+	return c.promotion, err
+}

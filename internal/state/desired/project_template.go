@@ -1,0 +1,201 @@
+package desired
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+)
+
+// A TemplateInput is a StackTemplate of the request, with its content in place.
+type TemplateInput struct {
+	File, Name string
+	// Spec holds parameters and unitTemplates.
+	Spec *document.Node
+	// DocumentDigest is that of the bytes of the document that the content stands in.
+	DocumentDigest string
+	// Acquired says where the content was taken from, nil when it stands in the document itself.
+	Acquired *Acquisition
+	// Canonical tells that it was given in desired form.
+	Canonical bool
+	// Implied tells that the request does not name it, but a Stack that does. It joins no partition, and is left alone in another
+	// one. While what it says and its Units' files are the same, it keeps its source context, so that nothing runs again (chapter E
+	// 14, 4).
+	Implied bool
+}
+
+// An Acquisition is where the content of a StackTemplate was taken from (chapter E, 3.1 and 4.3).
+type Acquisition struct {
+	// File names the document with the content, for people.
+	File string
+	// Requested and Resolved are requestedSource and resolvedSource.
+	Requested, Resolved *document.Node
+	// Context is the sourceContext, null for none.
+	Context *document.Node
+}
+
+type projectedTemplate struct {
+	content  *stack.Template
+	digest   string // of the content, once for all Stacks
+	metadata resource.Metadata
+	context  *document.Node // sourceContext, null without
+	applied  bool
+	// acquisition is what an applied one records of where it is from.
+	acquisition *document.Node
+}
+
+// template takes a StackTemplate of the request in (chapter E, 4.3).
+func (p *projector) template(in *TemplateInput) error {
+	if p.templates[in.Name] != nil {
+		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)
+	}
+	current := p.roots["StackTemplate "+in.Name]
+	partition := p.Partition
+	if in.Implied {
+		if current != nil {
+			partition = current.Metadata.Partition()
+		} else {
+			partition = ""
+		}
+		if partition != "" && partition != p.Partition && p.Partition != "" {
+			return nil // it is applied with its own
+		}
+	}
+	file := in.File
+	if in.Acquired != nil {
+		file = in.Acquired.File
+	}
+	content, err := stack.NewTemplate(file, in.Name, in.Spec)
+	if err != nil {
+		return err
+	}
+	metadata, err := p.metadata(in.File, "StackTemplate", in.Name, partition)
+	if err != nil {
+		return err
+	}
+	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: metadata,
+		context: document.NewNull(), applied: true}
+	switch {
+	case in.Acquired != nil:
+		t.context = in.Acquired.Context
+	case !content.HasRepositorySource():
+	case p.SourceRevision != "":
+		t.context = document.NewMap(document.NewField("repository", document.NewString(".")),
+			document.NewField("revision", document.NewString(p.SourceRevision)))
+	case current != nil && current.Spec.Get("contentDigest").Str() == t.digest:
+		t.context = current.Spec.Get("sourceContext")
+	default:
+		return &document.Error{File: in.File, Pointer: "/spec/unitTemplates",
+			Message: "a Unit takes files of the repository, but no source revision is given to pin them to",
+			Fix:     "give --source-revision, for example HEAD"}
+	}
+	p.templates[in.Name], p.out.given["StackTemplate "+in.Name] = t, true
+	return nil
+}
+
+// writeTemplate writes the document of a StackTemplate that was taken in.
+func (p *projector) writeTemplate(in *TemplateInput) error {
+	t := p.templates[in.Name]
+	if t == nil {
+		return nil
+	}
+	requested, resolved := document.NewMap(document.NewField("fromInput", document.NewMap())),
+		document.NewMap(document.NewField("fromInput", document.NewMap()))
+	if in.Acquired != nil {
+		requested, resolved = in.Acquired.Requested, in.Acquired.Resolved
+	}
+	t.acquisition = document.NewMap(
+		document.NewField("documentDigest", document.NewString(in.DocumentDigest)),
+		document.NewField("requestedSource", requested), document.NewField("resolvedSource", resolved))
+	if in.Implied && !resolved.Has("fromPromotion") {
+		if err := p.keepContext(t); err != nil {
+			return err
+		}
+	}
+	doc := &resource.StackTemplate{Metadata: t.metadata, Spec: document.NewMap(
+		document.NewField("parameters", t.content.Parameters),
+		document.NewField("unitTemplates", t.content.UnitTemplates),
+		document.NewField("contentDigest", document.NewString(t.digest)),
+		document.NewField("acquisition", t.acquisition),
+		document.NewField("sourceContext", t.context))}
+	data, err := doc.Encode(p.Project.WriteFormat)
+	if err != nil {
+		return err
+	}
+	p.out.files[rootPath(resource.StackTemplatesPath, in.Name, p.Project.WriteFormat)] = written(data)
+	return nil
+}
+
+// keepContext leaves the source context of a template as it is when a newer commit changes nothing of what its Stacks are made of.
+func (p *projector) keepContext(t *projectedTemplate) error {
+	current := p.roots["StackTemplate "+t.content.Name]
+	if current == nil || current.Spec.Get("contentDigest").Str() != t.digest ||
+		current.Spec.Get("sourceContext").IsNull() || t.context.IsNull() ||
+		current.Spec.Path("sourceContext", "repository").Str() != t.context.Get("repository").Str() ||
+		!document.Equal(current.Spec.Path("acquisition", "requestedSource"), t.acquisition.Get("requestedSource")) {
+		return nil
+	}
+	from, to := current.Spec.Path("sourceContext", "revision").Str(), t.context.Get("revision").Str()
+	if from == to {
+		return nil
+	}
+	var specs []StackInput
+	for _, s := range p.Stacks {
+		if s.Spec.Get("template").Str() == t.content.Name {
+			specs = append(specs, s)
+		}
+	}
+	for _, root := range p.roots {
+		if root.Kind == "Stack" && root.Metadata.Deletion == nil && root.Spec.Path("templateRef", "name").Str() == t.content.Name {
+			specs = append(specs, StackInput{File: root.Path, Name: root.Name, Spec: root.Spec})
+		}
+	}
+	seen := map[string]bool{}
+	for _, s := range specs {
+		units, err := stack.Expansion{Template: t.content, File: s.File, Parameters: s.Spec.Get("parameters"),
+			Units: s.Spec.Get("units"), Revision: from}.Expand()
+		if err != nil {
+			return nil //nolint:nilerr // told where the Stack is projected
+		}
+		for _, u := range units {
+			key := u.Kind + " " + document.Digest(u.Spec)
+			if seen[key] {
+				continue
+			}
+			seen[key] = true
+			node := stack.Concrete(s.Name, u, units)
+			unit, err := resource.AuthoredUnitFromNode(t.content.File, node)
+			if err != nil {
+				return nil //nolint:nilerr // told where the Stack is projected
+			}
+			if moved, err := p.Moved(&Declaration{File: t.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
+				return err
+			}
+		}
+	}
+	t.context = current.Spec.Get("sourceContext")
+	if t.acquisition.Path("resolvedSource", "fromGit") != nil { // they say the same commit
+		t.acquisition = current.Spec.Get("acquisition")
+	}
+	return nil
+}
+
+// templateOf is the template of a Stack: that of the request, else the desired one.
+func (p *projector) templateOf(name string) (*projectedTemplate, error) {
+	if t := p.templates[name]; t != nil {
+		return t, nil
+	}
+	root := p.roots["StackTemplate "+name]
+	if root == nil {
+		return nil, nil
+	}
+	content, err := stack.NewTemplate(root.Path, name, root.Spec)
+	if err != nil {
+		return nil, err
+	}
+	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: root.Metadata,
+		context: root.Spec.Get("sourceContext")}
+	p.templates[name] = t
+	return t, nil
+}

@@ -1,0 +1,78 @@
+package desired
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// state is the promoted environment with the evidence that it was promoted by. It is read once.
+func (p *Promotion) state() (*observed.State, error) {
+	if p.loaded == nil {
+		state, err := observed.Load(observed.Plane{Ref: p.DesiredRef, Revision: p.DesiredRevision, Tree: p.Tree}, p.Observed, nil)
+		if err != nil {
+			return nil, fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
+		}
+		p.loaded = state
+	}
+	return p.loaded, nil
+}
+
+// stack is a Stack of the promoted state that is not being deleted.
+func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Root, *observed.Root, error) {
+	state, err := p.state()
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	roots, err := state.Roots()
+	if err != nil {
+		return nil, nil, nil, fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
+	}
+	root := roots["Stack "+name]
+	switch {
+	case root == nil:
+		return nil, nil, nil, fmt.Errorf("the promoted state of environment %s has no Stack %q", p.Environment, name)
+	case root.Metadata.Deletion != nil:
+		return nil, nil, nil, fmt.Errorf("the Stack %q is being deleted in the promoted state of environment %s", name, p.Environment)
+	}
+	return state, roots, root, nil
+}
+
+// Template is the StackTemplate of a promoted Stack, which has to be of the given name, with the lineage to record (chapter E, 4.3).
+func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
+	state, roots, root, err := p.stack(stackName)
+	if err != nil {
+		return nil, err
+	}
+	ref := root.Spec.Get("templateRef")
+	template := roots["StackTemplate "+ref.Get("name").Str()]
+	switch {
+	case ref.Get("name").Str() != name:
+		return nil, fmt.Errorf("the Stack %q of environment %s is made from the template %q, not %q", stackName,
+			p.Environment, ref.Get("name").Str(), name)
+	case template == nil || template.Metadata.UID != ref.Get("uid").Str() ||
+		template.Spec.Get("contentDigest").Str() != ref.Get("contentDigest").Str():
+		return nil, fmt.Errorf("the template %q of environment %s is not the one that its Stack %q was made from",
+			name, p.Environment, stackName)
+	case template.Metadata.Deletion != nil:
+		return nil, fmt.Errorf("the template %q is being deleted in the promoted state of environment %s", name, p.Environment)
+	}
+	data, err := state.Desired.Tree.ReadFile(template.Path)
+	if err != nil {
+		return nil, fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
+	}
+	text := document.NewString
+	return &TemplateInput{Name: name, Spec: template.Spec, DocumentDigest: resource.ContentHash(data), Acquired: &Acquisition{
+		File:      fmt.Sprintf("%s@%.12s:%s", p.DesiredRef, p.DesiredRevision, template.Path),
+		Requested: document.NewMap(document.NewField("fromPromotion", document.NewMap(document.NewField("stack", text(stackName))))),
+		Resolved: document.NewMap(document.NewField("fromPromotion", document.NewMap(
+			document.NewField("environment", text(p.Environment)), document.NewField("desiredRef", text(p.DesiredRef)),
+			document.NewField("desiredRevision", text(p.DesiredRevision)),
+			document.NewField("stack", text(stackName)), document.NewField("stackUid", text(root.Metadata.UID)),
+			document.NewField("template", text(name)), document.NewField("templateUid", text(template.Metadata.UID)),
+			document.NewField("templateContentDigest", template.Spec.Get("contentDigest"))))),
+		Context: orNull(template.Spec.Get("sourceContext")),
+	}}, nil
+}

@@ -1,0 +1,31 @@
+package desired
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Proposed is the candidate that somebody has published already, as the next tree. It knows no declarations: those were what it was
+// made of. causes say why a Unit changes, given its documents now and next; both are there.
+func Proposed(current, next *observed.State, causes func(now, next *resource.Unit) []string) *Candidate {
+	c := &Candidate{Files: map[string]File{}, Blocks: next.Blocks, current: current.Desired.Tree}
+	for _, f := range next.Desired.Tree.Files("") {
+		c.Files[f.Path] = File{Blob: f.Blob}
+	}
+	c.compare()
+	changed := c.ChangedUnits()
+	for _, name := range next.Names() {
+		d := Decision{Unit: name, Disposition: Untouched}
+		if _, d.Changed = slices.BinarySearch(changed, name); d.Changed {
+			if now := current.Unit(name); now != nil {
+				d.Causes = causes(now.Unit, next.Unit(name).Unit)
+			} else {
+				d.Causes = []string{"new Unit"}
+			}
+		}
+		c.Decisions = append(c.Decisions, d)
+	}
+	return c
+}

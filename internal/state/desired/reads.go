@@ -1,0 +1,41 @@
+package desired
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// Producers are the Units whose evidence a document reads, outside of fallbacks, sorted (chapter B, section 9).
+func Producers(u *resource.AuthoredUnit) []string {
+	var out []string
+	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // a fault is reported where documents are admitted
+		if (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) && !slices.Contains(out, r.Unit) {
+			out = append(out, r.Unit)
+		}
+		return nil
+	})
+	slices.Sort(out)
+	return out
+}
+
+// ReadsPromotion tells whether a document holds fromPromotion, in a dryFallback too.
+func ReadsPromotion(d Declaration) bool {
+	if d.Unit == nil {
+		return false
+	}
+	found := errors.New("found")
+	var visit func(r *expression.Reference) error
+	visit = func(r *expression.Reference) error {
+		if r.Kind == expression.FromPromotion {
+			return found
+		}
+		if r.Fallback == nil {
+			return nil
+		}
+		return expression.Walk(r.At, r.Fallback, visit)
+	}
+	return errors.Is(expression.Walk("", d.Unit.Spec, visit), found)
+}

@@ -1,0 +1,80 @@
+package environment
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
+)
+
+// KeepPins makes every publication of a branch with desired state of the environment, the desired one or a candidate of it, pin the
+// source commits that its Stacks name (chapter E 9).
+func (r *Repository) KeepPins(s *Scope, branch string) {
+	r.Store.Accompany(branch, func(ctx context.Context, head *gitstate.Snapshot) ([]gitstate.RefUpdate, error) {
+		updates, err := r.pinsOf(ctx, s, branch, head)
+		if len(updates) > 0 && branch == s.Refs.Desired {
+			r.pinned.Store(branch, true)
+		}
+		return updates, err
+	})
+}
+
+// pinsOf are the updates that go with a commit on a branch of the environment.
+func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) ([]gitstate.RefUpdate, error) {
+	required, err := r.requiredPins(s, head)
+	if err != nil {
+		return nil, err
+	}
+	return r.keeper(s).With(ctx, branch, head.Revision(), required)
+}
+
+func (r *Repository) requiredPins(s *Scope, head *gitstate.Snapshot) ([]pins.Pin, error) {
+	if len(head.Files(resource.StackTemplatesPath+"/"))+len(head.Files(resource.StacksPath+"/")) == 0 {
+		return nil, nil // nothing has to be read
+	}
+	state, err := r.LoadDesired(s, head)
+	if err != nil {
+		return nil, err
+	}
+	return pins.Required(s.Environment, state)
+}
+
+func (r *Repository) keeper(s *Scope) *pins.Keeper {
+	return &pins.Keeper{Store: r.Store, Environment: s.Environment, Now: time.Now, Lost: r.LostPin}
+}
+
+// TidyPins leaves, at the end of a run, exactly the pins that the environment needs: after publications of the run it removes what
+// they made superfluous, else it only adds what is missing. An error says that pins are not as they should be; nothing else is
+// wrong then.
+func (r *Repository) TidyPins(ctx context.Context, v *View) error {
+	desired := v.Refs.Desired
+	if _, published := r.pinned.Load(desired); !published {
+		required, err := pins.Required(v.Environment, v.State)
+		if err != nil {
+			return err
+		}
+		return r.keeper(v.Scope).Complete(ctx, desired, v.Desired.Revision(), required)
+	}
+	heads, err := r.Store.Fetch(ctx, desired)
+	if err != nil {
+		return fmt.Errorf("look at pins: %w", err)
+	}
+	head := orEmpty(heads[desired])
+	required, err := r.requiredPins(v.Scope, head)
+	if err != nil {
+		return err
+	}
+	return r.keeper(v.Scope).Tidy(ctx, desired, head.Revision(), required)
+}
+
+// KeepCandidatePins puts the owner refs of a candidate that was there already, where they are missing.
+func (r *Repository) KeepCandidatePins(ctx context.Context, s *Scope, branch string, candidate *gitstate.Snapshot) error {
+	required, err := r.requiredPins(s, candidate)
+	if err != nil {
+		return err
+	}
+	return r.keeper(s).Own(ctx, branch, candidate.Revision(), required)
+}

@@ -1,0 +1,147 @@
+package environment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A Project is the Project document of a tree, and the file that holds it.
+type Project struct {
+	*resource.Project
+	File string
+}
+
+// LoadProject reads the Project document of a tree.
+func LoadProject(tree *authored.Tree) (Project, error) {
+	p, file, err := resource.FindProject(tree, tree.Home())
+	if errors.Is(err, resource.ErrNoProject) {
+		if others := otherProjects(tree); len(others) > 0 {
+			err = fmt.Errorf("%s has no Project file, gitopsctr.yaml; there are Projects in %s: run in one of these directories, or name it with --repository (the input working-directory)",
+				tree.Home(), wording.List(others))
+		}
+	}
+	if err != nil {
+		return Project{}, err
+	}
+	p.EnvironmentsPath, p.StackTemplatesPath = path.Join(tree.Home(), p.EnvironmentsPath), path.Join(tree.Home(), p.StackTemplatesPath)
+	return Project{Project: p, File: file}, nil
+}
+
+// Load reads the Environment document of name from tree.
+func Load(tree *authored.Tree, p Project, name string) (*resource.Environment, string, error) {
+	if err := resource.CheckName(name); err != nil {
+		return nil, "", fmt.Errorf("environment %q: %w", name, err)
+	}
+	stem := path.Join(p.EnvironmentsPath, name, "environment")
+	file, err := authored.Find(tree, stem)
+	if err != nil {
+		return nil, "", err
+	}
+	if file == "" {
+		return nil, "", missingEnvironment(tree, p, stem, name)
+	}
+	data, err := tree.ReadFile(file)
+	if err != nil {
+		return nil, "", err
+	}
+	env, err := resource.DecodeEnvironment(file, data, name)
+	return env, file, err
+}
+
+// Names are the directories below the Project's environmentsPath. A link that cannot be followed is one: what is wrong
+// with it is told when it is read.
+func Names(tree *authored.Tree, p Project) ([]string, error) {
+	entries, err := tree.ReadDir(p.EnvironmentsPath)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("list %s: %w", p.EnvironmentsPath, err)
+	}
+	var names []string
+	for _, entry := range entries {
+		if entry.IsDir() || entry.Type()&fs.ModeSymlink != 0 {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, nil
+}
+
+// OpenAt is the scope of an environment as a commit configures it.
+func OpenAt(tree *authored.Tree, p Project, name string) (*Scope, error) {
+	env, _, err := Load(tree, p, name)
+	if err != nil {
+		return nil, err
+	}
+	refs, err := p.Refs(env, resource.RefOverrides{})
+	if err != nil {
+		return nil, err
+	}
+	return &Scope{Target: Target{Environment: name}, Project: p, Configuration: env, Refs: refs}, nil
+}
+
+// A missingEnvironmentError tells that an environment has no document.
+type missingEnvironmentError struct {
+	stem  string
+	fault *document.Error
+}
+
+func (e *missingEnvironmentError) Error() string { return e.fault.Error() }
+
+// Unwrap returns the fault with its place.
+func (e *missingEnvironmentError) Unwrap() error { return e.fault }
+
+func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error {
+	fix := "create it: gitopsctr create environment --name " + name
+	known, err := Names(tree, p)
+	known = slices.DeleteFunc(known, func(other string) bool { return other == name })
+	if err == nil && len(known) > 0 {
+		fix = DidYouMean(name, known) + "there are " + report.Some(known, listed) + "; or " + fix
+	}
+	return &missingEnvironmentError{stem, &document.Error{File: stem + ".yaml",
+		Message: fmt.Sprintf("environment %q has no document", name), Fix: fix}}
+}
+
+// notCheckedOut is the fault of a document that a sparse checkout left out, nil where that is not so.
+func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironmentError) error {
+	head, err := r.Store.Resolve(ctx, "HEAD")
+	if err != nil {
+		return nil
+	}
+	tree, err := r.Store.SourceSnapshot(ctx, head)
+	if err != nil {
+		return nil
+	}
+	for _, file := range resource.Representations(missing.stem) {
+		if hasFile(tree, file) {
+			return &document.Error{File: file,
+				Message: "is in the commit, but not in the checkout, and configuration is read from the checkout",
+				Fix:     "take it into the sparse checkout (git sparse-checkout add, or disable), or restore the file"}
+		}
+	}
+	return nil
+}
+
+// DidYouMean is "did you mean "x"? " when a name is close to one that there is, else "".
+func DidYouMean(name string, known []string) string {
+	if near := wording.Nearest(name, known); near != "" {
+		return fmt.Sprintf("did you mean %q? ", near)
+	}
+	return ""
+}
+
+// listed is how many names a message lists.
+const listed = 10
+
+func hasFile(tree *gitstate.Snapshot, path string) bool {
+	_, ok := tree.Blob(path)
+	return ok
+}

@@ -1,0 +1,178 @@
+package environment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Removing an environment's document from the source destroys nothing, and leaves nobody who would look after what is deployed.
+// So whoever asks for such an environment is told what is still there, how the document comes back, and how to end it.
+
+// Missing says more about an environment that has no document: that a sparse checkout left it out, or that it was removed while
+// Units of it are deployed. Other errors stay as they are.
+func (r *Repository) Missing(ctx context.Context, name string, err error) error {
+	var missing *missingEnvironmentError
+	if !errors.As(err, &missing) {
+		return err
+	}
+	if fault := r.notCheckedOut(ctx, missing); fault != nil {
+		return fault
+	}
+	if fault, _ := r.removed(ctx, name, missing); fault != nil {
+		return fault
+	}
+	return err
+}
+
+// Abandoned are the faults, as Missing tells them, of environments that nobody asked for: they have Units on a desired branch with
+// the Project's name for one, and the source had their document once. Offline, and where the clone's history does not tell, there are none.
+func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
+	p, err := LoadProject(r.Work)
+	if err != nil || r.Offline {
+		return nil
+	}
+	names, err := Names(r.Work, p)
+	if err != nil {
+		return nil
+	}
+	before, _, _ := strings.Cut(p.DesiredTemplate, "{environment}")
+	branches, err := r.Store.Branches(ctx, before)
+	if err != nil {
+		return nil
+	}
+	for _, ref := range slices.Sorted(maps.Keys(branches)) {
+		name := environmentIn(p.DesiredTemplate, ref)
+		if name == "" || slices.Contains(names, name) {
+			continue
+		}
+		var missing *missingEnvironmentError
+		if _, _, err := Load(r.Work, p, name); !errors.As(err, &missing) {
+			continue
+		}
+		if fault, had := r.removed(ctx, name, missing); fault != nil && had {
+			faults = append(faults, fault)
+		}
+		if len(faults) == listed {
+			break
+		}
+	}
+	return faults
+}
+
+// removed is the fault of an environment that has Units and no document, nil when nothing is known to be deployed. had tells that the
+// document is in the clone's history.
+//
+//nolint:revive // the fault is the answer
+func (r *Repository) removed(ctx context.Context, name string, missing *missingEnvironmentError) (fault error, had bool) {
+	p, err := LoadProject(r.Work)
+	if err != nil {
+		return nil, false
+	}
+	last := &resource.Environment{Name: name}
+	files := resource.Representations(missing.stem)
+	at, file := r.Store.LastWith(files...)
+	if at != nil {
+		if known, _, err := Load(authored.Follow(at), p, name); err == nil {
+			last = known
+		}
+	}
+	refs, err := p.Refs(last, resource.RefOverrides{})
+	if err != nil {
+		return nil, false
+	}
+	heads, err := r.Heads(ctx, refs.Desired)
+	if err != nil || heads[refs.Desired] == nil {
+		return nil, false
+	}
+	state, err := r.LoadDesired(&Scope{Target: Target{Environment: name}, Project: p, Configuration: last, Refs: refs}, heads[refs.Desired])
+	if err != nil || len(state.Names()) == 0 {
+		return nil, false
+	}
+	restore := ""
+	if at != nil {
+		restore = fmt.Sprintf("git checkout %s -- %s", at.Revision(), file)
+	} else {
+		restore, file = r.restoreFromPin(ctx, state, files)
+	}
+	fix := "bring it back to go on with them, or to delete them"
+	if restore != "" {
+		fix = fmt.Sprintf("to go on with them, bring it back: %s; to destroy what they made, bring it back as well, and remove it again after this: %s", restore, ending(name, last, state))
+	}
+	return &document.Error{File: cmp.Or(file, missing.fault.File), Fix: fix, Message: fmt.Sprintf(
+		"environment %q has no document any more, but its Units are still deployed: %s (%s)", name,
+		report.Some(state.Names(), listed), refs.Desired)}, at != nil
+}
+
+// maxPins is how many source commits are looked at for a document.
+const maxPins = 3
+
+// restoreFromPin is the command that takes the document from a commit that a Unit is pinned to, and the file; "" when none of them
+// has it. A shallow clone has no history to look for it.
+func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, files []string) (command, file string) {
+	seen := map[string]bool{}
+	for _, name := range state.Names() {
+		source := state.Unit(name).Source()
+		if source == nil || seen[source.Revision] || state.SourceRepository(state.Unit(name)) != "." {
+			continue
+		}
+		if seen[source.Revision] = true; len(seen) > maxPins {
+			break
+		}
+		tree, err := r.Store.SourceSnapshot(ctx, source.Revision)
+		if err != nil {
+			continue
+		}
+		for _, file := range files {
+			if hasFile(tree, file) {
+				return fmt.Sprintf("git fetch %s %s && git checkout %s -- %s", r.Remote, source.Revision, source.Revision, file), file
+			}
+		}
+	}
+	return "", ""
+}
+
+// ending are the commands that delete all that an environment has.
+func ending(name string, env *resource.Environment, state *observed.State) string {
+	var stacks, units []string
+	seen := map[string]bool{}
+	for _, unit := range state.Names() {
+		owner := state.Unit(unit).Metadata.Owner
+		switch {
+		case owner == nil:
+			units = append(units, unit)
+		case owner.Kind == "Stack" && !seen[owner.Name]:
+			seen[owner.Name] = true
+			stacks = append(stacks, owner.Name)
+		}
+	}
+	var steps []string
+	for _, each := range []struct {
+		kind  string
+		names []string
+	}{{"stack", stacks}, {"unit", units}} {
+		switch len(each.names) {
+		case 0:
+		case 1:
+			steps = append(steps, fmt.Sprintf("gitopsctr delete %s %s --environment %s --yes", each.kind, each.names[0], name))
+		default:
+			steps = append(steps, fmt.Sprintf("for %s in %s; do gitopsctr delete %s $%s --environment %s --yes; done",
+				each.kind, strings.Join(each.names, " "), each.kind, each.kind, name))
+		}
+	}
+	converge := "gitopsctr converge --environment " + name + " --authored=false --yes"
+	if env.ChangeGate == resource.PullRequestGate {
+		return strings.Join(steps, " && ") + ", merge what that proposes, run " + converge
+	}
+	return strings.Join(append(steps, converge), " && ")
+}

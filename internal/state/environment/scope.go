@@ -1,0 +1,139 @@
+package environment
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Target selects an environment and, optionally, other refs than the configured ones.
+type Target struct {
+	Environment             string
+	DesiredRef, ObservedRef string
+	CandidateRef            string
+	// Revision is the commit that Project and Environment are read from, "" for the worktree.
+	Revision string
+}
+
+// Scope is everything that an operation on one environment starts from.
+type Scope struct {
+	Target
+	// Tree is what Project and Configuration were read from; nil is the worktree.
+	Tree          *authored.Tree
+	Project       Project
+	Configuration *resource.Environment
+	Refs          resource.Refs
+	Leases        *lease.Store // nil when the Project has leases off
+	// Reserved are deployment refs beside the environment's own that a candidate must not take.
+	Reserved []resource.RefRole
+}
+
+// LeaseRef is the lease branch, "" without leases.
+func (s *Scope) LeaseRef() string {
+	if s.Leases == nil {
+		return ""
+	}
+	return s.Leases.Ref()
+}
+
+// LeasePins are the branches that must not move while the desired one is published: a Unit that somebody takes keeps its
+// document.
+func (s *Scope) LeasePins() []string {
+	if s.Leases == nil {
+		return nil
+	}
+	return []string{s.Leases.Ref()}
+}
+
+// RequireLiveDesired refuses to delete on another desired ref than the configured one (chapter D, 7.3): what a teardown
+// removes is shared by all refs.
+func (s *Scope) RequireLiveDesired() error {
+	live, err := s.Project.Refs(s.Configuration, resource.RefOverrides{})
+	if err != nil {
+		return err
+	}
+	if live.Desired != s.Refs.Desired {
+		return fmt.Errorf("deletions progress only on the environment's own desired ref %s, not on %s; leave --desired-ref out", live.Desired, s.Refs.Desired)
+	}
+	return nil
+}
+
+// Gated tells whether a change gate protects the desired branch.
+func (s *Scope) Gated() bool { return s.Configuration.ChangeGate == resource.PullRequestGate }
+
+// ProposalRef resolves the candidate ref and refuses one that is a deployment ref of the environment.
+func (s *Scope) ProposalRef(operation, id string) (string, error) {
+	ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{Candidate: s.CandidateRef}, operation, id)
+	if err != nil {
+		return "", err
+	}
+	lease, err := s.Project.LeaseRef(s.Environment)
+	if err != nil {
+		return "", err
+	}
+	taken := append([]resource.RefRole{{Role: "desired", Ref: s.Refs.Desired}, {Role: "observed", Ref: s.Refs.Observed},
+		{Role: "lease", Ref: lease}}, s.Reserved...)
+	for _, role := range taken {
+		if role.Ref == ref {
+			return "", fmt.Errorf("the candidate ref of %s is %q, which is the %s ref: give the candidate a branch of its own", s.Environment, ref, role.Role)
+		}
+	}
+	return ref, nil
+}
+
+// CheckGate refuses a candidate ref for an environment without a gate, and one that is a deployment ref, before any work
+// is done (chapter F, "Do better" 4).
+func (s *Scope) CheckGate(operation string) error {
+	if s.Configuration.ChangeGate != resource.PullRequestGate {
+		if s.CandidateRef != "" {
+			return fmt.Errorf("--candidate-ref is given, but environment %s has no change gate, so nothing is proposed there; leave it out, or set spec.changeGate: pullRequest", s.Environment)
+		}
+		return nil
+	}
+	_, err := s.ProposalRef(operation, strings.Repeat("0", 12))
+	return err
+}
+
+// An UnknownUnitError tells that a Unit was asked for that there is not.
+type UnknownUnitError struct {
+	Environment, Unit, Ref string
+	// Known are the Units that there are.
+	Known []string
+}
+
+func (e *UnknownUnitError) Error() string {
+	return fmt.Sprintf("environment %s has no Unit %q on %s; %sit has %s", e.Environment, e.Unit, e.Ref,
+		DidYouMean(e.Unit, e.Known), cmp.Or(report.Some(e.Known, listed), "none"))
+}
+
+// UnknownUnit is the error that the environment has no such Unit; known are those that it has.
+func (s *Scope) UnknownUnit(name string, known []string) error {
+	return &UnknownUnitError{Environment: s.Environment, Unit: name, Ref: s.Refs.Desired, Known: known}
+}
+
+// NoDesired is the error that the environment has no desired branch yet.
+func (s *Scope) NoDesired() error {
+	return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored --source-revision HEAD)",
+		s.Environment, s.Refs.Desired, s.Environment)
+}
+
+// UnknownPartition tells that nothing belongs to a partition. Its name may be misspelt.
+func (s *Scope) UnknownPartition(name string, state *observed.State) error {
+	var known []string
+	for _, unit := range state.Names() {
+		if p := state.PartitionOf(state.Unit(unit)); p != "" {
+			known = append(known, p)
+		}
+	}
+	slices.Sort(known)
+	known = slices.Compact(known)
+	return fmt.Errorf("environment %s has no Unit in partition %q on %s; %sits partitions: %s", s.Environment, name,
+		s.Refs.Desired, DidYouMean(name, known), cmp.Or(report.Some(known, listed), "none"))
+}

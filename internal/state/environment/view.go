@@ -1,0 +1,154 @@
+package environment
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A View is one environment as it was at one moment: what is configured, the two branches, and the Units as both together
+// tell of them. It moves on when the run publishes, and when a publication shows that somebody else was faster.
+type View struct {
+	*Scope
+	Desired, Observed *gitstate.Snapshot
+	State             *observed.State
+	// Hold keeps what a rollback brought back; nil when nothing is held. It is read with the branches, once.
+	Hold       *holds.Hold
+	Cache      *observed.Cache
+	repository *Repository
+}
+
+// Read reads the heads of the environment's branches, as one consistent view, and refuses branches that are something else.
+func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
+	var refs []string
+	for _, own := range s.stateRefs() {
+		refs = append(refs, own.Ref)
+	}
+	held := holds.Ref(s.Refs.Desired)
+	heads, err := r.Heads(ctx, append(refs, held)...)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.NotFetched(s.Refs.Desired, heads[s.Refs.Desired]); err != nil {
+		return nil, err
+	}
+	if err := r.CheckHeads(s.stateRefs(), heads); err != nil {
+		return nil, s.Placed(err)
+	}
+	v, err := r.ReadAt(s, heads[s.Refs.Desired], heads[s.Refs.Observed])
+	if err != nil {
+		return nil, err
+	}
+	if err := v.readHold(ctx, heads[held]); err != nil {
+		return nil, err
+	}
+	return v, v.checkLost(ctx)
+}
+
+// readHold reads the hold on the environment, if there is one in force.
+func (v *View) readHold(ctx context.Context, head *gitstate.Snapshot) error {
+	h, err := holds.Read(head)
+	if h == nil || err != nil {
+		return err
+	}
+	began, err := h.Began(ctx, v.repository.Store, v.Desired.Revision())
+	if began {
+		v.Hold = h
+	}
+	return err
+}
+
+// ReadAt is the view of the environment at two commits; nil is a branch that is not there.
+func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
+	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r}
+	return v, v.load()
+}
+
+func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
+	if head == nil {
+		return gitstate.EmptySnapshot()
+	}
+	return head
+}
+
+// MoveOn moves the view on to the present heads, and refuses a desired branch that is gone. published is the desired head where
+// the caller has just published it or was shown it by a publication, nil to ask for it.
+func (v *View) MoveOn(ctx context.Context, published *gitstate.Snapshot) error {
+	refs := []string{v.Refs.Observed}
+	if published == nil {
+		refs = append(refs, v.Refs.Desired)
+	}
+	heads, err := v.repository.Store.Fetch(ctx, refs...)
+	if err != nil {
+		return err
+	}
+	if published == nil {
+		published = heads[v.Refs.Desired]
+	}
+	v.Desired, v.Observed = orEmpty(published), orEmpty(heads[v.Refs.Observed])
+	if err := v.load(); err != nil {
+		return err
+	}
+	return v.checkLost(ctx)
+}
+
+// SetDesired puts the view on a desired commit that this run has published, or was asked to work on.
+func (v *View) SetDesired(desired *gitstate.Snapshot) error {
+	v.Desired = desired
+	return v.load()
+}
+
+// load joins the two heads into the state of the Units. Of a later head only what differs is read.
+func (v *View) load() error {
+	d := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}
+	o := observed.Plane{Ref: v.Refs.Observed, Revision: v.Observed.Revision(), Tree: v.Observed}
+	var state *observed.State
+	var err error
+	if v.State == nil {
+		if state, err = observed.Load(d, o, v.Cache); err == nil {
+			state.ReadReceipts()
+		}
+	} else {
+		state, err = observed.Next(v.State, d, o)
+	}
+	if err != nil {
+		return err
+	}
+	state.Environment = v.Environment
+	v.State = state
+	v.repository.seen.Store(state)
+	return nil
+}
+
+// RequireDesired is an error when the environment has no desired state yet.
+func (v *View) RequireDesired() error {
+	if v.Desired.Revision() == "" {
+		return v.NoDesired()
+	}
+	return nil
+}
+
+// Without is the present state as it will be when the named Units are gone.
+func (v *View) Without(gone []string) (*observed.State, error) {
+	paths := map[string]bool{}
+	for _, name := range gone {
+		paths[v.State.Unit(name).Path] = true
+	}
+	d := v.State.Desired
+	d.Tree = treeWithout{d.Tree, paths}
+	return observed.Load(d, v.State.Observed, v.Cache)
+}
+
+// treeWithout is a tree in which some files are not there.
+type treeWithout struct {
+	observed.Tree
+	paths map[string]bool
+}
+
+// Files implements observed.Tree.
+func (t treeWithout) Files(prefix string) []gitstate.File {
+	return slices.DeleteFunc(slices.Clone(t.Tree.Files(prefix)), func(f gitstate.File) bool { return t.paths[f.Path] })
+}

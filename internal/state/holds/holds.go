@@ -1,0 +1,163 @@
+// Package holds keeps what a rollback brought back: while an environment is held, no run applies documents that would change
+// the Units which went back, until somebody lifts the hold. A hold lies on a branch of its own, which other implementations never
+// read, so the desired state of an environment is what it is without.
+package holds
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// file is what the branch holds.
+const file = "hold.json"
+
+// A Hold says that a rollback counts until it is lifted.
+type Hold struct {
+	// Desired is the branch whose environment is held.
+	Environment, Desired string
+	// From is the desired commit that was rolled back, Target the one that the rollback went back to.
+	From, Target string
+	Reason       string
+	// Units are those whose documents the rollback changed, sorted.
+	Units []string
+	// Tree is the tree of the candidate that proposes the rollback, "" for one that was published directly. Such a hold begins when
+	// the candidate is merged.
+	Tree string
+	// At is when the rollback was made, By who or which run made it.
+	At time.Time
+	By string
+	// Revision is the commit of the branch that says so.
+	Revision string
+}
+
+// Ref is the branch of the hold on a desired branch, both by their short names.
+func Ref(desired string) string {
+	if name, ok := strings.CutPrefix(desired, "gitopsctr/desired/"); ok {
+		return "gitopsctr/holds/" + name
+	}
+	return "gitopsctr/holds/refs/" + desired
+}
+
+// Read takes the hold out of the head of its branch; nil when there is none.
+func Read(head *gitstate.Snapshot) (*Hold, error) {
+	if head == nil || head.Revision() == "" {
+		return nil, nil
+	}
+	data, err := head.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
+	}
+	n, err := document.Decode(file, data)
+	if err != nil {
+		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
+	}
+	text := func(key string) string { return n.Path(key).Str() }
+	h := &Hold{
+		Environment: text("environment"), Desired: text("desiredRef"), From: text("fromDesiredRevision"),
+		Target: text("targetDesiredRevision"),
+		Reason: text("reason"), Tree: text("candidateTree"), By: text("by"), Revision: head.Revision(),
+	}
+	h.At, _ = time.Parse(time.RFC3339, text("at")) // for people only
+	h.Units = n.Path("units").Strs()
+	return h, nil
+}
+
+func (h *Hold) encode() []byte {
+	return document.EncodeJSON(document.NewMap(
+		document.NewField("schema", document.NewInt(1)),
+		document.NewField("environment", document.NewString(h.Environment)),
+		document.NewField("desiredRef", document.NewString(h.Desired)),
+		document.NewField("fromDesiredRevision", document.NewString(h.From)),
+		document.NewField("targetDesiredRevision", document.NewString(h.Target)),
+		document.NewField("reason", document.NewString(h.Reason)),
+		document.NewField("units", document.NewStrings(h.Units)),
+		document.NewField("candidateTree", document.NewString(h.Tree)),
+		document.NewField("at", document.NewString(h.At.UTC().Format(time.RFC3339))),
+		document.NewField("by", document.NewString(h.By)),
+	))
+}
+
+// Place publishes a hold. Units that an earlier hold keeps stay held.
+func Place(ctx context.Context, store *gitstate.Store, h *Hold) (*Hold, error) {
+	result, err := store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		earlier, err := Read(current)
+		if err != nil {
+			earlier = nil //nolint:nilerr // what nobody can read holds nothing
+		}
+		next := *h
+		if earlier != nil {
+			next.Units = slices.Concat(next.Units, earlier.Units)
+			slices.Sort(next.Units)
+			next.Units = slices.Compact(next.Units)
+		}
+		return []gitstate.Change{{Message: "Hold " + h.Environment + ": " + h.Reason,
+			Edits: []gitstate.Edit{{Path: file, Content: next.encode()}}}}, nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("hold %s: %w", h.Environment, err)
+	}
+	return Read(result.After)
+}
+
+// Lift takes a hold away, unless another one has taken its place.
+func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
+	err := store.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(h.Desired), Expected: h.Revision}})
+	var push *gitstate.PushError
+	if errors.As(err, &push) && push.Kind == gitstate.Moved {
+		if heads, err := store.Fetch(ctx, Ref(h.Desired)); err == nil && heads[Ref(h.Desired)] == nil {
+			return nil // somebody else has just lifted it
+		}
+		return fmt.Errorf("the hold on %s was changed meanwhile; look at it again: %w", h.Environment, err)
+	}
+	return err
+}
+
+// Began tells whether a hold is in force: from the start, or since the candidate that proposes the rollback was merged, which
+// shows by a commit of the desired branch with its tree.
+func (h *Hold) Began(ctx context.Context, store *gitstate.Store, desired string) (bool, error) {
+	if h.Tree == "" {
+		return true, nil
+	}
+	const most = 200 // commits since
+	merged, n := false, 0
+	if desired == "" {
+		return false, nil
+	}
+	err := store.History(ctx, desired, func(s *gitstate.Snapshot) (bool, error) {
+		n++
+		merged = s.TreeID() == h.Tree && s.Revision() != h.Target
+		return !merged && s.Revision() != h.From && n < most, nil
+	})
+	if err != nil {
+		return false, fmt.Errorf("look for the merge of the rollback of %s: %w", h.Environment, err)
+	}
+	return merged, nil
+}
+
+// Keeps are the Units among those named that the hold keeps, sorted.
+func (h *Hold) Keeps(units []string) []string {
+	var out []string
+	for _, name := range units {
+		if slices.Contains(h.Units, name) {
+			out = append(out, name)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// Text says what is held since when and why.
+func (h *Hold) Text() string {
+	by := cmp.Or(h.By, "somebody")
+	return fmt.Sprintf("%s was rolled back to %s by %s on %s (%s): until the hold is lifted nothing is applied that changes %s",
+		h.Environment, h.Target[:min(12, len(h.Target))], by, h.At.UTC().Format("2006-01-02 15:04 UTC"), h.Reason, wording.Some(h.Units, 5))
+}

@@ -1,0 +1,47 @@
+package observed
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// ProvenAt searches the history of an observed ref, newest first, for the first commit that check accepts, nil when there
+// is none. check returns a Unit that the commit does not prove, and the zero Status when all are proven. A commit in which
+// that Unit's Receipt is the same as in the last one is not asked about.
+func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot,
+	check func(at *gitstate.Snapshot) (Status, error)) (*gitstate.Snapshot, error) {
+	var found *gitstate.Snapshot
+	missing, last := "", ""
+	err := store.History(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+		if missing != "" && receiptBlobs(at, missing) == last {
+			return true, nil
+		}
+		status, err := check(at)
+		if err != nil {
+			return false, err
+		}
+		if status.Unit == "" {
+			found = at
+			return false, nil
+		}
+		missing, last = status.Unit, receiptBlobs(at, status.Unit)
+		return true, nil
+	})
+	return found, err
+}
+
+// receiptBlobs identifies the Receipt of a Unit in an observed tree, in whatever format, with its artifacts.
+func receiptBlobs(at *gitstate.Snapshot, unit string) string {
+	var all []string
+	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
+		blob, _ := at.Blob(path)
+		all = append(all, blob)
+	}
+	for _, f := range at.Files(resource.ArtifactsPath + "/" + unit) {
+		all = append(all, f.Path+"="+f.Blob)
+	}
+	return strings.Join(all, " ")
+}

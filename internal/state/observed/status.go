@@ -1,0 +1,143 @@
+package observed
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A Condition is a Unit's reconciliation state (chapter D, 2.1).
+type Condition string
+
+// The conditions.
+const (
+	Clean        Condition = "CLEAN"
+	Ready        Condition = "READY"
+	Wait         Condition = "WAIT"
+	Materialized Condition = "MATERIALIZED"
+	// Invalid is a Unit whose Receipt is current and whose evidence somebody changed: nothing may be made of it.
+	Invalid Condition = "INVALID"
+)
+
+// What status says, in plain words, of a Unit without a desired document; get lists no such Unit.
+const (
+	reasonNotApplied = "not applied to this environment yet"
+	reasonOpaque     = "its desired document could not be read"
+)
+
+// The reasons of chapter H, 4.3: constants of the output format.
+const (
+	reasonNotMaterialized = "desired inputs are not materialized"
+	reasonExternal        = "desired payload is published for external delivery"
+	reasonNoReceipt       = "no observation receipt"
+	reasonCurrent         = "observation matches desired state"
+	reasonChanged         = "desired inputs changed since its last receipt"
+)
+
+// A Status is a Unit's condition and the reason for it.
+type Status struct {
+	Unit      string
+	Condition Condition
+	Reason    string
+}
+
+// Status classifies a Unit by its qualified name; the first rule of chapter D, 2.1 that holds decides. Evidence that is not
+// what its Receipt says makes the Unit Invalid (specification README, decision 13). An error means that a document cannot be read.
+func (s *State) Status(name string) (Status, error) {
+	s.statusMu.Lock()
+	known, ok := s.statuses[name]
+	s.statusMu.Unlock()
+	if ok {
+		return known, nil
+	}
+	status, err := s.classify(name)
+	if err == nil {
+		s.statusMu.Lock()
+		defer s.statusMu.Unlock()
+		if s.statuses == nil {
+			s.statuses = map[string]Status{}
+		}
+		s.statuses[name] = status
+	}
+	return status, err
+}
+
+func (s *State) classify(name string) (Status, error) {
+	status := func(c Condition, reason string) (Status, error) {
+		return Status{Unit: name, Condition: c, Reason: reason}, nil
+	}
+	u := s.units[name]
+	if u != nil && u.Metadata.Deletion != nil {
+		return status(Wait, fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", u.Metadata.UID,
+			u.Metadata.Deletion.Generation))
+	}
+	if reason, blocked := s.Blocks[name]; blocked {
+		return status(Wait, reason)
+	}
+	switch {
+	case u == nil && s.OpaqueRoot(name):
+		return status(Wait, reasonOpaque)
+	case u == nil:
+		return status(Wait, reasonNotApplied)
+	case u.HasReferences():
+		return status(Wait, reasonNotMaterialized)
+	}
+	kind, _ := resource.UnitKindOf(u.Kind)
+	if kind.Materializes() {
+		if err := s.checkMaterialization(u); err != nil {
+			return Status{}, err
+		}
+	}
+	if !kind.Reconciles(u.Spec) {
+		return status(Materialized, reasonExternal)
+	}
+	receipt, err := s.Receipt(name)
+	if err != nil {
+		return Status{}, err
+	}
+	switch {
+	case receipt == nil:
+		return status(Ready, reasonNoReceipt)
+	case receipt.UnitBlob == u.Blob:
+		var tampered artifactMismatch
+		if err := s.CheckArtifacts(u, receipt); errors.As(err, &tampered) {
+			return status(Invalid, err.Error())
+		} else if err != nil {
+			return Status{}, err
+		}
+		return status(Clean, reasonCurrent)
+	}
+	return status(Ready, reasonChanged)
+}
+
+// Statuses classifies the named Units, then opaque cleanup roots, then deleting Units, each once (chapter D, 2.1).
+func (s *State) Statuses(names []string) ([]Status, error) {
+	seen := map[string]bool{}
+	var out []Status
+	add := func(name string) error {
+		if seen[name] {
+			return nil
+		}
+		seen[name] = true
+		status, err := s.Status(name)
+		out = append(out, status)
+		return err
+	}
+	for _, name := range names {
+		if err := add(name); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range s.opaque {
+		if err := add(name); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range s.Deleting() {
+		if err := add(name); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,145 @@
+// Package pins keeps the source commits that desired Stacks name from being lost with the branches that they came from
+// (chapters E 9 and F 6.5): branches of the remote that point to them.
+//
+// Its central idea is that what is needed follows from a desired tree alone, and that pins move with what needs them: the push
+// that publishes a tree creates, in the same atomic step, the pins of all that it names and the owner refs that say who named it.
+// So at no moment a published tree lacks a pin. What is no longer needed is removed afterwards, by comparing all refs with the
+// accepted tree; a run that dies before leaves that to the next one. The package reads no branch but by name, and knows no
+// drivers.
+package pins
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// The branches of this package lie below these, and nothing else does.
+const (
+	// Pins are the canonical pins.
+	Pins = "gitopsctr/pins/"
+	// Owners say which publication needs which pin.
+	Owners = "gitopsctr/owners/"
+	// Locks change with each publication that has pins, so that who removes an owner notices a publication meanwhile.
+	Locks  = "gitopsctr/locks/"
+	claims = Pins + "claims/"
+)
+
+// A Pin is a commit that has to stay.
+type Pin struct {
+	// Name says for whom, and ends in the commit: stack-templates/ENVIRONMENT/TEMPLATE/UID/COMMIT, or
+	// stack-templates/ENVIRONMENT/TEMPLATE/UID/stacks/STACK/UID/COMMIT.
+	Name string
+	// Revision is the full commit id.
+	Revision string
+}
+
+// Required are the pins that a desired tree of an environment needs, sorted by name: the source commit of each template, and
+// those of each Stack's declared Units and of the Units that stand for them.
+func Required(environment string, state *observed.State) ([]Pin, error) {
+	roots, err := state.Roots()
+	if err != nil {
+		return nil, err
+	}
+	needed := map[string]Pin{}
+	need := func(revision string, parts ...string) {
+		if revision != "" {
+			name := strings.Join(append(append([]string{"stack-templates", environment}, parts...), revision), "/")
+			needed[name] = Pin{name, revision}
+		}
+	}
+	for _, root := range roots {
+		if root.Kind == "StackTemplate" {
+			need(root.Spec.Path("sourceContext", "revision").Str(), root.Metadata.Name, root.Metadata.UID)
+			continue
+		}
+		of := []string{root.Spec.Path("templateRef", "name").Str(), root.Spec.Path("templateRef", "uid").Str(), "stacks",
+			root.Metadata.Name, root.Metadata.UID}
+		var revisions []string // of all Units mostly the same
+		for _, f := range fields(root.Spec.Path("structuralProjection", "units")) {
+			revisions = append(revisions, f.Value.Path("spec", "source", "revision").Str())
+		}
+		for _, f := range fields(root.Spec.Path("activeProjection", "units")) {
+			if u := state.Unit(root.Metadata.Name + "/" + f.Key); u != nil {
+				revisions = append(revisions, u.Spec.Path("source", "revision").Str())
+			}
+		}
+		slices.Sort(revisions)
+		for _, revision := range slices.Compact(revisions) {
+			need(revision, of...)
+		}
+	}
+	out := make([]Pin, 0, len(needed))
+	for _, pin := range needed {
+		out = append(out, pin)
+	}
+	slices.SortFunc(out, func(a, b Pin) int { return strings.Compare(a.Name, b.Name) })
+	return out, nil
+}
+
+func fields(n *document.Node) []document.Field {
+	if n == nil {
+		return nil
+	}
+	return n.Fields()
+}
+
+// of tells whether a pin's name is one of the environment.
+func of(environment, name string) bool {
+	return strings.HasPrefix(name, "stack-templates/"+environment+"/")
+}
+
+// An owner is an owner ref: a publication of a branch needs a pin.
+type owner struct{ ref, branch, revision, pin string }
+
+func ownerRef(branch, revision, pin string) string {
+	return Owners + escape(branch) + "/" + revision + "/" + pin
+}
+
+// parseOwner reads an owner ref; false for a branch that is none as we write them.
+func parseOwner(ref string) (owner, bool) {
+	rest, ok := strings.CutPrefix(ref, Owners)
+	parts := strings.SplitN(rest, "/", 3)
+	if !ok || len(parts) != 3 {
+		return owner{}, false
+	}
+	branch, err := url.PathUnescape(parts[0])
+	return owner{ref, branch, parts[1], parts[2]}, err == nil && escape(branch) == parts[0]
+}
+
+var claimName = regexp.MustCompile(`^([0-9]{20})-[0-9a-f]{16}-[0-9a-f]{12}/(.+)$`)
+
+// claimLife is how long a claim counts: the time that a publication may take, and a margin for clocks.
+const claimLife = (3600 + 900) * time.Second
+
+// parseClaim reads a claim: the pin that somebody is about to publish, and until when it counts.
+func parseClaim(ref string) (pin string, until time.Time, ok bool) {
+	rest, ok := strings.CutPrefix(ref, claims)
+	found := claimName.FindStringSubmatch(rest)
+	if !ok || found == nil {
+		return "", time.Time{}, false
+	}
+	seconds, err := strconv.ParseInt(found[1], 10, 64)
+	return found[2], time.Unix(seconds, 0).Add(claimLife), err == nil
+}
+
+// escape writes a branch as one part of a ref: all but letters, digits and _.-~ percent-encoded.
+func escape(branch string) string {
+	const upper = "0123456789ABCDEF"
+	var b strings.Builder
+	for i := range len(branch) {
+		switch c := branch[i]; {
+		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', strings.IndexByte("_.-~", c) >= 0:
+			b.WriteByte(c)
+		default:
+			b.Write([]byte{'%', upper[c>>4], upper[c&15]})
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,195 @@
+package pins
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// Complete creates the pins that the accepted tree of the desired branch needs and that are not there: those of a merged
+// candidate, of a tree that an older version published, or that somebody deleted. Where candidates that are over have left owner
+// refs, or a run that was killed has left pins, it tidies. Nothing is asked or moved when all is as it should be; owner refs of former
+// heads alone, which the reference keeps, are no reason.
+func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
+	refs, err := k.Store.Branches(ctx, "")
+	if err != nil || refs[desired] != head {
+		return err // whoever published meanwhile looks after it
+	}
+	doomed, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
+	if err != nil {
+		return err
+	}
+	for _, ref := range doomed {
+		if o, isOwner := parseOwner(ref); !isOwner || o.branch != desired {
+			return k.Tidy(ctx, desired, head, required)
+		}
+	}
+	updates, err := k.missing(ctx, refs, required)
+	if err != nil || len(updates) == 0 {
+		return err
+	}
+	return k.push(ctx, append(updates, still(desired, head)))
+}
+
+// Tidy removes what the accepted tree of the desired branch does not need: owner refs of its former heads, pins that nobody
+// owns, and claims of runs that are over. What a candidate needs that may still be merged stays, and so does what the present head
+// needs. It goes by the branches as the last session told of them, and is one atomic push, which fails when any of these or the
+// desired one has moved on.
+func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin) error {
+	refs, err := k.Store.Branches(ctx, "")
+	if err != nil || refs[desired] != head {
+		return err
+	}
+	updates, err := k.missing(ctx, refs, required)
+	if err != nil {
+		return err
+	}
+	doomed, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
+	if err != nil || len(updates)+len(doomed) == 0 {
+		return err
+	}
+	for _, ref := range doomed {
+		updates = append(updates, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
+	}
+	updates = append(updates, still(desired, head))
+	if lock := Locks + escape(desired); refs[lock] != "" {
+		updates = append(updates, still(lock, refs[lock]))
+	}
+	return k.push(ctx, updates)
+}
+
+// push leaves it to another run that is at it.
+func (k *Keeper) push(ctx context.Context, updates []gitstate.RefUpdate) error {
+	err := k.Store.Push(ctx, updates)
+	var push *gitstate.PushError
+	if errors.As(err, &push) && push.Kind == gitstate.Moved {
+		return nil
+	}
+	return err
+}
+
+// alive tells whether the owner ref of another branch than the desired one counts: the branch is at its commit, and that is no
+// proposal on a former head, which can no longer be merged as it is. A branch of another history is another desired branch.
+func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string, o owner) (bool, error) {
+	if refs[o.branch] != o.revision {
+		return false, nil
+	}
+	if alive, known := k.candidates[o.revision]; known {
+		return alive, nil
+	}
+	commit, err := k.Store.SourceSnapshot(ctx, o.revision)
+	if err != nil {
+		return false, err
+	}
+	alive := true
+	for _, base := range commit.Parents() {
+		former := false
+		if base != head {
+			if former, err = k.Store.IsAncestor(ctx, base, head); err != nil {
+				return false, err
+			}
+		}
+		alive = alive && !former
+	}
+	if k.candidates == nil {
+		k.candidates = map[string]bool{}
+	}
+	k.candidates[o.revision] = alive
+	return alive, nil
+}
+
+// Own gives a candidate that is on its branch the pins and owner refs that it lacks.
+func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []Pin) error {
+	if len(required) == 0 {
+		return nil
+	}
+	updates, err := k.With(ctx, branch, candidate, required)
+	if err != nil || len(updates) <= 1 { // the lock alone
+		return err
+	}
+	return k.Store.Push(ctx, append(updates, still(branch, candidate)))
+}
+
+// still is the update that moves nothing, and fails the whole push when the branch is elsewhere.
+func still(branch, at string) gitstate.RefUpdate {
+	return gitstate.RefUpdate{Ref: branch, New: at, Expected: at}
+}
+
+// missing are the creations of canonical pins.
+func (k *Keeper) missing(ctx context.Context, refs map[string]string, required []Pin) ([]gitstate.RefUpdate, error) {
+	var open []Pin
+	for _, pin := range required {
+		switch at := refs[Pins+pin.Name]; at {
+		case "":
+			open = append(open, pin)
+		case pin.Revision:
+		default:
+			return nil, &ConflictError{Ref: Pins + pin.Name, Revision: at, Want: pin.Revision}
+		}
+	}
+	open, err := k.secured(ctx, refs, open)
+	if err != nil {
+		return nil, err
+	}
+	var updates []gitstate.RefUpdate
+	for _, pin := range open {
+		updates = append(updates, gitstate.RefUpdate{Ref: Pins + pin.Name, New: pin.Revision})
+	}
+	return updates, nil
+}
+
+// superfluous are the branches of an environment's pins that nothing needs, sorted: given all branches of the remote, of which
+// the desired one is at the tree that requires these pins.
+//
+// An owner ref counts when it is the accepted head's, or when it is alive, which is asked of those of other branches.
+func superfluous(
+	environment, desired string, refs map[string]string, required []Pin, now time.Time, alive func(owner) (bool, error),
+) ([]string, error) {
+	requires := map[string]bool{}
+	for _, pin := range required {
+		requires[pin.Name] = true
+	}
+	needed := maps.Clone(requires)
+	var out []string
+	for ref := range refs {
+		o, isOwner := parseOwner(ref)
+		if !isOwner || !of(environment, o.pin) {
+			continue
+		}
+		counts := refs[desired] == o.revision && requires[o.pin]
+		if o.branch != desired {
+			var err error
+			if counts, err = alive(o); err != nil {
+				return nil, err
+			}
+		}
+		if counts {
+			needed[o.pin] = true
+		} else {
+			out = append(out, ref)
+		}
+	}
+	for ref := range refs {
+		if pin, until, ok := parseClaim(ref); ok && of(environment, pin) {
+			if now.Before(until) {
+				needed[pin] = true
+			} else {
+				out = append(out, ref)
+			}
+		}
+	}
+	for ref := range refs {
+		if pin, ok := strings.CutPrefix(ref, Pins); ok && of(environment, pin) && !needed[pin] {
+			out = append(out, ref)
+		}
+	}
+	slices.Sort(out)
+	return out, nil
+}
