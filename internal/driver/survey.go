@@ -6,21 +6,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Surveyor reads what a Unit's document and source say before anything runs. It starts nothing and asks nobody; what cannot
+// An Analyzer reads what a Unit's document and source say before anything runs. It starts nothing and asks nobody; what cannot
 // be read that way is left out.
-type Surveyor interface {
+type Analyzer interface {
 	Survey(s Subject) Survey
 }
 
-// Surveyor is what surveys Units of a kind, nil when nothing does.
-func (r Registry) Surveyor(kind string) Surveyor {
-	s, _ := r[kind].(Surveyor)
+// Analyzer is what surveys Units of a kind, nil when nothing does.
+func (r Registry) Analyzer(kind string) Analyzer {
+	s, _ := r[kind].(Analyzer)
 	return s
 }
 
 // Survey surveys a Unit of a kind. Kinds that cannot be surveyed have an empty Survey.
 func (r Registry) Survey(kind string, s Subject) Survey {
-	surveyor := r.Surveyor(kind)
+	surveyor := r.Analyzer(kind)
 	if surveyor == nil {
 		return Survey{}
 	}

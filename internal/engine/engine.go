@@ -205,8 +205,8 @@ func (e *Engine) emit(event report.Event) {
 	}
 }
 
-// Told returns what may be told of a run and of its error: without secrets.
-func (e *Engine) Told(run report.Run, err error) (report.Run, error) {
+// Redact removes secrets from a run and its error.
+func (e *Engine) Redact(run report.Run, err error) (report.Run, error) {
 	run = report.MaskedRun(run, e.Masker.String)
 	run.Problems = append(run.Problems, e.warned.besides(run.Problems)...)
 	if err != nil {

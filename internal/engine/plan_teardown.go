@@ -22,7 +22,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if u == nil || u.Metadata.Deletion == nil || u.Source() == nil {
 			continue
 		}
-		if _, ok := p.engine.Drivers[u.Kind].(driver.Foreteller); ok {
+		if _, ok := p.engine.Drivers[u.Kind].(driver.DestroyPlanner); ok {
 			names = append(names, name)
 		}
 	}

@@ -47,7 +47,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if req.Static != "" && req.Operation == Plan {
 		outcome.Run.Problems = append(outcome.Run.Problems, report.Problem{Severity: report.Notice, Message: staticText(req)})
 	}
-	outcome.Run, err = e.Told(outcome.Run, err)
+	outcome.Run, err = e.Redact(outcome.Run, err)
 	if req.Operation == Prepare {
 		if result, err = prepared(outcome, err); err == nil && req.Shards > 0 {
 			result.Shards, err = shards(ctx, e, req)

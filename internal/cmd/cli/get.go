@@ -223,7 +223,7 @@ func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context
 	if err := onlyEnvironment(c, e); err != nil {
 		return err
 	}
-	_, err = e.Told(report.Run{}, op(c.Context(), e))
+	_, err = e.Redact(report.Run{}, op(c.Context(), e))
 	return err
 }
 

@@ -160,7 +160,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	if o.forPrograms() {
 		e.Complete(c.Context(), &outcome.Run)
 	}
-	outcome.Run, err = e.Told(outcome.Run, err)
+	outcome.Run, err = e.Redact(outcome.Run, err)
 	if printErr := o.printRun(c, outcome.Run, err); printErr != nil || err != nil {
 		return errors.Join(err, printErr)
 	}

@@ -76,7 +76,7 @@ func (b below) Files(prefix string) []source.File {
 // SurveyDesired surveys a desired Unit at the revision that it is pinned to.
 func (s *Surveys) SurveyDesired(ctx context.Context, environment, run string, u *resource.Unit) (driver.Survey, error) {
 	src := u.Source()
-	if s.drivers.Surveyor(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
+	if s.drivers.Analyzer(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
 		return driver.Survey{}, nil
 	}
 	x, err := s.Part(ctx, src.Revision, path.Clean(src.Path))

@@ -59,7 +59,7 @@ func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, name
 
 // recordedSecrets asks the Unit's driver. When its source cannot be read any more, all that is recorded counts as secret.
 func (e *Executor) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
-	d, ok := e.Drivers[u.Kind].(driver.Discreet)
+	d, ok := e.Drivers[u.Kind].(driver.SecretLister)
 	src := u.Source()
 	if !ok || src == nil || len(texts(result.Get("outputs"))) == 0 {
 		return nil

@@ -295,11 +295,11 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 // Unit that no driver was asked about, with the reason.
 func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
 	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
-		teller, ok := d.(driver.Foreteller)
+		planner, ok := d.(driver.DestroyPlanner)
 		if !ok {
 			return account{}, fmt.Errorf("plan the teardown: %w", driver.ErrUnsupported)
 		}
-		plan, err := teller.PlanTeardown(ctx, u)
+		plan, err := planner.PlanTeardown(ctx, u)
 		return account{plan.Changes, plan.Text, plan.Warnings}, err
 	})
 	if result.Outcome == "" {

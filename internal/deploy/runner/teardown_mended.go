@@ -60,7 +60,7 @@ func (w *Session) sameSource(ctx context.Context, a, b *resource.Source) (bool, 
 // keptElsewhere says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
 // it would find nothing to destroy and what is there would be lost. It is "" when both keep it in one place.
 func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
-	keeper, ok := w.executor.Drivers[t.Unit.Kind].(driver.Keeper)
+	locator, ok := w.executor.Drivers[t.Unit.Kind].(driver.StateLocator)
 	if !ok {
 		return ""
 	}
@@ -70,7 +70,7 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 		if err != nil {
 			return fmt.Sprintf("where the source of %s keeps its state cannot be read (%s)", report.Abbreviate(src.Revision), err)
 		}
-		places[i] = keeper.Keeps(files)
+		places[i] = locator.StateLocation(files)
 	}
 	if places[0] != places[1] {
 		return "it keeps its state elsewhere than the pinned source; put the backend block back as it was, and change it once the Unit is gone"

@@ -15,7 +15,7 @@ import (
 
 // survey reads a Unit's source in the worktree: what its document says too much or lacks, and what it claims.
 func (v *validation) survey(file string, u *resource.AuthoredUnit) error {
-	if v.Drivers.Surveyor(u.Kind) == nil || !u.Spec.Path("source", "revision").IsNull() {
+	if v.Drivers.Analyzer(u.Kind) == nil || !u.Spec.Path("source", "revision").IsNull() {
 		return nil
 	}
 	v.surveyedUnits = true

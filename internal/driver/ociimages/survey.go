@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	_ driver.Surveyor  = (*Driver)(nil)
+	_ driver.Analyzer  = (*Driver)(nil)
 	_ driver.Dependent = (*Driver)(nil)
 )
 

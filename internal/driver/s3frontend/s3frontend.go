@@ -49,7 +49,7 @@ var (
 	_ driver.Reconciler = (*Driver)(nil)
 	_ driver.Verifier   = (*Driver)(nil)
 	_ driver.Checker    = (*Driver)(nil)
-	_ driver.Surveyor   = (*Driver)(nil)
+	_ driver.Analyzer   = (*Driver)(nil)
 	_ driver.Destroyer  = destroyer{}
 )
 

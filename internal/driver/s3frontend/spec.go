@@ -101,7 +101,7 @@ func (*Driver) Check(authored *document.Node) error {
 	return nil
 }
 
-// Survey implements driver.Surveyor: each of two Units with one bucket would remove what the other one published.
+// Survey implements driver.Analyzer: each of two Units with one bucket would remove what the other one published.
 func (*Driver) Survey(u driver.Subject) driver.Survey {
 	bucket := u.Spec.Path("inputs", "bucket")
 	if bucket.IsNull() || bucket.Kind != document.String || bucket.Str() == "" {

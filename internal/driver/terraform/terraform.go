@@ -54,12 +54,12 @@ type Driver struct {
 }
 
 var (
-	_ driver.Planner    = (*Driver)(nil)
-	_ driver.Reconciler = (*Driver)(nil)
-	_ driver.Verifier   = (*Driver)(nil)
-	_ driver.Destroyer  = (*Driver)(nil)
-	_ driver.Foreteller = (*Driver)(nil)
-	_ driver.Discreet   = (*Driver)(nil)
+	_ driver.Planner        = (*Driver)(nil)
+	_ driver.Reconciler     = (*Driver)(nil)
+	_ driver.Verifier       = (*Driver)(nil)
+	_ driver.Destroyer      = (*Driver)(nil)
+	_ driver.DestroyPlanner = (*Driver)(nil)
+	_ driver.SecretLister   = (*Driver)(nil)
 )
 
 // New returns the driver.

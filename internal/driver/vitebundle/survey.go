@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-var _ driver.Surveyor = (*Driver)(nil)
+var _ driver.Analyzer = (*Driver)(nil)
 
 // Survey tells that npm will fail for want of its lock file.
 func (*Driver) Survey(s driver.Subject) driver.Survey {

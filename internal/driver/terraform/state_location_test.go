@@ -31,7 +31,7 @@ func TestKeeps(t *testing.T) {
 				for name, text := range files {
 					data[name] = []byte(text)
 				}
-				texts[i] = (&Driver{}).Keeps(data)
+				texts[i] = (&Driver{}).StateLocation(data)
 			}
 			if got := texts[0] == texts[1]; got != tt.same {
 				t.Errorf("want the same: %t, got %q and %q", tt.same, texts[0], texts[1])

@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// Keeps is the text of the backend and cloud blocks of a root module, comments and layout left out: modules with equal texts
+// StateLocation is the text of the backend and cloud blocks of a root module, comments and layout left out: modules with equal texts
 // keep their states in the same place, given the same settings of the Unit. It reads what no parser would take, since it is
 // asked about modules that are broken.
-func (*Driver) Keeps(files map[string][]byte) string {
+func (*Driver) StateLocation(files map[string][]byte) string {
 	var blocks []string
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		switch {

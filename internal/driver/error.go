@@ -1,0 +1,41 @@
+package driver
+
+import "errors"
+
+// An Error is a driver's failure: what failed, and the tool's last words. Its text holds no argv and no secret.
+type Error struct {
+	// Op is what was tried: "terraform apply".
+	Op string
+	// Detail is what the tool said, or what is wrong with the Unit.
+	Detail string
+	// Pointer is the JSON Pointer below spec that caused it, "" when no single field did.
+	Pointer string
+	// Fix says what to do next, "" when the detail says it.
+	Fix string
+	// EffectUnknown tells that the tool was killed, so that it may or may not have changed something.
+	EffectUnknown bool
+	// Leftover is what the tool left for people, nil for nothing.
+	Leftover *Leftover
+	Err      error
+}
+
+func (e *Error) Error() string {
+	s := e.Op
+	if e.Detail != "" {
+		if s != "" {
+			s += ": "
+		}
+		s += e.Detail
+	} else if e.Err != nil {
+		s += ": " + e.Err.Error()
+	}
+	if e.Fix != "" {
+		s += "; " + e.Fix
+	}
+	return s
+}
+
+func (e *Error) Unwrap() error { return e.Err }
+
+// ErrUnsupported is returned by a driver that cannot do this for this Unit.
+var ErrUnsupported = errors.New("not supported for this Unit")

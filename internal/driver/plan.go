@@ -1,0 +1,102 @@
+package driver
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// A Plan says what a Reconcile would change.
+type Plan struct {
+	Changes Changes
+	// Text is the tool's own human-readable plan, sensitive values hidden; "" when there is none.
+	Text string
+	// Warnings are what the tool warned of, each with its explanation.
+	Warnings []string
+	// Outputs are the output values that the plan shows as known after apply would be done; nil when unknown.
+	Outputs *document.Node
+}
+
+// Changes counts the resources that a plan touches and lists them, destroys and replacements first.
+type Changes struct {
+	Create, Update, Replace, Destroy int
+	// Forget counts resources that will not be managed any more, although they stay. Move and Import count those whose place
+	// in the state changes; they may be counted as updated or replaced as well.
+	Forget, Move, Import int
+	// Outputs counts changed outputs. OutputNames are their names, of very many the first.
+	Outputs     int
+	OutputNames []string
+	// Resources lists each changed resource once; of a very large plan the first of each action.
+	Resources []ResourceChange
+}
+
+// Any tells whether the plan changes anything.
+func (c Changes) Any() bool {
+	return c.Create+c.Update+c.Replace+c.Destroy+c.Forget+c.Move+c.Import+c.Outputs > 0
+}
+
+// Resourceful tells whether the plan changes a resource, and not only outputs.
+func (c Changes) Resourceful() bool {
+	c.Outputs = 0
+	return c.Any()
+}
+
+// String returns the counts as "1 to create, 2 to update, 1 to replace, 3 to destroy, 1 to forget", zero counts left out, or "no changes".
+func (c Changes) String() string {
+	s := ""
+	add := func(n int, what string) {
+		if n > 0 {
+			if s != "" {
+				s += ", "
+			}
+			s += fmt.Sprintf("%d %s", n, what)
+		}
+	}
+	add(c.Create, "to create")
+	add(c.Update, "to update")
+	add(c.Replace, "to replace")
+	add(c.Destroy, "to destroy")
+	add(c.Forget, "to forget")
+	add(c.Move, "to move")
+	add(c.Import, "to import")
+	if s == "" {
+		if c.Outputs > 0 {
+			return wording.Count(c.Outputs, "output") + " to change"
+		}
+		return "no changes"
+	}
+	return s
+}
+
+// A ResourceChange is one changed resource of a plan. Action is one of Actions.
+type ResourceChange struct{ Address, Action string }
+
+// Actions are what can happen to a resource, what is lost first.
+func Actions() []string {
+	return []string{"destroy", "replace", "forget", "update", "move", "import", "create"}
+}
+
+// A Result is the evidence of a Reconcile.
+type Result struct {
+	// Result is status.result of the Receipt, in the kind's shape and key order (chapter G, 1.5).
+	Result *document.Node
+	// Artifacts are the payloads of the declared artifacts by name: the members that follow producer, in order.
+	Artifacts map[string]*document.Node
+	// Changes is what the applied plan said, Text its own words, and Warnings what the tool warned of, for reports only.
+	Changes  Changes
+	Text     string
+	Warnings []string
+}
+
+// A Drift is the outcome of a Verify.
+type Drift struct {
+	Drifted bool
+	Changes Changes
+	// Text is the tool's own description of the drift, sensitive values hidden.
+	Text string
+	// Warnings are what the tool warned of, whether the Unit has drifted or not.
+	Warnings []string
+	// Outputs are the values that the world has now of what a result records as outputs; nil when the driver does not say.
+	Outputs *document.Node
+}
