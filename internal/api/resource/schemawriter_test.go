@@ -136,7 +136,11 @@ func (w schemaWriter) object(s *shape, set func(string, *document.Node)) {
 	properties, need := mapping(), document.NewList()
 	for i := range s.fields {
 		f := &s.fields[i]
-		properties.Add(member(f.name, w.property(f)))
+		property := w.property(f)
+		if f.added {
+			property = property.With("x-gitopsctr-added", document.NewBool(true))
+		}
+		properties.Add(member(f.name, property))
 		if f.presence == required {
 			need.Append(str(f.name))
 		}

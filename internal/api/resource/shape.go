@@ -80,6 +80,8 @@ type field struct {
 	presence presence
 	// fallback is written when an optional field is absent; with one, null is refused. nil is null.
 	fallback *document.Node
+	// added marks a field that the Python implementation does not have.
+	added bool
 }
 
 func (f *field) allowsNull() bool {
@@ -161,6 +163,11 @@ func optionalField(name string, s *shape, doc string) field {
 // An omitted field is left out where it is absent.
 func omittedField(name string, s *shape, doc string) field {
 	return field{name: name, shape: s, doc: doc, presence: omitted}
+}
+
+// An added field extends the Python implementation's format. It is omitted when unset, so documents that do not use it keep their bytes.
+func addedField(name string, s *shape, doc string) field {
+	return field{name: name, shape: s, doc: doc, presence: omitted, added: true}
 }
 
 // A default field has its default where it is absent.
