@@ -1,0 +1,45 @@
+# The tests that take too long for every pull request.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: faults
+            run: go test -tags faults -timeout 80m -v ./test/faults -soak 10m -chaos 20m
+          - name: fuzz
+            run: bash hack/fuzz.sh 3m
+          # Only root can start buildkitd.
+          - name: images
+            run: sudo --preserve-env env "PATH=$PATH" bash hack/images.sh
+          # The script rewrites the expected manifests with helm, so a difference shows as a changed file.
+          - name: helm-charts
+            run: bash hack/helm-charts.sh && git diff --exit-code
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
+      - run: ${{ matrix.run }}
+      - name: Keep the failing fuzz inputs
+        if: failure() && matrix.name == 'fuzz'
+        uses: actions/upload-artifact@v7
+        with:
+          name: fuzz-inputs
+          path: "**/testdata/fuzz"
