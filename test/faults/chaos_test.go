@@ -25,15 +25,12 @@ var chaosTime = flag.Duration("chaos", 0, "how long the chaos test runs (default
 //	go test -tags faults ./test/faults/ -run Chaos -chaos 1h -timeout 0 -v
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	duration, seed := *chaosTime, *soakSeed
+	duration, seed := *chaosTime, chosenSeed()
 	if duration == 0 {
 		duration = 5 * time.Second
 		if full {
 			duration = time.Minute
 		}
-	}
-	if seed == 0 {
-		seed = uint64(time.Now().UnixNano())
 	}
 	c := newChaos(t, seed)
 	defer func() {

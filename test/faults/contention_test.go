@@ -25,9 +25,6 @@ func TestContention(t *testing.T) {
 		units[fmt.Sprintf("unit-%03d", i)] = fmt.Sprintf("input-%03d", i)
 	}
 	for _, leases := range []bool{true, false} {
-		if !leases && !full {
-			continue
-		}
 		t.Run(fmt.Sprintf("leases=%t", leases), func(t *testing.T) {
 			s := newShop(t, leases, units)
 			start := time.Now()

@@ -31,9 +31,6 @@ var deleteMatrix = []struct {
 func TestKillDeletion(t *testing.T) {
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
-		if !leases && !full {
-			continue
-		}
 		undisturbed := deletingShop(t, leases)
 		undisturbed.settle(t)
 		want := undisturbed.outcome(t)

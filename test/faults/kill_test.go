@@ -52,9 +52,6 @@ var killMatrix = []struct {
 func TestKill(t *testing.T) {
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
-		if !leases && !full {
-			continue
-		}
 		want := undisturbed(t, leases, killShop)
 		for _, row := range killMatrix {
 			if !full && row.unit != "alone" {

@@ -11,22 +11,30 @@ import (
 
 var (
 	soakTime = flag.Duration("soak", 0, "how long the soak test runs (default: 5s, or 60s with the build tag faults)")
-	soakSeed = flag.Uint64("seed", 0, "seed of the soak test's operations (default: the time)")
+	soakSeed = flag.Uint64("seed", 0, "seed of the soak test's operations (default: 1, or the time with the build tag faults)")
 )
+
+// chosenSeed keeps the short form repeatable and lets the long form explore.
+func chosenSeed() uint64 {
+	switch {
+	case *soakSeed != 0:
+		return *soakSeed
+	case full:
+		return uint64(time.Now().UnixNano())
+	}
+	return 1
+}
 
 // TestSoak does to one environment whatever users, other jobs and bad luck do, in a random order, and checks all invariants
 // after each step. Now and then everything must settle.
 func TestSoak(t *testing.T) {
 	t.Parallel()
-	duration, seed := *soakTime, *soakSeed
+	duration, seed := *soakTime, chosenSeed()
 	if duration == 0 {
 		duration = 5 * time.Second
 		if full {
 			duration = time.Minute
 		}
-	}
-	if seed == 0 {
-		seed = uint64(time.Now().UnixNano())
 	}
 	g := newGenerator(t, seed)
 	counts := map[string]int{}
