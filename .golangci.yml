@@ -2,7 +2,7 @@ version: "2"
 
 run:
   timeout: 10m
-  build-tags: [e2e, faults, gitea]
+  build-tags: [buildkit, e2e, faults, gitea]
 
 linters:
   default: none

@@ -7,7 +7,6 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 GITEA_VERSION=1.25.5
-OPENTOFU_VERSION=1.11.5
 
 need git git
 need_terraform

@@ -7,9 +7,9 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 need docker-registry docker-registry
-need_attesters
+optional need_attesters
 if [ "$(id -u)" -eq 0 ]; then
-    need_buildkit || echo "images.sh: BuildKit is left out" >&2
+    optional need_buildkit
 fi
 export GITOPSCTR_TEST_REGISTRY=docker-registry
-exec go test -count=1 -timeout 20m "$@" ./internal/driver/ociimages
+exec go test -tags buildkit -count=1 -timeout 20m "$@" ./internal/driver/ociimages

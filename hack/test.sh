@@ -1,21 +1,34 @@
 #!/usr/bin/env bash
-# The tests: installs what they need and runs them with the race detector. Arguments go to go test:
-#   hack/test.sh              everything
-#   hack/test.sh -run Name ./internal/engine
+# Installs what the tests need and runs them. Other arguments go to go test.
+#   hack/test.sh                                all tests, with the race detector
+#   hack/test.sh --quick                        the package tests only, without the race detector
+#   hack/test.sh -run Name ./internal/engine    one test
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh
 . hack/tools.sh
 
 need git git
-need curl curl
+need ps procps
 need_terraform
-need_attesters
-python3 -c 'import yaml' 2>/dev/null || as_root apt-get install -qq --yes --no-install-recommends python3-yaml >&2 ||
-    echo "python3-yaml is missing; the test that needs it is skipped" >&2
+optional need_tofu
+optional need_providers
+optional need_attesters
+optional need curl curl
+optional need openssl openssl
+optional need ssh-keygen openssh-client
 
-if [ "$#" -eq 0 ]; then
-    set -- ./...
+if [ "${1:-}" = --quick ]; then
+    shift
+    [ "$#" -gt 0 ] || set -- ./internal/... ./schemas
+    exec go test -short "$@"
 fi
-# The scripts alone can take longer than Go's ten minutes on a small or busy machine.
+
+optional need zsh zsh
+optional need fish fish
+[ -e /usr/share/bash-completion/bash_completion ] || optional install_package bash-completion
+python3 -c 'import yaml' 2>/dev/null || optional install_package python3-yaml
+
+[ "$#" -gt 0 ] || set -- ./...
+# The script tests alone can exceed Go's default of ten minutes on a small machine.
 exec go test -race -timeout 40m "$@"

@@ -9,6 +9,7 @@ GOLANGCI_LINT_VERSION=v2.15.0
 GORELEASER_VERSION=2.11.2
 KUBERNETES_VERSION=1.34.3
 NODE_VERSION=24.16.0
+OPENTOFU_VERSION=1.11.5
 SYFT_VERSION=1.44.0
 VERSITYGW_VERSION=v1.8.0
 
@@ -18,16 +19,29 @@ as_root() {
     if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi
 }
 
-# need COMMAND PACKAGE: installs Debian's PACKAGE unless COMMAND is there.
-need() {
-    command -v "$1" >/dev/null && return
-    echo "installing $2" >&2
-    if ! as_root apt-get update -qq >&2 ||
-        ! as_root env DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends "$2" >&2 ||
-        ! command -v "$1" >/dev/null; then
-        echo "$1 is missing and the package $2 could not be installed; install it by hand" >&2
+# optional COMMAND…: installs something that only some tests need. Those tests are skipped without it, except in CI.
+optional() {
+    "$@" && return
+    if [ "${CI:-}" = true ]; then
+        echo "'$*' failed, and CI needs every tool" >&2
         return 1
     fi
+    echo "'$*' failed; the tests that depend on it are skipped" >&2
+}
+
+# install_package PACKAGE: installs a Debian package.
+install_package() {
+    echo "installing $1" >&2
+    as_root apt-get update -qq >&2 &&
+        as_root env DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends "$1" >&2
+}
+
+# need COMMAND PACKAGE: installs Debian's PACKAGE unless COMMAND exists.
+need() {
+    command -v "$1" >/dev/null && return
+    install_package "$2" && command -v "$1" >/dev/null && return
+    echo "$1 is missing and the package $2 could not be installed; install it by hand" >&2
+    return 1
 }
 
 # need_go NAME PACKAGE VERSION: builds a Go tool in a folder of its own, and puts it first on PATH.
@@ -54,11 +68,20 @@ need_conda() {
     export PATH="$dir/bin:$PATH"
 }
 
-# need_attesters: cosign and syft, with which some tests compare; those are left out where there is no micromamba, and only there.
+# need_attesters: cosign and syft.
 need_attesters() {
-    need_conda attesters "$COSIGN_VERSION-$SYFT_VERSION" "cosign=$COSIGN_VERSION" "syft=$SYFT_VERSION" &&
-        export GITOPSCTR_TEST_ATTESTERS=1 ||
-        echo "cosign and syft are missing: the tests that compare with them are skipped" >&2
+    need_conda attesters "$COSIGN_VERSION-$SYFT_VERSION" "cosign=$COSIGN_VERSION" "syft=$SYFT_VERSION"
+}
+
+# need_providers: a filesystem mirror of small Terraform providers, in GITOPSCTR_TEST_PROVIDERS. Nothing is added to PATH.
+need_providers() {
+    (need_conda providers local-null-random terraform-provider-local=2.9.0 terraform-provider-null=3.3.0 terraform-provider-random=3.9.0) || return
+    export GITOPSCTR_TEST_PROVIDERS=$tools_dir/providers-local-null-random/plugins
+}
+
+# need_tofu: OpenTofu, for the tests of its own features.
+need_tofu() {
+    command -v tofu >/dev/null || need_conda opentofu "$OPENTOFU_VERSION" "opentofu=$OPENTOFU_VERSION"
 }
 
 # need_buildkit: buildkitd of the version that go.mod has, built from its module, and buildx of conda-forge.
@@ -95,7 +118,7 @@ need_node() {
 # need_terraform: terraform or tofu; where there is neither, OpenTofu of the version that the image ships.
 need_terraform() {
     command -v terraform >/dev/null && return
-    command -v tofu >/dev/null && return
+    need_tofu && return
     local version bin
     version=$(sed -n 's/^ARG TOFU_VERSION=//p' Dockerfile)
     bin=$tools_dir/tofu-$version

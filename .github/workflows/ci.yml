@@ -39,10 +39,10 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      # Completion is tried in these where they are there.
-      - run: sudo apt-get install --yes --no-install-recommends bash-completion fish zsh
-      # With the race detector.
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash hack/test.sh
+        env:
+          GITOPSCTR_TEST_DOCKER: "1"
 
   e2e:
     runs-on: ubuntu-latest
@@ -83,7 +83,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      # Builds kube-apiserver where there is no micromamba.
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash hack/kube.sh -v
 
   forge:

@@ -64,11 +64,12 @@ var onlyFor = map[string][]string{
 	"github.com/go-git/go-billy":            {"git"},
 	"github.com/google/go-github":           {"forge"},
 	"github.com/sethvargo/go-githubactions": {"cmd/action", "report"}, // annotations are written by both
+	module + "/internal/base/hosttest":      {"tests"},
 	module + "/internal/git/gittest":        {"tests"},
 }
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
-var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest"} // tests find Git by PATH
+var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest", "base/hosttest"} // tests find Git by PATH
 
 var environmentFunctions = []string{"Getenv", "LookupEnv", "Environ", "ExpandEnv"}
 

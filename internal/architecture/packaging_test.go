@@ -18,6 +18,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -114,9 +115,7 @@ func TestAquaFindsTheArchives(t *testing.T) {
 // TestAsdfInstallsReleases: the scripts in bin/ find the archive of each system that asdf runs on, and take none whose checksum is wrong.
 func TestAsdfInstallsReleases(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("asdf's plugin needs curl")
-	}
+	hosttest.Tool(t, "curl")
 	// As uname says them.
 	systems := map[string]string{"linux": "Linux", "darwin": "Darwin"}
 	machines := map[string][]string{"amd64": {"x86_64"}, "arm64": {"aarch64", "arm64"}}

@@ -24,7 +24,7 @@ func TestPlacesAndVariablesAreOnAPage(t *testing.T) {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (path == ".git" || path == "docs/spec" || path == "test" || path == "internal/git/gittest"):
+		case entry.IsDir() && (path == ".git" || path == "docs/spec" || path == "test" || path == "internal/git/gittest" || path == "internal/base/hosttest"):
 			return fs.SkipDir
 		case strings.HasPrefix(path, "docs/") && strings.HasSuffix(path, ".md"):
 			text, err := fs.ReadFile(root, path)

@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -266,21 +266,9 @@ func TestCommandLeavesNoProcessBehind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !gone(pid) {
-		t.Errorf("process %d still runs", pid)
+	if err := hosttest.AwaitExit(5*time.Second, func(p hosttest.Process) bool { return p.PID == pid }); err != nil {
+		t.Error(err)
 	}
-}
-
-// gone waits a little for a killed process, which its new parent may not have reaped yet.
-func gone(pid int) bool {
-	for range 100 {
-		stat, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
-		if err != nil || strings.Contains(string(stat), ") Z ") || errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
-			return true
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	return false
 }
 
 type hook struct {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // show is what a revision of a repository holds, and without one the newest commits of the desired branch; "" when there is
@@ -74,26 +76,10 @@ func (l *tool) mixed(t *testing.T) []string {
 // gone waits until no process of the tools is there any more. A killed run's tool that has not begun is in no log.
 func (l *tool) gone(t *testing.T) {
 	t.Helper()
-	for range 1000 {
-		if !l.working() {
-			return
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	t.Fatal("a tool does not end")
-}
-
-// working tells whether a process runs one of the scripts. Where there is no /proc the logs have to do.
-func (l *tool) working() bool {
-	commands, err := filepath.Glob("/proc/[0-9]*/cmdline")
+	err := hosttest.AwaitExit(time.Minute, func(p hosttest.Process) bool {
+		return strings.Contains(p.Command, l.dir+"/") && !strings.HasPrefix(p.Command, *binary)
+	})
 	if err != nil {
-		return false
+		t.Fatal(err)
 	}
-	for _, file := range commands {
-		data, err := os.ReadFile(file)
-		if err == nil && strings.Contains(string(data), l.dir+"/") && !strings.Contains(string(data), "gitopsctr\x00") {
-			return true
-		}
-	}
-	return false
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -47,7 +48,7 @@ func TestStacksOfReferenceStay(t *testing.T) {
 func TestStacksOfOursPassTheRecordedCheck(t *testing.T) {
 	t.Parallel()
 	if out, err := exec.CommandContext(t.Context(), "python3", "-c", "import yaml").CombinedOutput(); err != nil {
-		t.Skipf("the check needs Python with PyYAML (Debian's python3-yaml): %v\n%s", err, out)
+		hosttest.Missing(t, "the check needs Python with PyYAML (Debian's python3-yaml): %v\n%s", err, out)
 	}
 	dir := t.TempDir()
 	repository, remote := filepath.Join(dir, "r"), gittest.Bare(t)

@@ -2,7 +2,6 @@
 package scripts
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -18,7 +17,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker})
+	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker, "sed-in-place": sedInPlace})
 }
 
 // defaultSignals lets the programs of the scripts start with the usual signals, also below nohup or in the background of a shell:
@@ -47,16 +46,7 @@ func TestScripts(t *testing.T) {
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Condition: func(cond string) (bool, error) {
-			if cond == "docker" {
-				return dockerReachable(), nil
-			}
-			if cond == "bash-completion" {
-				_, err := os.Stat("/usr/share/bash-completion/bash_completion")
-				return err == nil, nil
-			}
-			return false, fmt.Errorf("unknown condition %q", cond)
-		},
+		Condition:           condition,
 		Setup: func(env *testscript.Env) error {
 			home := filepath.Join(env.WorkDir, "home")
 			env.Vars = append(env.Vars,
@@ -75,6 +65,7 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
+			"await-group":  cmdAwaitGroup,
 			"project":      cmdProject,
 			"repository":   cmdRepository,
 			"push":         cmdPush,

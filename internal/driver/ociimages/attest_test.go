@@ -20,6 +20,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	access "github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -186,7 +187,7 @@ func TestUnsignedStatements(t *testing.T) {
 // TestSyftListsWhatIsInside uses the real program, on what both builders leave.
 func TestSyftListsWhatIsInside(t *testing.T) {
 	t.Parallel()
-	syft := realTool(t, "syft")
+	syft := hosttest.Tool(t, "syft")
 	for name, prepare := range map[string]func(*fixture){"buildx": (*fixture).buildx, "docker": func(*fixture) {}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -205,22 +206,10 @@ func TestSyftListsWhatIsInside(t *testing.T) {
 	}
 }
 
-// realTool is a program that a test wants to have, or else it is skipped: but for those that hack/test.sh has installed.
-func realTool(t *testing.T, name string) string {
-	t.Helper()
-	path, err := exec.LookPath(name)
-	if err != nil && os.Getenv("GITOPSCTR_TEST_ATTESTERS") == "1" && (name == "cosign" || name == "syft") {
-		t.Fatalf("GITOPSCTR_TEST_ATTESTERS=1, but there is no %s: %v", name, err)
-	} else if err != nil {
-		t.Skipf("%s is not installed; hack/test.sh gets it from conda-forge", name)
-	}
-	return path
-}
-
 // TestCosignAndWeUnderstandEachOther signs with keys of cosign, and verifies with cosign what we signed and the other way round.
 func TestCosignAndWeUnderstandEachOther(t *testing.T) {
 	t.Parallel()
-	cosign := realTool(t, "cosign")
+	cosign := hosttest.Tool(t, "cosign")
 	dir := t.TempDir()
 	run := func(args ...string) (string, error) {
 		c := exec.CommandContext(t.Context(), cosign, args...)

@@ -1,3 +1,5 @@
+//go:build buildkit
+
 package ociimages_test
 
 import (
@@ -12,15 +14,16 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/authn"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // newBuildKit starts a BuildKit without any cache, as another machine would have it, and returns the environment in which buildx uses it.
 func newBuildKit(t *testing.T, name string) []string {
 	t.Helper()
-	client, buildx, daemon := realTool(t, "docker"), realTool(t, "docker-buildx"), realTool(t, "buildkitd")
+	client, buildx, daemon := hosttest.Tool(t, "docker"), hosttest.Tool(t, "docker-buildx"), hosttest.Tool(t, "buildkitd")
 	if os.Getuid() != 0 {
-		t.Skip("only root can start a buildkitd of its own")
+		hosttest.Missing(t, "only root can start a buildkitd of its own")
 	}
 	dir, err := os.MkdirTemp("", "buildkit-") //nolint:usetesting // a longer name is none for a socket
 	if err != nil {
@@ -60,50 +63,6 @@ func newBuildKit(t *testing.T, name string) []string {
 			t.Fatalf("buildkitd does not answer: %v %s\n%s", err, out, log.String())
 		}
 	}
-}
-
-// writeRunningSource writes an app whose image has a directory that WORKDIR makes, and a file that a RUN step writes: both at the present time.
-func (f *fixture) writeRunningSource(program []byte) {
-	f.t.Helper()
-	f.write(filepath.Join(f.Source, "app", "make"), string(program))
-	f.write(filepath.Join(f.Source, "app", "Dockerfile"), "FROM scratch\nWORKDIR /srv/app\nCOPY app/make /bin/make\nRUN [\"/bin/make\"]\n")
-	if err := os.Chmod(filepath.Join(f.Source, "app", "make"), 0o755); err != nil {
-		f.t.Fatal(err)
-	}
-	fixed := time.Unix(315619200, 0)
-	for _, name := range []string{"app", "app/make", "app/Dockerfile"} { // as a checkout does
-		if err := os.Chtimes(filepath.Join(f.Source, name), fixed, fixed); err != nil {
-			f.t.Fatal(err)
-		}
-	}
-}
-
-// buildMaker is a program that writes a file and needs nothing of its image.
-func buildMaker(t *testing.T) []byte {
-	t.Helper()
-	source, program := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "make")
-	if err := os.WriteFile(source, []byte(`package main
-
-import "os"
-
-func main() {
-	if os.MkdirAll("/made/here", 0o755) != nil || os.WriteFile("/made/here/file", []byte("hello"), 0o600) != nil {
-		os.Exit(1)
-	}
-}
-`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	c := exec.CommandContext(t.Context(), "go", "build", "-o", program, source)
-	c.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=")
-	if out, err := c.CombinedOutput(); err != nil {
-		t.Fatal(err, string(out))
-	}
-	content, err := os.ReadFile(program)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return content
 }
 
 // TestBuildKitGivesTheSameImageOnAnotherMachine covers what RUN steps write, the time of it included.

@@ -27,6 +27,7 @@ import (
 	"github.com/sigstore/sigstore-go/pkg/root"
 	"github.com/sigstore/sigstore-go/pkg/testing/ca"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	access "github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -179,7 +180,7 @@ func TestAJobSignsWithItsIdentity(t *testing.T) {
 
 	t.Run("cosign", func(t *testing.T) {
 		t.Parallel()
-		c := exec.CommandContext(t.Context(), realTool(t, "cosign"), "verify", "--trusted-root", service.Root, "--certificate-identity", workflow, "--certificate-oidc-issuer", issuer,
+		c := exec.CommandContext(t.Context(), hosttest.Tool(t, "cosign"), "verify", "--trusted-root", service.Root, "--certificate-identity", workflow, "--certificate-oidc-issuer", issuer,
 			"--use-signed-timestamps", "--insecure-ignore-tlog", "--insecure-ignore-sct", uri)
 		c.Env = append(os.Environ(), "HOME="+t.TempDir())
 		if out, err := c.CombinedOutput(); err != nil || !strings.Contains(string(out), "certificate") {

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -110,4 +111,48 @@ func TestSurveyNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
 			t.Errorf("%s: want %q, got %q", dockerfile, want, got)
 		}
 	}
+}
+
+// writeRunningSource writes an app whose image has a directory that WORKDIR makes, and a file that a RUN step writes: both at the present time.
+func (f *fixture) writeRunningSource(program []byte) {
+	f.t.Helper()
+	f.write(filepath.Join(f.Source, "app", "make"), string(program))
+	f.write(filepath.Join(f.Source, "app", "Dockerfile"), "FROM scratch\nWORKDIR /srv/app\nCOPY app/make /bin/make\nRUN [\"/bin/make\"]\n")
+	if err := os.Chmod(filepath.Join(f.Source, "app", "make"), 0o755); err != nil {
+		f.t.Fatal(err)
+	}
+	fixed := time.Unix(315619200, 0)
+	for _, name := range []string{"app", "app/make", "app/Dockerfile"} { // as a checkout does
+		if err := os.Chtimes(filepath.Join(f.Source, name), fixed, fixed); err != nil {
+			f.t.Fatal(err)
+		}
+	}
+}
+
+// buildMaker is a program that writes a file and needs nothing of its image.
+func buildMaker(t *testing.T) []byte {
+	t.Helper()
+	source, program := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "make")
+	if err := os.WriteFile(source, []byte(`package main
+
+import "os"
+
+func main() {
+	if os.MkdirAll("/made/here", 0o755) != nil || os.WriteFile("/made/here/file", []byte("hello"), 0o600) != nil {
+		os.Exit(1)
+	}
+}
+`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c := exec.CommandContext(t.Context(), "go", "build", "-o", program, source)
+	c.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=")
+	if out, err := c.CombinedOutput(); err != nil {
+		t.Fatal(err, string(out))
+	}
+	content, err := os.ReadFile(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
 }

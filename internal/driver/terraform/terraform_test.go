@@ -9,13 +9,13 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
@@ -311,7 +311,7 @@ resource "terraform_data" "slow" {
 	if !locked || fileExists(lock) {
 		t.Errorf("the state's lock was held: %t; is held: %t", locked, fileExists(lock))
 	}
-	if process == 0 || !gone(process) {
+	if process == 0 || hosttest.AwaitExit(5*time.Second, func(p hosttest.Process) bool { return p.PID == process }) != nil {
 		t.Errorf("the provisioner's process %d still runs", process)
 	}
 	if n := f.resources(); n == 0 {
@@ -330,16 +330,4 @@ resource "terraform_data" "slow" {
 func fileExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-// gone waits a little for a process to end and be reaped.
-func gone(pid int) bool {
-	for range 100 {
-		stat, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
-		if err != nil || strings.Contains(string(stat), ") Z ") || errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
-			return true
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	return false
 }

@@ -1,0 +1,79 @@
+// Package hosttest gives tests portable access to the programs and processes of the machine. Only tests import it.
+package hosttest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// InCI reports whether the tests run in CI, where every prerequisite must be installed.
+func InCI() bool { return os.Getenv("CI") == "true" }
+
+// Missing ends a test that lacks a prerequisite. The test fails in CI and is skipped elsewhere.
+func Missing(t testing.TB, format string, args ...any) {
+	t.Helper()
+	if InCI() {
+		t.Fatalf(format, args...)
+	}
+	t.Skipf(format, args...)
+}
+
+// Tool returns the path of a program, or ends the test as Missing does.
+func Tool(t testing.TB, name string) string {
+	t.Helper()
+	path, err := exec.LookPath(name)
+	if err != nil {
+		Missing(t, "%s is not installed; run the tests through the scripts in hack/", name)
+	}
+	return path
+}
+
+// A Process is a running process.
+type Process struct {
+	PID, Group int
+	// Command is the command line, with its arguments separated by spaces.
+	Command string
+}
+
+// AwaitExit waits until no running process matches. After the timeout it returns an error that names one that does.
+func AwaitExit(timeout time.Duration, matches func(Process) bool) error {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(50 * time.Millisecond) {
+		process, found, err := find(matches)
+		if err != nil || !found {
+			return err
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("process %d is still running: %s", process.PID, process.Command)
+		}
+	}
+}
+
+// find ignores zombies, because process 1 of a container may never reap them.
+func find(matches func(Process) bool) (Process, bool, error) {
+	out, err := exec.Command("ps", "-A", "-ww", "-o", "pid=", "-o", "pgid=", "-o", "stat=", "-o", "args=").Output()
+	if err != nil {
+		return Process{}, false, fmt.Errorf("list processes: %w", err)
+	}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		if len(fields) < 3 || strings.HasPrefix(fields[2], "Z") {
+			continue
+		}
+		p := Process{Command: strings.Join(fields[3:], " ")}
+		if p.PID, err = strconv.Atoi(fields[0]); err == nil {
+			p.Group, err = strconv.Atoi(fields[1])
+		}
+		if err != nil {
+			return Process{}, false, fmt.Errorf("parse the output of ps: %w", err)
+		}
+		if matches(p) {
+			return p, true, nil
+		}
+	}
+	return Process{}, false, nil
+}
