@@ -66,6 +66,8 @@ type Unit struct {
 	MovedFrom func(ctx context.Context) string
 	// Tool is told which program does the work, as "terraform 1.11.4", once that is known; nil for nobody.
 	Tool func(name string)
+	// Journal records attempts to change the Unit; nil records nothing.
+	Journal Journal
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
 }

@@ -1,0 +1,61 @@
+package driver
+
+import (
+	"context"
+	"errors"
+)
+
+// A Journal records a Reconcile or Destroy on the observed branch before it changes anything, so that later runs on any
+// machine know about it even if this one is killed. Drivers use it through the methods of Unit, which accept a nil Journal.
+// It is safe for concurrent use.
+type Journal interface {
+	BeginChange(ctx context.Context, c Change) error
+	Changed(c ResourceChange)
+	AttemptedInventory(ctx context.Context) ([]string, error)
+}
+
+// A Change describes the work that a driver is about to start. It is committed to Git: no tool output, no secrets.
+type Change struct {
+	// Step names the work, for example "terraform apply".
+	Step string
+	// Planned are the expected changes, if the driver knows them.
+	Planned Changes
+	// Inventory identifies the objects that the step may create, in a format of the driver's choice. Entries accumulate
+	// until a Reconcile or Destroy of the Unit succeeds.
+	Inventory []string
+}
+
+// A ChangeAnnouncer promises that Reconcile and Destroy call Unit.BeginChange before their first side effect. A call that
+// ends earlier has provably changed nothing: the last Receipt stays valid and a deletion can still be cancelled. Any other
+// driver is assumed to make changes from the moment it is called.
+type ChangeAnnouncer interface {
+	AnnouncesChanges()
+}
+
+// ErrIncomplete marks the error of a call that succeeded for only part of the Unit, such as a targeted Terraform apply.
+var ErrIncomplete = errors.New("only part of the Unit was changed")
+
+// BeginChange returns once the change is recorded. After an error the driver must not start the step, and must return an
+// error that wraps it. The first call costs a push; a later one only if it adds inventory.
+func (u Unit) BeginChange(ctx context.Context, c Change) error {
+	if u.Journal == nil {
+		return nil
+	}
+	return u.Journal.BeginChange(ctx, c)
+}
+
+// Changed reports a completed change. It is kept in memory and recorded if the call fails.
+func (u Unit) Changed(c ResourceChange) {
+	if u.Journal != nil {
+		u.Journal.Changed(c)
+	}
+}
+
+// AttemptedInventory returns the sorted inventory of all attempts since the Unit last succeeded. These objects may exist
+// in addition to those of Previous. It works in every driver call, plans included, and asks the remote.
+func (u Unit) AttemptedInventory(ctx context.Context) ([]string, error) {
+	if u.Journal == nil {
+		return nil, nil
+	}
+	return u.Journal.AttemptedInventory(ctx)
+}
