@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // Limits of what a document may be. They protect against hostile files and are far beyond any that people or gitopsctr write.
@@ -32,36 +31,6 @@ func DecodeLenient(file string, data []byte) (*Node, error) {
 	n, _, err := decode(file, data, true)
 	return n, err
 }
-
-// Borrow is DecodeLenient for a document of which nothing stays: use must copy what it keeps, see Compact, since the next one lies in the
-// same memory. Its error is returned.
-func Borrow(file string, data []byte, use func(*Node) error) error {
-	if FormatOf(file) != JSON && CheckSize(file, int64(len(data))) == nil {
-		s, _ := borrowed.Get().(*slabs) // it holds nothing else
-		defer func() {
-			if cap(s.nodes) > maxBorrowed {
-				return // or each small document would pay for clearing what a huge one needed
-			}
-			clear(s.nodes)
-			clear(s.parts)
-			clear(s.fields[:cap(s.fields)])
-			borrowed.Put(s)
-		}()
-		if n := s.decodeBlock(data); n != nil {
-			return use(n)
-		}
-	}
-	n, err := DecodeLenient(file, data)
-	if err != nil {
-		return err
-	}
-	return use(n)
-}
-
-// maxBorrowed is how many nodes stay in memory for the next document.
-const maxBorrowed = 1 << 12
-
-var borrowed = sync.Pool{New: func() any { return new(slabs) }}
 
 // DecodeAuthored is Decode for documents that people write. The warnings, in document order, point at plain scalars that
 // YAML 1.1 takes for something else than most people expect: on, 017, 1:30, 1e5 (chapter A 12.2). They are not errors.
@@ -114,9 +83,6 @@ func decodeAny(file string, data []byte, lenient bool) (*Node, []*Error, error) 
 	if FormatOf(file) == JSON {
 		n, err := decodeJSON(file, data, lenient)
 		return n, nil, err
-	}
-	if n := decodeBlock(data); n != nil {
-		return n, nil, nil
 	}
 	return decodeYAML(file, data, lenient)
 }

@@ -126,7 +126,7 @@ func FuzzPointer(f *testing.F) {
 	})
 }
 
-// FuzzEmit builds trees from texts and checks that what is written is read back, by the fast reader as by the full one.
+// FuzzEmit builds trees from texts and checks that what is written is read back.
 func FuzzEmit(f *testing.F) {
 	f.Add("key", "value", "other text", 1.5, 2)
 	f.Add("", "a\nb", " x ", 1e300, 0)

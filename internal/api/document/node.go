@@ -338,8 +338,7 @@ func (n *Node) Mapped(change func(child *Node) *Node) *Node {
 	return out
 }
 
-// Compact returns a copy that shares no memory with the document that the value was read from, so that the rest of that can be
-// given back; nil of nil.
+// Compact returns a deep copy that shares neither memory nor YAML anchors with n. It returns nil for nil.
 func (n *Node) Compact() *Node {
 	if n == nil {
 		return nil

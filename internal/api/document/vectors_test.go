@@ -225,13 +225,6 @@ func checkReadBack(t *testing.T, what string, value *Node, written []byte) {
 	if diff := cmp.Diff(outline(value), outline(got)); diff != "" {
 		t.Fatalf("%s read back (-want +got):\n%s", what, diff)
 	}
-	full, _, err := decodeYAML("x.yaml", written, false)
-	if err != nil {
-		t.Fatalf("%s: full reader: %v\n%s", what, err, written)
-	}
-	if diff := cmp.Diff(outlineWithPositions(full), outlineWithPositions(got)); diff != "" {
-		t.Fatalf("%s: full and fast reader differ (-full +fast):\n%s", what, diff)
-	}
 }
 
 func TestDocumentVectorsAsJSON(t *testing.T) {

@@ -3,7 +3,6 @@ package resource
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -64,15 +63,12 @@ func (c Controller) Node() *document.Node {
 }
 
 // DecodeReceipt reads a Receipt. All its faults come as document.Errors.
-func DecodeReceipt(file string, data []byte) (r *Receipt, err error) {
-	err = document.Borrow(file, data, func(n *document.Node) error {
-		read, err := ReceiptFromNode(file, n)
-		if err == nil {
-			r = read.compact()
-		}
-		return err
-	})
-	return r, err
+func DecodeReceipt(file string, data []byte) (*Receipt, error) {
+	n, err := document.DecodeLenient(file, data)
+	if err != nil {
+		return nil, err
+	}
+	return ReceiptFromNode(file, n.Compact()) // anchors of a Receipt must not reach the documents that use its values
 }
 
 // ReceiptFromNode reads a Receipt from a parsed document.
@@ -95,21 +91,6 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 		return nil, faultAt(file, n, quote(name)+" is not the name of the subject, "+quote(subject), "", "metadata", "name")
 	}
 	return receiptOf(file, complete(shape.result, n)), nil
-}
-
-// compact returns the Receipt without the document that it was read from: of ten thousand Receipts the parts are kept only.
-func (r *Receipt) compact() *Receipt {
-	c := *r
-	c.Subject = Subject{strings.Clone(r.Subject.APIVersion), strings.Clone(r.Subject.Kind), strings.Clone(r.Subject.Name),
-		strings.Clone(r.Subject.QualifiedName)}
-	c.UnitBlob, c.DesiredRevision = strings.Clone(r.UnitBlob), strings.Clone(r.DesiredRevision)
-	c.ResolvedInputs, c.Controller, c.Result = r.ResolvedInputs.Compact(), r.Controller.Compact(), r.Result.Compact()
-	c.Artifacts = slices.Clone(r.Artifacts)
-	for i, a := range c.Artifacts {
-		c.Artifacts[i] = ArtifactDescriptor{strings.Clone(a.Name), GVK{strings.Clone(a.GVK.APIVersion), strings.Clone(a.GVK.Kind)},
-			strings.Clone(a.Path), strings.Clone(a.Digest), strings.Clone(a.MediaType)}
-	}
-	return &c
 }
 
 func receiptOf(file string, n *document.Node) *Receipt {
