@@ -11,7 +11,7 @@ inputs:
   operation:
     description: >-
       What to do: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate,
-      lift-hold, delete, recover, status or get. If empty, the event decides: workflow_dispatch and a push to
+      lift-hold, delete, recover, status, get or validate. If empty, the event decides: workflow_dispatch and a push to
       source-branch converge, schedule converges and then verifies, pull_request, pull_request_review and merge_group
       plan.
     default: ""
@@ -27,8 +27,8 @@ inputs:
     default: .
   environment:
     description: >-
-      Name of the environment. Required by every operation but promote, check-candidate, status and get; without it the
-      last two tell of all.
+      Name of the environment. Required by every operation but promote, check-candidate, status, get and validate;
+      without it the last three cover all environments.
     default: ""
   unit:
     description: >-
@@ -359,6 +359,15 @@ outputs:
   drifted-units:
     description: >-
       JSON list of the Units that have drifted.
+  waiting:
+    description: >-
+      Alias of waiting-units.
+  failed:
+    description: >-
+      Alias of failed-units.
+  drifted:
+    description: >-
+      Alias of drifted-units.
   drivers-ran:
     description: >-
       JSON list of the Units whose driver ran, in order.

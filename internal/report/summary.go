@@ -74,6 +74,12 @@ type summary struct {
 
 func (s summary) headline() string {
 	head := "## " + inline(title(s.run.Operation)+" "+s.run.Environment) + "\n\n"
+	if s.run.Operation == "validate" {
+		if s.run.Result == RunFailed {
+			return head + "**The documents are invalid**\n"
+		}
+		return head + "**The documents are valid**\n"
+	}
 	if sentence, ok := NoOp(s.run); ok {
 		return head + inline(sentence) + "\n"
 	}

@@ -84,9 +84,6 @@ func TestWrittenOutputsAreDeclared(t *testing.T) {
 		"desired_revision": true, "change_revision": true, "target_ref": true, "candidate_ref": true, "change_status": true,
 		"change_url": true, "candidate_revision": true, "source_desired_revision": true,
 	}
-	for _, names := range params.Undeclared {
-		keys[names[0]] = true
-	}
 	var sum tally
 	sum.add(everything.Run)
 	for _, o := range outputsOf(everything, sum) {

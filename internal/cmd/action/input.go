@@ -31,7 +31,7 @@ func used(name string, by []Operation) bool {
 // unusedStrict is the first strict input that is set although no operation of the step uses it, "" when there is none.
 func unusedStrict(get func(string) string, operations []Operation) string {
 	for _, in := range params.Inputs {
-		if value := get(in.Name); in.Strict && value != "" && value != in.Default && !in.UsedBy(operations) {
+		if value := get(in.Name); value != "" && value != in.Default && in.RefusedBy(operations) {
 			return in.Name
 		}
 	}
@@ -43,7 +43,7 @@ func ignored(get func(string) string, operations []Operation) []string {
 	var warnings []string
 	for _, in := range params.Inputs {
 		value := get(in.Name)
-		if value == "" || value == in.Default || in.Strict || in.UsedBy(operations) {
+		if value == "" || value == in.Default || in.RefusedBy(operations) || in.UsedBy(operations) {
 			continue
 		}
 		why := fmt.Sprintf("the operation %s does not use it", operations[0])

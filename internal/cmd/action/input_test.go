@@ -43,9 +43,13 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 			case op == Reconcile && in.Name == "units":
 				delete(set, "unit")
 			}
-			_, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: engine.CandidateCheck{Head: "h", Base: "b"}})
+			job, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: engine.CandidateCheck{Head: "h", Base: "b"}})
 			var usage *InputError
 			switch refused := errors.As(err, &usage) && usage.Input == in.Name; {
+			case op == Prepare && (in.Name == "unit" || in.Name == "units"):
+				if err != nil || len(job.Warnings) != 1 {
+					t.Errorf("%s with %s: error %v and warnings %q, want one warning", op, in.Name, err, job.Warnings)
+				}
 			case used(in.Name, []Operation{op}) && err != nil:
 				t.Errorf("%s with %s: %v", op, in.Name, err)
 			case !used(in.Name, []Operation{op}) && !refused:

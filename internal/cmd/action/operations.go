@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -59,8 +60,9 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	}
 	var failed *engine.DriverError
 	var drifted *engine.DriftError
-	if errors.As(err, &failed) || errors.As(err, &drifted) {
-		err = nil // the Run says it, Unit by Unit
+	var invalid *engine.InvalidError
+	if errors.As(err, &failed) || errors.As(err, &drifted) || errors.As(err, &invalid) {
+		err = nil // the Run has the details
 	}
 	result.Outcome = outcome
 	return result, err
@@ -205,6 +207,14 @@ func do(ctx context.Context, e *engine.Engine, req Request) (engine.Outcome, err
 			RequireProvenSource: req.RequireProvenSource, Dry: req.Dry})
 	case Status:
 		return e.Status(ctx, engine.StatusRequest{Target: req.Target, Units: req.Units, DesiredRevision: req.DesiredRevision})
+	case Validate:
+		var selected validation.Request
+		if req.Environment != "" {
+			selected.Environments = []string{req.Environment}
+		}
+		outcome, err := e.Validate(ctx, selected)
+		outcome.Run.Environment = req.Environment
+		return outcome, err
 	case Delete:
 		deletion := req.Deletion
 		deletion.Target = req.Target

@@ -104,7 +104,7 @@ func TestUnknownSourcesAreStrangers(t *testing.T) {
 			switch {
 			case op == Plan && (err != nil || job.Requests[0].Static == ""):
 				t.Errorf("%s on %q: error %v, want a static plan", op, event, err)
-			case op == Prepare || op == Comment || op == Plan || op == CheckCandidate || op == Status || op == Get:
+			case op == Prepare || op == Comment || op == Plan || op == CheckCandidate || op == Status || op == Get || op == Validate:
 			case err == nil:
 				t.Errorf("%s on %q is not refused", op, event)
 			case !strings.Contains(err.Error(), "allow-unknown-source"):

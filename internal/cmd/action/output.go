@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -118,10 +117,9 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	add("waiting-units", list(t.waiting))
 	add("failed-units", list(t.failed))
 	add("drifted-units", list(t.drifted))
-	for _, names := range params.Undeclared {
-		i := slices.IndexFunc(out, func(o stepfile.Output) bool { return o.Name == names[1] })
-		add(names[0], out[i].Value)
-	}
+	add("waiting", list(t.waiting))
+	add("failed", list(t.failed))
+	add("drifted", list(t.drifted))
 	if run.Operation == string(Plan) || run.Operation == string(Converge) {
 		add("changes", counts(t.changes))
 	}

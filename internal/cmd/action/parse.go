@@ -224,7 +224,7 @@ func (p *parser) fields(op Operation, dir string) Request {
 		PlanJSON:              text("plan-json"),
 		Shards:                p.count("shards", text("shards")),
 	}
-	if op == Status || op == Get {
+	if op == Status || op == Get || op == Validate {
 		req.Static = "" // they run nothing
 	} else if req.Static == "" && !p.boolean("allow-unknown-source") && (op != Plan || !p.boolean("allow-fork-plans")) {
 		req.Vouched = p.event.Origin().Commits

@@ -17,7 +17,7 @@ func (p *parser) check(op Operation) {
 		Reconcile: {"unit"}, Promote: {"from-environment", "to-environment"},
 		Comment: {"plan-json"}, Delete: {"name", "uid"},
 	}[op]
-	if !slices.Contains([]Operation{Promote, CheckCandidate, Status, Get}, op) {
+	if !slices.Contains([]Operation{Promote, CheckCandidate, Status, Get, Validate}, op) {
 		required = append([]string{"environment"}, required...)
 	}
 	for _, name := range required {
@@ -90,7 +90,7 @@ func (p *parser) checkDocuments(op Operation) {
 
 // admit refuses operations that a stranger's code could misuse: those that publish, and those that run drivers with it.
 func (p *parser) admit(op Operation, origin Origin) {
-	if slices.Contains([]Operation{Prepare, Plan, Comment, CheckCandidate, Status, Get}, op) || op == Apply && p.boolean("dry") {
+	if slices.Contains([]Operation{Prepare, Plan, Comment, CheckCandidate, Status, Get, Validate}, op) || op == Apply && p.boolean("dry") {
 		return
 	}
 	fix := "use plan, or run it when the pull request is merged"

@@ -29,6 +29,7 @@ const (
 	Recover        = params.Recover
 	Status         = params.Status
 	Get            = params.Get
+	Validate       = params.Validate
 )
 
 // A Request is one checked call of an operation: what the engine is asked for, and how the step reports it. What the operation

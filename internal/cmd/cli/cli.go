@@ -82,6 +82,9 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	}
 	options := &globalOptions{io: s, open: open}
 	root := newRoot(options, action)
+	if slices.Equal(args, []string{"-v"}) { // with a command, -v is --verbose
+		args = []string{"--version"}
+	}
 	root.SetArgs(familyApart(args))
 	root.SetIn(s.In)
 	root.SetOut(s.Out)

@@ -18,8 +18,7 @@ import (
 // A consent asks on the terminal for what a command is about to do, which the log above the question tells.
 type consent struct {
 	io *IO
-	// silence is the answer where nobody can be asked: commands that start drivers take it for a no; commands that do only
-	// what their own arguments name, and can be taken back, go on.
+	// silence is the answer without a terminal: nil for commands whose arguments name exactly what they change.
 	silence error
 	lines   *bufio.Reader
 }

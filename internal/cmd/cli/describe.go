@@ -184,7 +184,7 @@ is no difference.`,
 				}
 				return o.printDiff(e.Masker.String(text.String()))
 			})
-			if err == nil && exitCode && different {
+			if ignoreClosedPipe(err) == nil && exitCode && different {
 				return &exitError{ExitDifferent}
 			}
 			return err

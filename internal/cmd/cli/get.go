@@ -176,7 +176,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 			if q.Output == inspect.JSON {
 				out = report.InertJSON(out)
 			}
-			if err := q.Write(out, list); err != nil {
+			if err := ignoreClosedPipe(q.Write(out, list)); err != nil {
 				return err
 			}
 		}

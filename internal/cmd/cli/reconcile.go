@@ -16,8 +16,9 @@ func newReconcile(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "reconcile --environment E --unit U",
 		Short: "Run one Unit's driver if its Receipt is not current, and publish the Receipt",
-		Long: `Reconcile runs one Unit's driver, or its teardown when it is marked for deletion, and publishes what came of it. It tells what
-it is about to do and asks for it; without --yes and without a terminal to ask on, the answer is no. --plan asks nothing.`,
+		Long: `Reconcile runs one Unit's driver, or its teardown if it is marked for deletion,
+and publishes the result. On a terminal it asks for confirmation unless --yes or
+--plan is given. Without a terminal it proceeds.`,
 		Example: `  gitopsctr reconcile --environment dev --unit app --yes
   gitopsctr reconcile --environment dev --unit app --plan --report plans/app
   gitopsctr reconcile --environment dev --unit images --plan --build
@@ -35,7 +36,7 @@ it is about to do and asks for it; without --yes and without a terminal to ask o
 			if r.AcceptNewResult && (!r.Reapply || r.Plan) {
 				return usageError(c, "--accept-new-result belongs to --reapply without --plan: nothing else records another result of the same document")
 			}
-			return o.run(c, o.consent(yes, errNobody),
+			return o.run(c, o.consent(yes, nil),
 				func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return e.Reconcile(ctx, r) })
 		},
 	}

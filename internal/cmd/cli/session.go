@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -205,11 +206,24 @@ func (o *globalOptions) screen() (width, height int) {
 // forPrograms tells whether standard output holds the whole outcome, and nothing beside it.
 func (o *globalOptions) forPrograms() bool { return o.output == "json" || o.output == "yaml" }
 
-// readerGone tells whether an error says that nobody reads our output any more. Whether a run went well does not depend on that.
+// readerGone reports whether the only failure in err is that the reader of our output has exited. A closed pipe neither fails
+// a command nor hides an error that is joined to it.
 func readerGone(err error) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return !slices.ContainsFunc(joined.Unwrap(), func(part error) bool { return !readerGone(part) })
+	}
 	var write *fs.PathError
 	return errors.As(err, &write) && write.Op == "write" && (write.Path == os.Stdout.Name() || write.Path == os.Stderr.Name()) &&
 		(errors.Is(write.Err, syscall.EPIPE) || errors.Is(write.Err, syscall.EIO))
+}
+
+// ignoreClosedPipe drops a write error that only means that the reader has exited, so that the command still reaches its verdict.
+func ignoreClosedPipe(err error) error {
+	if readerGone(err) {
+		return nil
+	}
+	return err
 }
 
 // named fills in what an operation that ended early did not come to say.
@@ -219,10 +233,22 @@ func named(c *cobra.Command, run report.Run) report.Run {
 	}
 	for _, name := range []string{"environment", "to-environment"} {
 		if f := c.Flags().Lookup(name); f != nil && run.Environment == "" {
-			run.Environment = f.Value.String()
+			run.Environment = singleValue(f.Value)
 		}
 	}
 	return run
+}
+
+// singleValue returns the value of a flag, or "" if a repeatable flag was not given exactly once.
+func singleValue(value pflag.Value) string {
+	list, repeatable := value.(pflag.SliceValue)
+	switch {
+	case !repeatable:
+		return value.String()
+	case len(list.GetSlice()) == 1:
+		return list.GetSlice()[0]
+	}
+	return ""
 }
 
 // printRun prints the report for programs, where they ask for it. What failed is among its problems.
@@ -232,7 +258,9 @@ func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) er
 	}
 	run = named(c, run)
 	if err != nil {
-		run.Result = report.RunFailed
+		if run.Result != report.RunDrifted { // drift exits with 1, but is a result of its own
+			run.Result = report.RunFailed
+		}
 		run.Problems = append(slices.Clone(run.Problems), report.Problems(err)...)
 	}
 	if o.output == "yaml" {
@@ -240,10 +268,7 @@ func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) er
 	} else {
 		err = report.WriteJSON(report.InertJSON(o.io.Out), run)
 	}
-	if err != nil && !readerGone(err) {
-		return err
-	}
-	return nil
+	return ignoreClosedPipe(err)
 }
 
 // heartbeat is how often a driver that says nothing is reported to be still running.

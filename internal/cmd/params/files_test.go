@@ -130,9 +130,4 @@ func TestNamesAreDeclaredOnce(t *testing.T) {
 		}
 		outputs[out.Name] = true
 	}
-	for _, names := range params.Undeclared {
-		if outputs[names[0]] || !outputs[names[1]] {
-			t.Errorf("the older name %v does not stand for one output", names)
-		}
-	}
 }

@@ -1,7 +1,7 @@
 package params
 
 // Outputs are the outputs that action.yml declares, in its order. The keys of chapter F, 8.4, with underscores, are written as
-// well, and so are the older names in Undeclared.
+// well.
 var Outputs = []Output{
 	{"result", "How the step ended, the worst of its operations. One of unchanged, clean, planned, published, proposed, stale, held, waiting, drifted, failed."},
 	{"reconciled", "\"true\" when the step moved a branch, ran a driver that changed something or deleted a Unit, else \"false\"; also when it failed in the end."},
@@ -11,6 +11,9 @@ var Outputs = []Output{
 	{"waiting-units", "JSON list of the Units that wait."},
 	{"failed-units", "JSON list of the Units that failed."},
 	{"drifted-units", "JSON list of the Units that have drifted."},
+	{"waiting", "Alias of waiting-units."},
+	{"failed", "Alias of failed-units."},
+	{"drifted", "Alias of drifted-units."},
 	{"drivers-ran", "JSON list of the Units whose driver ran, in order."},
 	{"change-revision", "Commit that was published or proposed."},
 	{"target-ref", "Desired branch that the change is for."},
@@ -27,6 +30,3 @@ var Outputs = []Output{
 	{"json", "From status and get, the answer as JSON on one line, up to 900 kB."},
 	{"comment-url", "From plan, the address of the comment on the pull request; empty when there is none."},
 }
-
-// Undeclared are older names of outputs, and the names that they are written as well under: the old one first.
-var Undeclared = [][2]string{{"waiting", "waiting-units"}, {"failed", "failed-units"}, {"drifted", "drifted-units"}}

@@ -31,11 +31,13 @@ const (
 	// Status and Get only read.
 	Status Operation = "status"
 	Get    Operation = "get"
+	// Validate checks the documents of the checkout.
+	Validate Operation = "validate"
 )
 
 // Operations are all of them, in the order in which they are told.
 var Operations = []Operation{Prepare, Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Comment, CheckCandidate,
-	LiftHold, Delete, Recover, Status, Get}
+	LiftHold, Delete, Recover, Status, Get, Validate}
 
 // Operations that share inputs.
 var (
@@ -57,6 +59,8 @@ type Input struct {
 	// Strict marks what narrows, selects or forbids something: an operation that does not use it would do more than was asked
 	// for, or something else, so it is an error there.
 	Strict bool
+	// IgnoredBy lists operations that only warn about a Strict input, because released workflows pass it to them.
+	IgnoredBy []Operation
 	// Flag is the flag's name where it is not the input's, "-" where the command line has none.
 	Flag string
 	// Text says what it is, in action.yml and the docs; Help says it in the help of commands, "" leaves that to each command.
@@ -77,6 +81,12 @@ func (i Input) FlagName() string {
 // UsedBy tells whether one of the operations looks at the input.
 func (i Input) UsedBy(operations []Operation) bool {
 	return slices.ContainsFunc(operations, func(op Operation) bool { return slices.Contains(i.Users, op) })
+}
+
+// RefusedBy reports whether setting the input is an error in a step with these operations.
+func (i Input) RefusedBy(operations []Operation) bool {
+	return i.Strict && !i.UsedBy(operations) &&
+		!slices.ContainsFunc(operations, func(op Operation) bool { return slices.Contains(i.IgnoredBy, op) })
 }
 
 // An Output is an output of the Action.
