@@ -1,0 +1,72 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// reconcile runs the driver for effect. It does not publish: the evidence is returned with the result, and the driver's
+// error for what it says of the effect.
+func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, driver.Result, error) {
+	var evidence driver.Result
+	var failure error
+	result := w.reportCall(ctx, t, report.Apply, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+		reconciler, ok := d.(driver.Reconciler)
+		if !ok {
+			return account{}, fmt.Errorf("reconcile: %w", driver.ErrUnsupported)
+		}
+		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
+			failure = missing
+			return account{}, failure
+		}
+		evidence, failure = reconciler.Reconcile(ctx, u)
+		return account{evidence.Changes, evidence.Text, evidence.Warnings}, failure
+	})
+	if result.Outcome == "" {
+		result.Outcome = report.Applied
+	}
+	return result, evidence, failure
+}
+
+// Apply runs a Unit's driver and publishes its Receipt.
+func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
+	e := w.executor
+	held, result, ok := e.Lock(ctx, w.scope, &t, false)
+	if !ok {
+		e.Emit(report.UnitFinished{Result: result})
+		return result
+	}
+	if result, ok := w.restamp(driver.WithHeld(ctx, held.file), t); ok {
+		e.unlockAfter(ctx, w.scope, held, t, nil, &result)
+		if result.Outcome == report.Failed {
+			e.Emit(report.UnitFinished{Result: result})
+		}
+		return result
+	}
+	result, evidence, effect := w.reconcile(driver.WithHeld(ctx, held.file), t)
+	t.driverEnded()
+	if result.Outcome == report.Applied {
+		rec, err := e.publishReceipt(ctx, w.scope, t, evidence)
+		if err != nil {
+			result.Outcome = report.Failed
+			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
+			var conflict *ConflictError
+			if errors.As(err, &conflict) {
+				result.Err = conflict.Error()
+			}
+		} else {
+			result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.path, rec.revision
+			if rec.moved {
+				result.State = report.Ready
+				result.Reason += "; its desired document changed while the driver ran, so it will run again"
+			}
+		}
+	}
+	e.unlockAfter(ctx, w.scope, held, t, effect, &result)
+	e.Emit(report.UnitFinished{Result: result})
+	return result
+}

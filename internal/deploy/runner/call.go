@@ -1,0 +1,129 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// account is what a driver says of its work, for reports.
+type account struct {
+	changes  driver.Changes
+	text     string
+	warnings []string
+}
+
+// reportCall prepares the Unit's directories, calls the driver through call, and removes the directories again. It is the one way
+// by which what a driver says comes in: no text of it passes without the Masker.
+func (w *Session) reportCall(ctx context.Context, t Task, action report.Action,
+	call func(context.Context, driver.Driver, driver.Unit) (account, error)) report.UnitResult {
+	e := w.executor
+	start := e.Now()
+	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: action, Reason: t.Reason,
+		Producers: t.Unit.Producers()}
+	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
+	var said account
+	err := w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
+		u.Tool = func(name string) { result.Tool = name }
+		said, err = call(ctx, d, u)
+		return err
+	})
+	result.Duration = e.Now().Sub(start)
+	result.Changes, result.PlanText, result.Warnings = said.changes, said.text, said.warnings
+	if err != nil {
+		result.Outcome, result.Err = report.Failed, err.Error()
+	}
+	return report.MaskedResult(result, e.Masker.String)
+}
+
+func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
+	call func(context.Context, driver.Driver, driver.Unit) error) (err error) {
+	e := w.executor
+	d := e.Drivers[t.Unit.Kind]
+	if d == nil {
+		return fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
+	}
+	kind, _ := resource.UnitKindOf(t.Unit.Kind)
+	src := t.Unit.Source()
+	if src != nil && src.DriverVersion != 0 && src.DriverVersion != int64(kind.DriverVersion) {
+		return fmt.Errorf("the desired Unit was made for version %d of driver %s, but this program has version %d; apply the Unit again", src.DriverVersion, kind.Driver, kind.DriverVersion)
+	}
+	temp, err := e.tempDir("unit-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: t.Unit.Name, Line: line}) }}
+	defer log.flush()
+	u := driver.Unit{
+		Environment: w.scope.Environment, Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name,
+		Kind: t.Unit.Kind, UID: t.Unit.Metadata.UID,
+		Spec: t.Unit.Spec, DesiredRevision: t.DesiredRevision, TempDir: temp, ReportDir: t.ReportDir,
+		KeepDir: e.keepDir(w.scope, t), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
+	}
+	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
+	u.Payload, u.Published = t.Payload, t.Published
+	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
+	if t.Receipt != nil {
+		u.Previous = t.Receipt.Result
+		u.Earlier = func(ctx context.Context) map[string]*document.Node { return w.earlierBuild(ctx, t) }
+	}
+	if action != report.Verify && src != nil {
+		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t.Unit.Name, action, c, src) }
+		if t.Receipt != nil && action != report.Destroy {
+			u.MovedFrom = func(ctx context.Context) string { return w.movedFrom(ctx, t) }
+		}
+	}
+	if t.Unit.Metadata.Deletion != nil {
+		u.DeletionGeneration = t.Unit.Metadata.Deletion.Generation
+	}
+	if src != nil {
+		dir, cleanup, err := w.checkout(ctx, t.Unit.Kind, src)
+		if err != nil {
+			return fmt.Errorf("check out its source: %w", err)
+		}
+		defer func() { _ = cleanup() }() // the run's directory is removed as a whole in the end
+		u.SourceDir = dir
+		u.Beside = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
+		u.Unlike = func() []string {
+			index, err := w.checkouts.Index(ctx, src.Revision)
+			if err != nil {
+				return nil // it was read for the checkout
+			}
+			return index.Unlike()
+		}
+	}
+	if action == report.Apply || action == report.Destroy {
+		if err := w.noteEffect(t, &u); err != nil {
+			return fmt.Errorf("write down what is about to run: %w", err)
+		}
+	}
+	return call(ctx, d, u)
+}
+
+// sameAt tells whether a commit of the desired ref has the Unit as it is. The ref may have moved on since the driver was started.
+func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string) (bool, error) {
+	store, ref := w.executor.store, w.scope.Refs.Desired
+	heads, err := store.Fetch(ctx, ref)
+	if err != nil || heads[ref] == nil {
+		return false, err
+	}
+	if ours, err := store.IsAncestor(ctx, revision, heads[ref].Revision()); err != nil || !ours {
+		return false, nil // a commit that is not known here is not of the ref
+	}
+	then, err := store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return false, err
+	}
+	return then.BlobID(u.Path) == u.Blob, nil
+}
+
+// trees are what files for people are written into only without following links; see outfile.
+func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }

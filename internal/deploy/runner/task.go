@@ -1,0 +1,53 @@
+package runner
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Task is one driver call on one desired Unit.
+type Task struct {
+	Unit *observed.Unit
+	// DesiredRevision is the commit of the desired ref that holds the Unit.
+	DesiredRevision string
+	Receipt         *observed.Receipt // the last one, nil for none
+	ReportDir       string
+	Reason          string
+	Reapply         bool   // run although the Receipt is current
+	Rebuild         bool   // build anew what is there already
+	Accept          bool   // a result that differs from the recorded one takes its place
+	Contended       bool   // other runs work on the same Units: look before the lease is asked for
+	lease           string // token of the effect lease that is held, "" without
+	// Equal is what to do when the document says the same as the one that Receipt is about; "" is for a document that does not.
+	Equal EqualInputs
+	// Mended is the Unit of a teardown with a newer source, for when its own fails; nil for none.
+	Mended *observed.Unit
+	// Ended is called when the driver has ended and only its evidence is still to be published; nil for nobody to tell.
+	Ended func()
+	// Recorded are the artifacts that the last Receipt describes, when it is about this very document.
+	Recorded map[string]*document.Node
+	// Payload and Published are those of driver.Unit.
+	Payload, Published map[string][]byte
+	// Earlier are the artifacts that the last Receipt describes, whatever document it is about.
+	Earlier map[string]*document.Node
+	// Images are those that the document pins.
+	Images []observed.ImagePin
+	// Evidence is that of a teardown which is done already, nil for none.
+	Evidence *resource.TeardownEvidence
+}
+
+// controller is what the last Receipt says of the run that wrote it, nil without one.
+func (t Task) controller() *document.Node {
+	if t.Receipt == nil {
+		return nil
+	}
+	return t.Receipt.Controller
+}
+
+// driverEnded tells that no driver of the task runs any more.
+func (t Task) driverEnded() {
+	if t.Ended != nil {
+		t.Ended()
+	}
+}
