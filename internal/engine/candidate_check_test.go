@@ -20,8 +20,8 @@ func TestRollbackIsBuiltAgainOnALostRace(t *testing.T) {
 	f.publish(units("two", "two"))
 	_, p := f.open(t, "")
 	winner := f.publish(units("two", "three")) // after the planes were read
-	publication, err := f.publishChange(t.Context(), p, func() (*publish.Change, error) {
-		b, err := f.rollbacks().Prepare(t.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
+	publication, err := f.apply.PublishChange(t.Context(), p, func() (*publish.Change, error) {
+		b, err := f.restore.Rollbacks.Prepare(t.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
 		if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,10 @@ package engine
 
 import (
 	"context"
+	"maps"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -21,7 +24,7 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 		return
 	}
 	if run.DesiredRef == "" {
-		now := e.newRun(run.Operation, p)
+		now := operation.NewRun(run.Operation, p)
 		run.DesiredRef, run.DesiredBefore, run.DesiredRevision = now.DesiredRef, now.DesiredBefore, now.DesiredRevision
 		run.ObservedRef, run.ObservedBefore, run.ObservedRevision = now.ObservedRef, now.ObservedBefore, now.ObservedRevision
 	}
@@ -29,7 +32,7 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	if err != nil {
 		return
 	}
-	for _, name := range sortedKeys(held) {
+	for _, name := range slices.Sorted(maps.Keys(held)) {
 		run.Leases = append(run.Leases, held[name].Report)
 	}
 }

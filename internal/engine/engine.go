@@ -21,12 +21,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // Config is what the composition root gives the engine.
@@ -85,8 +96,7 @@ type Engine struct {
 	environments *environment.Repository
 	// surveys read sources of Units.
 	surveys *ownership.Surveys
-	// intake takes in what is to be applied.
-	intake *builder.Reader
+
 	// effects calls the drivers.
 	effects *runner.Executor
 	// changes publishes what operations make of desired refs.
@@ -99,12 +109,18 @@ type Engine struct {
 	worktree *gitstate.Worktree
 	// warned are the warnings that were told so far.
 	warned warned
+
+	report    operation.Reporter
+	apply     *apply.Service
+	promote   *promote.Service
+	gate      *gate.Service
+	plan      *plan.Service
+	converge  *converge.Service
+	reconcile *reconcile.Service
+	remove    *remove.Service
+	restore   *restore.Service
+	recovery  *recovery.Service
 }
-
-// A UsageError is a mistake in how an operation was called: exit code 2.
-type UsageError struct{ Message string }
-
-func (e *UsageError) Error() string { return e.Message }
 
 // Open prepares the engine: it finds the repository and opens the private object store.
 func Open(ctx context.Context, c Config) (*Engine, error) {
@@ -152,9 +168,9 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
-	e.intake = &builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Effects: e.effects,
+	e.wire(&builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Effects: e.effects,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
-		Commit: c.Controller.Revision}
+		Commit: c.Controller.Revision})
 	for _, w := range c.Warnings {
 		e.emit(w)
 	}
@@ -225,7 +241,9 @@ func (e *Engine) reportDirectory(dir string) string {
 	return filepath.Join(e.Directory, dir)
 }
 
-// openSession prepares the driver calls of one operation in an environment.
-func (e *Engine) openSession(s *environment.Scope) (*runner.Session, error) {
-	return e.effects.NewSession(s, ownership.NewGuard(e.surveys, s))
+// tellLostPin tells of a source commit that cannot be pinned.
+func (e *Engine) tellLostPin(pin pins.Pin) {
+	e.emit(report.Problem{Severity: report.Warning,
+		Message: fmt.Sprintf("the source commit %s that %s names is neither on the remote nor in this clone, so it cannot be kept", pin.Revision, pin.Name),
+		Fix:     "push it to a branch again, or apply the template at a commit that is there"})
 }

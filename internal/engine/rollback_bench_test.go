@@ -51,7 +51,7 @@ func BenchmarkRollbackProof(b *testing.B) {
 	b.ResetTimer()
 	for b.Loop() {
 		_, p := f.open(b, "")
-		if _, err := f.rollbacks().Prepare(b.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r"}); err != nil {
+		if _, err := f.restore.Rollbacks.Prepare(b.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r"}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -209,7 +209,7 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 	if !errors.As(err, &leased) {
 		t.Fatalf("got %v, want a LeasedError", err)
 	}
-	if got := sortedKeys(leased.Reasons); !slices.Equal(got, []string{"lone"}) {
+	if got := slices.Sorted(maps.Keys(leased.Reasons)); !slices.Equal(got, []string{"lone"}) {
 		t.Errorf("the leased Units are %v, want lone", got)
 	}
 	lease(gitstate.Edit{Delete: true})

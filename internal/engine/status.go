@@ -2,10 +2,12 @@ package engine
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,18 +26,18 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 		return Outcome{}, err
 	}
 	if r.DesiredRevision != "" {
-		if err := e.selectDesired(ctx, p, r.DesiredRevision); err != nil {
+		if err := p.SelectDesired(ctx, r.DesiredRevision); err != nil {
 			return Outcome{}, err
 		}
 	}
 	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(r.Units, ", ")})
-	e.emitRefs(p)
+	e.report.Refs(p)
 	if r.Strict {
 		if err := observed.CheckSchemas(p.State.Desired, p.State.Observed); err != nil {
 			return Outcome{}, err
 		}
 	}
-	run := e.newRun("status", p)
+	run := operation.NewRun("status", p)
 	if run.Units, err = e.reader().Status(ctx, p, r.Units, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
@@ -47,8 +49,8 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 		return Outcome{}, err
 	}
 	e.reader().ReportUnauthored(run.Units)
-	e.tellOutdated(p.State, run.Units)
-	e.tellRecordedChain(ctx, p, &run)
+	e.report.OutdatedImages(p.State, run.Units)
+	e.gate.ReportChain(ctx, p, &run)
 	run.Duration = e.Now().Sub(start)
 	e.emit(report.RunFinished{Run: run})
 	if invalid := inspect.InvalidUnits(run.Units); len(invalid) > 0 {
@@ -85,8 +87,8 @@ func (e *Engine) ResolveDesired(ctx context.Context, t Target, revision string) 
 		return Outcome{}, &environment.MissingRefError{Ref: ref}
 	}
 	if revision != "" {
-		if head, err = e.resolveIn(ctx, ref, head, revision); err != nil {
-			return Outcome{}, err
+		if head, err = e.store.ResolveIn(ctx, head, revision); err != nil {
+			return Outcome{}, fmt.Errorf("%s: %w", ref, err)
 		}
 	}
 	return Outcome{Revision: head}, nil

@@ -2,6 +2,7 @@ package environment
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -151,4 +152,20 @@ type treeWithout struct {
 // Files implements observed.Tree.
 func (t treeWithout) Files(prefix string) []gitstate.File {
 	return slices.DeleteFunc(slices.Clone(t.Tree.Files(prefix)), func(f gitstate.File) bool { return t.paths[f.Path] })
+}
+
+// SelectDesired moves the view to a commit in the history of the desired branch. An empty revision keeps the head.
+func (v *View) SelectDesired(ctx context.Context, revision string) error {
+	if err := v.RequireDesired(); err != nil || revision == "" {
+		return err
+	}
+	full, err := v.repository.Store.ResolveIn(ctx, v.Desired.Revision(), revision)
+	if err != nil {
+		return fmt.Errorf("%s: %w", v.Refs.Desired, err)
+	}
+	chosen, err := v.repository.Store.SourceSnapshot(ctx, full)
+	if err != nil {
+		return err
+	}
+	return v.SetDesired(chosen)
 }

@@ -1,0 +1,194 @@
+// Package apply turns documents into desired state and publishes it. Every operation that changes a desired branch on the
+// user's request publishes through this package. It never runs a driver.
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Service builds and publishes desired state.
+type Service struct {
+	Environments *environment.Repository
+	Builder      *builder.Reader
+	Publisher    *publish.Publisher
+	Runner       *runner.Executor
+	Inspect      *inspect.Reader
+	Confirm      operation.Confirmer
+	Report       operation.Reporter
+}
+
+// A Request selects the documents to apply.
+type Request = builder.Request
+
+// Apply builds the desired state from the given documents and publishes it (chapter B).
+func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	if err := CheckGateCovers(r.GateCovers); err != nil {
+		return operation.Outcome{}, err
+	}
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := s.CheckGate("apply"); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "apply", Environment: r.Environment})
+	a, view, err := svc.ReadWithView(ctx, s, func() (*Applier, error) { return svc.Open(ctx, s, r) })
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	a.Approve = a.approveMarks
+	svc.Report.Refs(view)
+	run := operation.NewRun("apply", view)
+	run.SourceRevision = a.Documents.Revision
+	candidate, publication, err := a.Apply(ctx, view)
+	if stale := StaleText(err); stale != "" {
+		return svc.StaleOutcome(run, start, stale), nil
+	}
+	if held := (*HeldError)(nil); errors.As(err, &held) {
+		return svc.HeldOutcome(run, start, held), nil
+	}
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if !r.Dry {
+		svc.Tidy(ctx, view)
+	}
+	a.ReportOlder(&run)
+	run.Result = report.RunUnchanged
+	if publication.Revision != "" {
+		run.Result = publication.Result()
+	}
+	run.DesiredRevision = view.Desired.Revision()
+	if run.Units, err = a.Results(view, candidate); err != nil {
+		return operation.Outcome{}, err
+	}
+	MarkProposed(run.Units, candidate, publication)
+	svc.Inspect.ReportInvalid(run.Units)
+	svc.ReportLineage(ctx, &run, view.Desired)
+	run.Duration = svc.Report.Now().Sub(start)
+	err = Unstorable(&run, candidate)
+	svc.Report.Emit(report.RunFinished{Run: run})
+	return operation.Outcome{Run: run, Publication: publication}, err
+}
+
+// Unstorable fails a run in which Units read what no desired document can hold; what the run did for the others stands.
+func Unstorable(run *report.Run, c *desired.Candidate) error {
+	var units []string
+	for _, d := range c.Decisions {
+		if d.Fault != nil {
+			units = append(units, d.Unit)
+		}
+	}
+	if len(units) == 0 {
+		return nil
+	}
+	run.Result = report.RunFailed
+	return &operation.DriverError{Units: units}
+}
+
+func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
+	if err := svc.Environments.Store.MayPush(); err != nil { // a plan as well, since it shows what a converge would do
+		return nil, err
+	}
+	in, err := svc.ReadDocuments(ctx, s, r)
+	if err != nil {
+		return nil, err
+	}
+	a := svc.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
+	a.TellUncommitted(ctx)
+	return a, nil
+}
+
+// New is the applier of documents that were read.
+func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
+	return &Applier{svc: svc, Intake: *svc.Builder.New(s, r, in, p.Promoting), purpose: p, Reported: map[string]string{}}
+}
+
+// ReadDocuments reads the documents of a request.
+func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r Request) (*builder.Documents, error) {
+	in, err := svc.Builder.Read(ctx, s, r)
+	var selection *authored.SelectionError
+	switch {
+	case errors.As(err, &selection):
+		return nil, &operation.UsageError{Message: selection.Message}
+	case errors.Is(err, builder.ErrNoDocuments):
+		return nil, &operation.UsageError{Message: err.Error()}
+	case err == nil && in.Empty() && r.Partition == "":
+		svc.Report.NothingToDo(s, "apply")
+	}
+	return in, err
+}
+
+// StacksOnly makes the applier of progress without documents. It is nil where no Stack is alive.
+func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
+	in, err := svc.Builder.Durable(s, view, r)
+	if in == nil || err != nil {
+		return nil, err
+	}
+	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
+	purpose.Message = "Advance durable Stack projections in " + s.Environment
+	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
+		document.TextOrNull(view.Observed.Revision()))
+	return &Applier{svc: svc, Intake: *in, purpose: purpose, Reported: map[string]string{}}, nil
+}
+
+// ReadWithView reads the documents of a request and, at the same time, the environment's refs. Faults of the documents are told
+// before those of the refs.
+func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
+	read func() (*Applier, error)) (a *Applier, view *environment.View, err error) {
+	reading, stop := context.WithCancel(ctx)
+	defer stop()
+	var group errgroup.Group
+	group.Go(func() (err error) {
+		view, err = svc.Environments.Read(reading, s)
+		return err
+	})
+	if a, err = read(); err != nil {
+		stop() // a fault of the documents does not wait for a remote that is slow, or not there
+	}
+	if refsErr := group.Wait(); err == nil {
+		err = refsErr
+	}
+	return a, view, err
+}
+
+// Tidy looks, at the end of a run that may publish, after the pins of the environment's source commits (chapter E 9). What was
+// published stands without it, so a failure is only told; the next run tries again.
+func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
+	if ctx.Err() != nil || view == nil {
+		return
+	}
+	if err := svc.Publisher.Tidy(ctx, view); err != nil {
+		svc.Report.Emit(report.Note{Word: "WARN", Text: "candidates that are over were not removed: " + err.Error()})
+	}
+	if err := svc.Environments.TidyPins(ctx, view); err != nil {
+		svc.Report.Emit(report.Note{Word: "WARN", Text: fmt.Sprintf("the pins of the source commits of %s are not tidied up, which the next run tries again: %s", view.Environment, err)})
+	}
+}
+
+// ReportLineage puts the lineage into a run and into the log.
+func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
+	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
+	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
+		svc.Report.Emit(report.Note{Word: "LINEAGE", Text: fmt.Sprint(run.Lineage)})
+	}
+}

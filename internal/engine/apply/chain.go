@@ -1,0 +1,241 @@
+package apply
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Behind a change gate Units that read from others come to their documents one after the other, and by default each step is a pull
+// request. With gate-covers: chain the first one approves them all: the candidate records (resource.Approval) which documents it is
+// made of and with which evidence, and what follows from them is published as the values become known.
+//
+// Nothing is believed of that record. Before a run goes on it finds the commit that brought the record to the desired branch, makes
+// the proposal once more from the same documents and the same evidence, and compares: what somebody changed in the pull request, or
+// wrote by hand, is no approval. Then it checks of each Unit that nobody has changed it since.
+
+// The values of Request.GateCovers.
+const (
+	CoversStep  = "step"
+	CoversChain = "chain"
+)
+
+// GateCoverings are the words for GateCovers.
+func GateCoverings() []string { return []string{CoversStep, CoversChain} }
+
+// CheckGateCovers refuses an unknown word.
+func CheckGateCovers(word string) error {
+	if word == "" || slices.Contains(GateCoverings(), word) {
+		return nil
+	}
+	return &operation.UsageError{Message: fmt.Sprintf("--gate-covers is %q; use %s or %s", word, CoversStep, CoversChain)}
+}
+
+// An Chain is a change on its way that one merge approved as a whole.
+type Chain struct {
+	Approval *resource.Approval
+	// Blob is the record's.
+	Blob string
+	// Merge is the commit that brought it to the desired branch, and before the one that it was merged into, nil for none.
+	Merge, Before *gitstate.Snapshot
+	// Refused tells that the desired branch takes no direct push, so that what follows is proposed with its proof, once a run.
+	Refused bool
+	// Over tells that all of it is published, or that the rest needs an approval of its own.
+	Over bool
+}
+
+// An UncoveredError tells that what comes next is not what was approved.
+type UncoveredError struct{ why string }
+
+func (e *UncoveredError) Error() string { return e.why }
+
+// Uncovered formats an UncoveredError.
+func Uncovered(format string, arguments ...any) error {
+	return &UncoveredError{fmt.Sprintf(format, arguments...)}
+}
+
+// recordApproval puts into a candidate what its merge approves, or takes out what an earlier one did.
+func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) error {
+	current := view.Desired.BlobID(resource.ApprovalPath)
+	waits := slices.ContainsFunc(c.Decisions, func(d desired.Decision) bool { return d.Reason != "" && d.Disposition != desired.Untouched })
+	switch {
+	case waits && a.Chain != nil:
+		return nil // it is carried as it is
+	case waits && view.Gated() && a.Request.GateCovers == CoversChain && a.Documents.Revision != "":
+		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
+			Partition: a.Request.Partition, Levels: a.levels(c)}
+		if len(a.Request.Files) > 0 {
+			approval.Files = slices.Sorted(slices.Values(a.Documents.Files()))
+		}
+		data, err := approval.Encode()
+		if err == nil {
+			c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
+		}
+		return err
+	case current != "" && !a.Durable:
+		c.Remove(resource.ApprovalPath)
+	}
+	return nil
+}
+
+// levels are the Units that a candidate changes, and below them those that get new values in consequence, as far as one reads from the
+// other.
+func (a *Applier) levels(c *desired.Candidate) [][]string {
+	at := map[string]int{}
+	for _, name := range c.ChangedUnits() {
+		at[name] = 1
+	}
+	for _, d := range c.Decisions {
+		if d.Reason != "" && d.Disposition != desired.Untouched {
+			at[d.Unit] = 2
+		}
+	}
+	var levels [][]string
+	for _, name := range schedule.New(a.Documents.Producers).Order() {
+		for _, producer := range a.Documents.Producers[name] {
+			if above := at[producer]; above > 0 && at[name] != 1 {
+				at[name] = max(at[name], above+1)
+			}
+		}
+		if at[name] == 0 {
+			continue
+		}
+		for len(levels) < at[name] {
+			levels = append(levels, nil)
+		}
+		levels[at[name]-1] = append(levels[at[name]-1], name)
+	}
+	for _, name := range c.ChangedUnits() { // those that go are among no documents
+		if !a.Documents.Given[name] {
+			if len(levels) == 0 {
+				levels = append(levels, nil)
+			}
+			levels[0] = append(levels[0], name)
+		}
+	}
+	for _, level := range levels {
+		slices.Sort(level)
+	}
+	return slices.DeleteFunc(levels, func(level []string) bool { return len(level) == 0 })
+}
+
+// CheckCovered refuses a candidate that changes what somebody has changed since the approval: of each Unit the document is still that
+// of the merge, or what the same documents came to, so that only values from references differ.
+func (a *Applier) CheckCovered(view *environment.View, c *desired.Candidate) error {
+	if a.Chain == nil {
+		return nil
+	}
+	if view.Desired.BlobID(resource.ApprovalPath) != a.Chain.Blob {
+		return Uncovered("another change was merged meanwhile")
+	}
+	merge := a.Chain.Merge
+	for _, path := range resource.Representations(resource.PromotionStem) {
+		if merge.BlobID(path) != view.Desired.BlobID(path) {
+			return Uncovered("another promotion was recorded meanwhile")
+		}
+	}
+	for _, name := range c.ChangedUnits() {
+		var then string
+		for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+			then += merge.BlobID(path)
+		}
+		now, next := view.State.Unit(name), c.Unit(name)
+		d, given := c.Decision(name)
+		switch {
+		case now != nil && now.Blob == then, now == nil && (then == "" || wasMarked(merge, name)):
+		case !given || d.Disposition == desired.Marked || now == nil || next == nil || !sameButReferences(d.Declaration, now.Unit, next):
+			return Uncovered("%s was changed since the merge of %s", name, report.Abbreviate(merge.Revision()))
+		}
+	}
+	return nil
+}
+
+// wasMarked tells whether a Unit was marked for deletion at a commit.
+func wasMarked(at *gitstate.Snapshot, name string) bool {
+	state, err := observed.Load(observed.Plane{Revision: at.Revision(), Tree: at}, observed.Plane{Tree: gitstate.EmptySnapshot()}, nil)
+	if err != nil {
+		return false
+	}
+	u := state.Unit(name)
+	return u != nil && u.Metadata.Deletion != nil
+}
+
+// sameButReferences tells whether two desired documents of one authored Unit differ in nothing but what its references gave.
+func sameButReferences(d *desired.Declaration, a, b *resource.Unit) bool {
+	if d == nil || a.Kind != b.Kind || a.Metadata.UID != b.Metadata.UID {
+		return false
+	}
+	bare := func(u *resource.Unit) *document.Node {
+		return u.Spec.Without("resolvedInputs").Without("materialization")
+	}
+	if d.Unit == nil {
+		return document.Equal(bare(a), bare(b))
+	}
+	return equalBeside(d.Unit.Spec, bare(a), bare(b))
+}
+
+// equalBeside compares two values where the authored one holds no reference.
+func equalBeside(written, a, b *document.Node) bool {
+	if reference, err := expression.Parse("", written); err == nil && reference != nil {
+		return true
+	}
+	switch {
+	case written == nil || a == nil || b == nil || a.Kind != b.Kind || a.Kind != written.Kind:
+		return document.Equal(a, b)
+	case a.Kind == document.Map:
+		if len(a.Fields()) != len(b.Fields()) {
+			return false
+		}
+		return !slices.ContainsFunc(a.Fields(), func(f document.Field) bool {
+			return !b.Has(f.Key) || !equalBeside(written.Get(f.Key), f.Value, b.Get(f.Key))
+		})
+	case a.Kind == document.List && len(a.Items()) == len(b.Items()) && len(a.Items()) == len(written.Items()):
+		for i := range a.Items() {
+			if !equalBeside(written.Items()[i], a.Items()[i], b.Items()[i]) {
+				return false
+			}
+		}
+		return true
+	}
+	return document.Equal(a, b)
+}
+
+// LevelText is how far a change is with some Units: "level 2 of 5".
+func (c *Chain) LevelText(units []string) string {
+	return fmt.Sprintf("level %d of %d", max(c.Approval.LevelOf(units), 1), len(c.Approval.Levels))
+}
+
+// Progress says of a change that is on its way how far it is, by the Units that still wait.
+func (c *Chain) Progress(blocks resource.TransitionBlocks) string {
+	done := len(c.Approval.Levels)
+	var waits []string
+	for _, name := range blocks.Units() {
+		if level := c.Approval.LevelOf([]string{name}); level > 0 {
+			done, waits = min(done, level-1), append(waits, name)
+		}
+	}
+	follow := "without another review"
+	if c.Refused {
+		follow = "as pull requests with the proof of their approval"
+	}
+	return fmt.Sprintf("%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
+		done, len(c.Approval.Levels), report.Abbreviate(c.Merge.Revision()), wording.List(waits), follow)
+}
+
+// protected tells whether a direct push was refused by the branch's protection.
+func protected(err error) bool {
+	var push *gitstate.PushError
+	return errors.As(err, &push) && (push.Kind == gitstate.Protected || push.Kind == gitstate.HookDeclined || push.Kind == gitstate.Denied)
+}

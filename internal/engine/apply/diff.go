@@ -1,0 +1,94 @@
+package apply
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// ProposedUnits compares a candidate with the state that it is built on, Unit by Unit, and adds what waits.
+func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.ProposedUnit {
+	units := publish.Units(base, c.Edits())
+	at := map[string]int{}
+	for i, u := range units {
+		at[u.Unit] = i
+	}
+	for _, d := range c.Decisions {
+		i, changed := at[d.Unit]
+		if !changed {
+			i = -1
+		}
+		waits := d.Reason != "" && d.Disposition != desired.Untouched
+		switch {
+		case i < 0 && !waits:
+			continue
+		case i < 0:
+			units = append(units, report.ProposedUnit{Unit: d.Unit, Change: "waits", Reason: waitReason(d)})
+		case waits:
+			units[i].Reason = waitReason(d)
+		default:
+			units[i].Reason = strings.Join(d.Causes, ", ")
+		}
+		if i >= 0 && d.Disposition == desired.Marked {
+			units[i].Change = "marked for deletion"
+		}
+	}
+	slices.SortFunc(units, func(a, b report.ProposedUnit) int { return strings.Compare(a.Unit, b.Unit) })
+	return units
+}
+
+// PlannedBlob is the fingerprint of evidence that is only foretold: no Git blob has this id.
+const PlannedBlob = "0000000000000000000000000000000000000000"
+
+// DraftDiff shows how what the author wrote of a Unit whose values are not all known differs from what is desired.
+func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text string, changed bool) {
+	current := view.State.Unit(d.Unit)
+	encode := func(u *resource.Unit, spec *document.Node) []byte {
+		plain := *u
+		plain.Spec = strippedSpec(spec)
+		data, err := plain.Encode(a.Scope.Project.WriteFormat)
+		if err != nil {
+			return nil
+		}
+		return data
+	}
+	path := resource.UnitPath(d.Unit, a.Scope.Project.WriteFormat)
+	from, old := "/dev/null", []byte(nil)
+	like := &resource.Unit{}
+	if current != nil {
+		like, from, old = current.Unit, current.Path, encode(current.Unit, current.Spec)
+	} else if d.Declaration != nil {
+		like.Kind, like.Metadata.Name = d.Declaration.Kind(), d.Declaration.LocalName()
+	}
+	return DocumentDiff(from, old, path, encode(like, d.Draft))
+}
+
+// strippedSpec is a spec without what gitopsctr adds to what an author writes.
+func strippedSpec(spec *document.Node) *document.Node {
+	spec = spec.Without("resolvedInputs").Without("materialization")
+	if source := spec.Get("source"); !source.IsNull() {
+		spec = spec.With("source", source.Without("revision").Without("inputHash").Without("driverVersion"))
+	}
+	return spec
+}
+
+// DocumentDiff compares two documents; changed is false when they are the same.
+func DocumentDiff(oldName string, old []byte, newName string, next []byte) (text string, changed bool) {
+	out := diff.Diff(oldName, old, newName, next)
+	if len(out) == 0 {
+		return "", false
+	}
+	_, body, _ := strings.Cut(string(out), "\n") // the first line repeats the two names as a command
+	const unknown = "(known after apply)"
+	body = strings.NewReplacer("'"+PlannedBlob+"'", unknown, `"`+PlannedBlob+`"`, unknown, PlannedBlob, unknown).Replace(body)
+	return body, true
+}

@@ -1,0 +1,122 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Purpose is why an applier changes the desired state: what its commits say, and what identifies its candidates
+// (chapter F, 2.3). Apply and promote build and publish alike; they differ in this.
+type Purpose struct {
+	Operation string
+	Message   string
+	Context   *document.Node
+	// Review makes the title and the text of a candidate's pull request; nil is that of an apply.
+	Review func(view *environment.View, c *desired.Candidate) (title string, text report.Proposal)
+	// Promoting is the promotion that is made, and promotion the file that records it; nil but for promote.
+	Promoting *builder.Promoting
+	Promotion *desired.File
+	// PromotionPath is where promotion lies.
+	PromotionPath string
+}
+
+// record puts the Promotion document into a candidate, in place of an earlier one in whatever format (3.5). A promotion that
+// would begin an environment without any resource begins nothing (3.1 step 12).
+func (u Purpose) record(c *desired.Candidate, base string) {
+	if u.Promotion == nil {
+		return
+	}
+	if base == "" && !holdsResources(c) {
+		c.Clear()
+		return
+	}
+	for _, path := range resource.Representations(resource.PromotionStem) {
+		c.Remove(path)
+	}
+	c.Put(u.PromotionPath, *u.Promotion)
+}
+
+func holdsResources(c *desired.Candidate) bool {
+	for path := range c.Files {
+		for _, collection := range []string{resource.UnitsPath, resource.StacksPath, resource.StackTemplatesPath} {
+			if strings.HasPrefix(path, collection+"/") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// MarkProposed says of the Units that a candidate changes that they wait for its merge.
+func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Publication) {
+	if c == nil || p.CandidateRef == "" {
+		return
+	}
+	changed := c.ChangedUnits()
+	for i := range units {
+		if _, waits := slices.BinarySearch(changed, units[i].Unit); waits { // they are sorted
+			units[i].Reason = fmt.Sprintf("its new desired state waits for the merge of %s into %s", p.CandidateRef, p.TargetRef)
+		}
+	}
+}
+
+// DocumentsPurpose is that of apply, and of converge with documents.
+func DocumentsPurpose(environment string, in *builder.Documents, partition string) Purpose {
+	return Purpose{
+		Operation: "apply",
+		Message:   "Apply desired resources to " + environment,
+		Context: document.NewMap(
+			document.NewField("partition", document.TextOrNull(partition)),
+			document.NewField("sourceRevision", document.TextOrNull(in.Revision))),
+	}
+}
+
+// change is the change that a candidate of this applier makes.
+func (a *Applier) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
+	out := &publish.Change{Operation: a.purpose.Operation, Context: a.purpose.Context, Edits: c.Edits(), Units: c.ChangedUnits()}
+	if !view.Gated() || a.PassesGate() {
+		out.Message = a.message(out.Units)
+		return out, nil
+	}
+	out.Message = a.proposal(out.Units).String()
+	review := a.review
+	if a.purpose.Review != nil {
+		review = a.purpose.Review
+	}
+	title, text := review(view, c)
+	if err := a.tellCoverage(ctx, view, c, &text); err != nil {
+		return nil, err
+	}
+	out.Review = &forge.PullRequest{Title: title, Body: report.ProposalBody(text)}
+	return out, nil
+}
+
+// message is what a commit of this applier says on the desired branch itself, where it changes some Units.
+func (a *Applier) message(units []string) string {
+	m := a.proposal(units)
+	if a.Promoting == nil {
+		m.Source, m.Newest = a.Documents.Revision, a.Older.Newest
+	}
+	return m.String()
+}
+
+// proposal is what a commit says that other implementations may have to know again: it has no trailer of ours, unless it goes
+// back on purpose.
+func (a *Applier) proposal(units []string) publish.Message {
+	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Older.Than, OlderWhy: a.Older.Why}
+	if a.Chain != nil {
+		m.Approved, m.Level = a.Chain.Merge.Revision(), a.Chain.LevelText(units)
+	}
+	return m
+}

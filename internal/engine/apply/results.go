@@ -1,0 +1,97 @@
+package apply
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Results are the Units of an apply as a report shows them: what the planes say after it, and what the candidate decided.
+func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
+	out, err := inspect.Results(view.State, workset.Names(view.State, a.Documents.Declarations))
+	if err != nil {
+		return nil, err
+	}
+	for i := range out {
+		d, ok := c.Decision(out[i].Unit)
+		if !ok {
+			continue
+		}
+		out[i].Position = position(d)
+		if d.Declaration != nil && out[i].Kind == "" {
+			out[i].Kind = d.Declaration.Kind()
+		}
+		if d.Reason != "" && d.Disposition != desired.Untouched {
+			out[i].Reason = waitReason(d)
+		}
+		if d.Fault != nil {
+			out[i].Outcome, out[i].Err = report.Failed, d.Fault.Error()
+		}
+		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
+			out[i].Producers = slices.Clone(a.Documents.Producers[out[i].Unit])
+		}
+	}
+	return out, nil
+}
+
+// position is the place in the authored document that a person has to look at: the first waiting reference, or the name.
+func position(d desired.Decision) report.Position {
+	if d.Declaration == nil {
+		return report.Position{}
+	}
+	p := report.Position{File: d.Declaration.File, Line: 1}
+	if n := d.Declaration.Node; n != nil && n.Line > 0 {
+		p.Line, p.Column = int(n.Line), int(n.Column)
+	}
+	if len(d.Waits) > 0 {
+		w := d.Waits[0].Reference
+		p.Pointer = "/spec" + w.At
+		if w.Node != nil && w.Node.Line > 0 {
+			p.Line, p.Column = int(w.Node.Line), int(w.Node.Column)
+		}
+	}
+	return p
+}
+
+// waitReason says for each waiting reference what is missing, where the reference stands, and what is known of the cause.
+func waitReason(d desired.Decision) string {
+	if len(d.Waits) == 0 {
+		return d.Reason
+	}
+	parts := make([]string, len(d.Waits))
+	for i, w := range d.Waits {
+		parts[i] = fmt.Sprintf("%s (/spec%s, %s)", w.Error(), w.Reference.At, w.Reference)
+		if n := w.Reference.Node; n != nil && n.Line > 0 && d.Declaration != nil {
+			parts[i] += fmt.Sprintf(" at %s:%d", d.Declaration.File, n.Line)
+		}
+		if w.Hint != "" {
+			parts[i] += ": " + w.Hint
+		}
+	}
+	return strings.Join(parts, "; ")
+}
+
+// describeEdits says in one line what a candidate changes, for a dry run.
+func describeEdits(c *desired.Candidate) string {
+	var parts []string
+	for _, d := range c.Decisions {
+		switch {
+		case d.Disposition == desired.Marked:
+			parts = append(parts, d.Unit+" (marked for deletion)")
+		case d.Changed && len(d.Causes) > 0:
+			parts = append(parts, fmt.Sprintf("%s (%s)", d.Unit, strings.Join(d.Causes, ", ")))
+		case d.Changed:
+			parts = append(parts, d.Unit)
+		}
+	}
+	if len(parts) == 0 {
+		return "records beside the Units"
+	}
+	return strings.Join(parts, "; ")
+}

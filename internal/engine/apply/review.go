@@ -1,0 +1,114 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// PassesGate tells whether people have approved what this applier publishes, and the branch takes it directly.
+func (a *Applier) PassesGate() bool { return a.Chain != nil && !a.Chain.Refused }
+
+// tellCoverage has a pull request show the whole change that its merge approves; or, where it is a part of one that was approved
+// already, the proof of that.
+func (a *Applier) tellCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
+	if a.Chain != nil {
+		a.tellProof(c, text)
+		return nil
+	}
+	if !slices.ContainsFunc(c.Edits(), func(e gitstate.Edit) bool { return e.Path == resource.ApprovalPath && !e.Delete }) {
+		return nil
+	}
+	levels := a.levels(c)
+	if len(levels) < 2 {
+		return nil
+	}
+	drafts, err := a.drafted(ctx, view)
+	if err != nil {
+		return err
+	}
+	at := map[string]int{}
+	for i, u := range text.Units {
+		at[u.Unit] = i
+	}
+	for i, level := range levels {
+		for _, name := range level {
+			if _, shown := at[name]; !shown {
+				at[name] = len(text.Units)
+				text.Units = append(text.Units,
+					report.ProposedUnit{Unit: name, Change: "follows", Reason: "it reads values that will be new"})
+			}
+			u := &text.Units[at[name]]
+			u.Level = i + 1
+			if d, ok := drafts.Decision(name); ok && d.Draft != nil && i > 0 {
+				u.Diff, _ = a.DraftDiff(view, &d)
+			}
+		}
+	}
+	slices.SortStableFunc(text.Units, func(a, b report.ProposedUnit) int { return a.Level - b.Level })
+	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. The converge after the merge publishes each level without another review when the values that it waits for are there, "+
+		"as long as nothing else differs from these documents. No driver has run for this proposal.", len(levels))
+	return nil
+}
+
+// tellProof says by what a candidate is approved already.
+func (a *Applier) tellProof(c *desired.Candidate, text *report.Proposal) {
+	on := a.Chain
+	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is made of the same documents, and differs from what was approved only by values that were not known then: "+
+		"gitopsctr made the approved proposal again and compared it. The branch takes no direct push, so it has to be merged, by a rule or by hand.", on.LevelText(c.ChangedUnits()))
+	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
+	text.Next = "The converge after the merge goes on with the next level. As a required check, gitopsctr check-candidate proves all this again."
+}
+
+// drafted is the candidate with what the authors wrote of the Units that wait.
+func (a *Applier) drafted(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
+	copied := *a
+	copied.Assume(nothingAssumed{})
+	copied.Built = nil
+	return copied.Candidate(ctx, view)
+}
+
+// nothingAssumed implements desired.Assumed: no value stands in for one that is not known.
+type nothingAssumed struct{}
+
+// Receipt implements desired.Assumed.
+func (nothingAssumed) Receipt(string) (expression.Evidence, bool) {
+	return expression.Evidence{}, false
+}
+
+// Artifact implements desired.Assumed.
+func (nothingAssumed) Artifact(*expression.Reference) (expression.Evidence, bool) {
+	return expression.Evidence{}, false
+}
+
+// review is the text of the pull request that applies documents.
+func (a *Applier) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
+	source := a.Documents.Revision
+	if source == "" {
+		source = "none: documents of a worktree, or what Stacks come to"
+	}
+	next := fmt.Sprintf("Merging this is the deployment decision. %s has to be reconciled after the merge: run converge for it. No driver has run for this proposal.", a.Scope.Environment)
+	var waiting []string
+	for _, d := range c.Waiting() {
+		if d.Disposition != desired.Untouched {
+			waiting = append(waiting, d.Unit)
+		}
+	}
+	if len(waiting) > 0 {
+		next += fmt.Sprintf(" What %s read is known only after that; their change is proposed then.", wording.List(waiting))
+	}
+	return a.purpose.Message, report.Proposal{
+		Lead:  fmt.Sprintf("This changes what is desired of %s to what its documents say.", a.Scope.Environment),
+		Facts: []report.Fact{{Name: "Source revision", Value: source}, {Name: "Built on", Value: view.Desired.Revision()}},
+		Units: ProposedUnits(view.Desired, c),
+		Next:  next,
+	}
+}

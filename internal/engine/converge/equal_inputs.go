@@ -1,0 +1,71 @@
+package converge
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Unit's document names the evidence that its values came from, so that it changes whenever a producer ran, also when all values are
+// the same. By default its driver runs then. A Project with deep chains may have that cut short.
+
+// checkEqualInputs refuses an unknown word.
+func checkEqualInputs(word runner.EqualInputs) error {
+	switch word {
+	case "", runner.RunEqual, runner.PlanEqual, runner.CarryEqual:
+		return nil
+	}
+	return &operation.UsageError{Message: fmt.Sprintf("--equal-inputs is %q; use run, plan or carry", word)}
+}
+
+// equalInputs is what to do about a Unit that is to run: EqualInputs of the request if its document says the same as the one that its
+// Receipt is about. Units with artifacts always run, since an artifact names the document that it was made for.
+func (c *convergence) equalInputs(ctx context.Context, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
+	kind, known := resource.UnitKindOf(u.Kind)
+	if c.request.EqualInputs == "" || c.request.EqualInputs == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
+		return runner.RunEqual
+	}
+	before := c.svc.documentOf(ctx, u.Name, receipt)
+	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
+		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+		return runner.RunEqual
+	}
+	return c.request.EqualInputs
+}
+
+// documentOf is the very desired document that a Receipt is about, nil when it cannot be had.
+func (svc *Service) documentOf(ctx context.Context, name string, receipt *observed.Receipt) *resource.Unit {
+	if receipt.DesiredRevision == "" {
+		return nil
+	}
+	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, receipt.DesiredRevision)
+	if err != nil {
+		return nil
+	}
+	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+		if snapshot.BlobID(path) != receipt.UnitBlob {
+			continue
+		}
+		if data, err := snapshot.ReadFile(path); err == nil {
+			if u, err := resource.DecodeUnit(path, data); err == nil {
+				return u
+			}
+		}
+	}
+	return nil
+}
+
+// tellRestamped tells in one line which Units did not have to run.
+func (c *convergence) tellRestamped() {
+	if n := len(c.restamped); n > 0 {
+		c.svc.Report.Emit(report.Note{Word: "SAME",
+			Text: fmt.Sprintf("%s re-stamped, as the values are the same: %s", wording.Count(n, "Unit"), wording.List(c.restamped))})
+	}
+}

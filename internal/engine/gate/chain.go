@@ -1,0 +1,165 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// OpenChain is the change that is on its way on a desired branch, nil when there is none; an *uncoveredError says why what is
+// recorded there is no approval.
+func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
+	c, err := svc.recordedChain(ctx, view)
+	if c == nil || err != nil {
+		return nil, err
+	}
+	if c.Before == nil {
+		return nil, apply.Uncovered("%s was not merged into %s", resource.ApprovalPath, view.Refs.Desired)
+	}
+	if err := svc.proveChain(ctx, s, view, c); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// recordedChain is the change that a desired branch records as approved, nil when it records none. Nothing is proven of it.
+func (svc *Service) recordedChain(ctx context.Context, view *environment.View) (*apply.Chain, error) {
+	blob := view.Desired.BlobID(resource.ApprovalPath)
+	if blob == "" {
+		return nil, nil
+	}
+	data, err := view.Desired.ReadFile(resource.ApprovalPath)
+	if err != nil {
+		return nil, err
+	}
+	approval, err := resource.DecodeApproval(resource.ApprovalPath, data)
+	if err != nil {
+		return nil, apply.Uncovered("%s", err)
+	}
+	c := &apply.Chain{Approval: approval, Blob: blob}
+	c.Merge, c.Before, err = svc.broughtBy(ctx, view.Desired, resource.ApprovalPath, blob)
+	return c, err
+}
+
+// ReportChain tells how far an approved change is.
+func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run *report.Run) {
+	c, err := svc.recordedChain(ctx, view)
+	if c == nil || err != nil {
+		return // the run that carries it on tells what is wrong with it
+	}
+	text := c.Progress(view.State.Blocks)
+	run.Problems = append(run.Problems, report.Problem{Severity: report.Notice, Message: text})
+	svc.Report.Emit(report.Note{Word: "CHAIN", Text: text})
+}
+
+// broughtBy finds the commit on a branch itself, not on what was merged into it, since which a file is as it is now, and the one
+// before; before is nil when the branch began with it.
+func (svc *Service) broughtBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
+	next := head.Revision()
+	err = svc.Environments.Store.History(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
+		if at.Revision() != next {
+			return true, nil
+		}
+		if at.BlobID(file) != blob {
+			before = at
+			return false, nil
+		}
+		since = at
+		if len(at.Parents()) == 0 {
+			return false, nil
+		}
+		next = at.Parents()[0]
+		return true, nil
+	})
+	return since, before, err
+}
+
+// proveChain makes the proposal once more that brought the record, and compares.
+func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
+	heads, err := svc.Environments.Store.Heads(ctx, "")
+	if err != nil {
+		return err
+	}
+	branch := svc.Environments.Store.DefaultBranch()
+	if heads[branch] == "" {
+		return apply.Uncovered("the remote does not say which branch has the Project's documents")
+	}
+	// A commit on any other branch may be anybody's.
+	accepted, err := svc.Environments.Store.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
+	if err != nil || !accepted {
+		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose documents it is made of, is not on %s",
+			report.Abbreviate(c.Approval.SourceRevision), branch))
+	}
+	evidence := gitstate.EmptySnapshot()
+	if revision := c.Approval.ObservedRevision; revision != "" {
+		recorded := view.Observed.Revision() != ""
+		if recorded {
+			recorded, err = svc.Environments.Store.IsAncestor(ctx, revision, view.Observed.Revision())
+		}
+		if err != nil || !recorded {
+			return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose evidence it is made with, is not on %s",
+				report.Abbreviate(revision), view.Refs.Observed))
+		}
+		if evidence, err = svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+			return err
+		}
+	}
+	then, err := svc.Environments.ReadAt(s, c.Before, evidence)
+	if err != nil {
+		return err
+	}
+	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval}
+	for _, u := range publish.Units(c.Before, editsBetween(c.Before, c.Merge)) {
+		r.changed = append(r.changed, u.Unit)
+	}
+	for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {
+		if made, err := attempt(ctx); err != nil || made != "" {
+			return err
+		}
+	}
+	fault := &CandidateContentError{Head: c.Merge.Revision(), Base: c.Before.Revision(), Paths: r.nearest, Why: r.why}
+	return apply.Uncovered("what was merged with %s is not what was proposed%s", report.Abbreviate(c.Merge.Revision()), fault.difference())
+}
+
+// ChainApplier applies the documents that were approved.
+func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain) (*apply.Applier, error) {
+	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
+	if err != nil {
+		return nil, err
+	}
+	tree := authored.Follow(snapshot).Of(svc.Environments.Work.Home())
+	project, err := environment.LoadProject(tree)
+	if err != nil {
+		return nil, err
+	}
+	then, err := environment.OpenAt(tree, project, s.Environment) // references may read from it, too
+	if err != nil {
+		return nil, err
+	}
+	scope := *s
+	scope.Project, scope.Configuration = then.Project, then.Configuration
+	a, err := svc.Apply.Open(ctx, &scope, svc.approvedRequest(s.Target, c.Approval))
+	if err != nil {
+		return nil, err
+	}
+	a.Chain = c
+	return a, nil
+}
+
+// approvedRequest is the request for the documents of an approval.
+func (svc *Service) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
+	r := apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
+		Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
+	for _, file := range approval.Files {
+		r.Files = append(r.Files, filepath.Join(svc.Environments.Store.Root(), filepath.FromSlash(file)))
+	}
+	return r
+}

@@ -1,0 +1,247 @@
+// Package gate verifies the candidates of a change gate. It trusts no branch name, commit message or approval record: it replays
+// the operation that proposed a candidate and compares the trees. It publishes nothing.
+package gate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Service verifies candidates and approvals.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Promote      *promote.Service
+	Rollbacks    rollback.Maker
+	Report       operation.Reporter
+}
+
+// A CandidateCheck asks whether what a pull request or a merge queue is about to merge is exactly one candidate
+// (chapter F, 5.6).
+type CandidateCheck struct {
+	// Head and Base are the revisions of the event.
+	Head, Base string
+	// HeadRef and BaseRef are the short branch names, "" when they are not known.
+	HeadRef, BaseRef string
+}
+
+// A CandidateContentError tells that what is about to be merged is not what an operation proposes: somebody changed it, or what
+// it was made of is not known.
+type CandidateContentError struct {
+	Head, Base string
+	// Paths are the files that differ from the likeliest proposal, empty when there is none to compare with.
+	Paths []string
+	// Why says what stood in the way of making it again.
+	Why []string
+}
+
+func (e *CandidateContentError) Error() string {
+	return fmt.Sprintf("the content of %s is not what apply, promote, rollback, delete, recover-opaque-unit or resolve-opaque-unit make on %s: it was changed since it was proposed, or what it was made of "+
+		"(documents in no commit of the source branch, other evidence) cannot be told%s; propose it again from a commit of the source branch, and close this one",
+		report.Abbreviate(e.Head), report.Abbreviate(e.Base), e.difference())
+}
+
+// difference says in which files the content differs, and why it could not be made again, as far as that is known.
+func (e *CandidateContentError) difference() (text string) {
+	if len(e.Paths) > 0 {
+		text = "; it differs in " + strings.Join(e.Paths, ", ")
+	}
+	if len(e.Why) > 0 {
+		text += fmt.Sprintf(" (%s)", strings.Join(e.Why, "; "))
+	}
+	return text
+}
+
+var objectID = regexp.MustCompile(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
+
+// CheckCandidate checks that the checked-out commit brings exactly one candidate onto the base, which is the accepted state: it
+// stands directly on it, alone or by a merge that changes nothing; it can be read; and its content is what the operation makes
+// that it was proposed by. For that the operation is done again, from what the candidate and the remote record: names of
+// branches and subjects of commits prove nothing. What cannot be made again fails.
+func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error {
+	for name, revision := range map[string]string{"head": c.Head, "base": c.Base} {
+		if !objectID.MatchString(revision) {
+			return &operation.UsageError{Message: fmt.Sprintf("the %s revision must be a full commit id, not %q", name, revision)}
+		}
+	}
+	c.Head, c.Base = strings.ToLower(c.Head), strings.ToLower(c.Base)
+	checkedOut, err := svc.Environments.Store.Resolve(ctx, "HEAD")
+	if err != nil {
+		return err
+	}
+	if checkedOut != c.Head {
+		return fmt.Errorf("the checked-out commit is %s, and the candidate is %s: check out the head of the pull request (with: ref: its head.sha), not the merge that the forge makes of it",
+			report.Abbreviate(checkedOut), report.Abbreviate(c.Head))
+	}
+	head, err := svc.Environments.Store.SourceSnapshot(ctx, c.Head)
+	if err != nil {
+		return err
+	}
+	if err := CheckParent(ctx, svc.Environments.Store, head, c.Base); err != nil {
+		return err
+	}
+	base, err := svc.Environments.Store.SourceSnapshot(ctx, c.Base)
+	if err != nil {
+		return err
+	}
+	state, err := observed.Load(observed.Plane{Ref: cmp.Or(c.HeadRef, report.Abbreviate(c.Head)), Revision: c.Head,
+		Tree: head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, nil)
+	if err == nil {
+		err = state.CheckGraph()
+	}
+	if err != nil {
+		return fmt.Errorf("the candidate cannot be read: %w", err)
+	}
+	made, err := svc.replay(ctx, head, base, c)
+	if err != nil {
+		return err
+	}
+	svc.Report.Emit(report.Note{Word: "CANDIDATE", Text: fmt.Sprintf("%s stands directly on %s and is %s", report.Abbreviate(c.Head),
+		report.Abbreviate(c.Base), made)})
+	return nil
+}
+
+// environmentOf finds the environment whose accepted state the base is, and reads its configuration from the remote's default
+// branch: the checkout is the candidate's, which has none.
+func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*environment.Scope, map[string]string, error) {
+	heads, err := svc.Environments.Store.Heads(ctx, "")
+	if err != nil {
+		return nil, nil, err
+	}
+	branch := svc.Environments.Store.DefaultBranch()
+	if heads[branch] == "" {
+		return nil, nil, fmt.Errorf("the remote does not say which branch has the Project's documents: set its default branch (HEAD)")
+	}
+	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, heads[branch])
+	if err != nil {
+		return nil, nil, err
+	}
+	tree := authored.Follow(snapshot).Of(svc.Environments.Work.Home())
+	p, err := environment.LoadProject(tree)
+	if err != nil {
+		return nil, nil, fmt.Errorf("the branch %s: %w", branch, err)
+	}
+	names, err := environment.Names(tree, p)
+	if err != nil {
+		return nil, nil, err
+	}
+	var known []string
+	for _, name := range names {
+		s, err := environment.OpenAt(tree, p, name)
+		if err != nil {
+			continue // of no use here; validate tells its faults
+		}
+		known = append(known, s.Refs.Desired)
+		switch {
+		case c.BaseRef != "" && s.Refs.Desired != c.BaseRef, c.BaseRef == "" && heads[s.Refs.Desired] != c.Base:
+		case heads[s.Refs.Desired] != c.Base:
+			return nil, nil, fmt.Errorf("%s is at %s now, and the candidate is for %s: propose it again on the new state and close this one",
+				s.Refs.Desired, report.Abbreviate(heads[s.Refs.Desired]), report.Abbreviate(c.Base))
+		default:
+			return s, heads, nil
+		}
+	}
+	what := c.BaseRef
+	if what == "" {
+		what = "the base " + report.Abbreviate(c.Base)
+	}
+	return nil, nil, fmt.Errorf("%s is the accepted state of no environment that %s configures; their desired branches are %s; propose it again on their present heads", what, branch, wording.OrNone(known))
+}
+
+// candidateBranches are the branches that may hold the candidate: the pull request's own and those of the candidate's commit; for a
+// queue's commit, the environment's candidates. Their names, and the messages of the commits, are hints of what it was made of.
+func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
+	heads map[string]string, c CandidateCheck) (refs, messages []string) {
+	commits := []string{head.Revision()}
+	messages = []string{head.Message()}
+	if parents := head.Parents(); len(parents) == 2 {
+		commits = append(commits, parents[1])
+		if merged, err := svc.Environments.Store.SourceSnapshot(ctx, parents[1]); err == nil {
+			messages = append(messages, merged.Message())
+		}
+	}
+	const id = "000000000000"
+	prefix := ""
+	if ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{}, "apply", id); err == nil {
+		prefix, _, _ = strings.Cut(ref, id)
+	}
+	for ref, at := range heads {
+		if ref == c.HeadRef || slices.Contains(commits, at) || c.HeadRef == "" && prefix != "" && strings.HasPrefix(ref, prefix) {
+			refs = append(refs, ref)
+		}
+	}
+	slices.Sort(refs)
+	return refs, messages
+}
+
+// CheckParent checks that a commit is one step from the base: one commit directly on it, as a candidate is, and as a queue's squash
+// or rebase of one is; or the merge of such a commit, with its content.
+func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, base string) error {
+	parents := head.Parents()
+	if len(parents) == 2 && parents[0] == base {
+		merged, err := store.SourceSnapshot(ctx, parents[1])
+		if err != nil {
+			return err
+		}
+		if merged.TreeID() != head.TreeID() {
+			return fmt.Errorf("%s merges %s into the accepted state %s, and its content is not that commit's (%s): nobody has reviewed the two together; propose it again on the new state",
+				report.Abbreviate(head.Revision()), report.Abbreviate(merged.Revision()), report.Abbreviate(base),
+				strings.Join(publish.Differing(head, merged), ", "))
+		}
+		head, parents = merged, merged.Parents()
+	}
+	switch {
+	case len(parents) != 1:
+		return fmt.Errorf("the candidate %s has %d parents, and a candidate is one commit on the accepted state: propose it again", report.Abbreviate(head.Revision()), len(parents))
+	case parents[0] != base:
+		return fmt.Errorf("the candidate %s was made on %s, and the accepted state is %s now: propose it again on the new state and close this one",
+			report.Abbreviate(head.Revision()), report.Abbreviate(parents[0]), report.Abbreviate(base))
+	}
+	return nil
+}
+
+// EnvironmentBehind tells whose desired branch a branch is, and the commit with its configuration; "" when it is nobody's. The
+// configuration is that of the remote's default branch: the checkout of such a pull request has none.
+func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
+	heads, err := svc.Environments.Store.Heads(ctx, "")
+	if err != nil || heads[svc.Environments.Store.DefaultBranch()] == "" || branch == svc.Environments.Store.DefaultBranch() {
+		return "", "", err
+	}
+	revision = heads[svc.Environments.Store.DefaultBranch()]
+	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return "", "", err
+	}
+	tree := authored.Follow(snapshot).Of(svc.Environments.Work.Home())
+	p, err := environment.LoadProject(tree)
+	if err != nil {
+		return "", "", nil //nolint:nilerr // without a Project there no branch is a desired one
+	}
+	names, err := environment.Names(tree, p)
+	if err != nil {
+		return "", "", nil //nolint:nilerr // as above
+	}
+	for _, name := range names {
+		if s, err := environment.OpenAt(tree, p, name); err == nil && s.Refs.Desired == branch {
+			return name, revision, nil
+		}
+	}
+	return "", "", nil
+}

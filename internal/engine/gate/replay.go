@@ -1,0 +1,306 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A replay is the attempt to make a candidate again: each operation that could have proposed it is done on the candidate's base,
+// and its tree is compared.
+type replay struct {
+	svc   *Service
+	scope *environment.Scope
+	view  *environment.View // at the base
+	head  *gitstate.Snapshot
+	// changed are the Units whose documents the candidate changes.
+	changed []string
+	// refs are branches of the candidate, messages its commit's and those branches' messages: hints only.
+	refs, messages []string
+	heads          map[string]string
+	// nearest are the files that the likeliest attempt has otherwise; nil before one was made.
+	nearest []string
+	why     []string
+	// approval is what the candidate records of the documents that it is made of; nil when it records nothing.
+	approval *resource.Approval
+}
+
+// replay returns in words what the candidate is, or a *CandidateContentError.
+func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c CandidateCheck) (string, error) {
+	s, heads, err := svc.environmentOf(ctx, c)
+	if err != nil {
+		return "", err
+	}
+	fetched, err := svc.Environments.Store.Fetch(ctx, s.Refs.Observed)
+	if err != nil {
+		return "", err
+	}
+	approval, seen, err := svc.recordedEvidence(ctx, head, base, fetched[s.Refs.Observed])
+	if err != nil {
+		return "", err
+	}
+	view, err := svc.Environments.ReadAt(s, base, seen)
+	if err != nil {
+		return "", err
+	}
+	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval}
+	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
+	for _, u := range publish.Units(base, editsBetween(base, head)) {
+		r.changed = append(r.changed, u.Unit)
+	}
+	for _, attempt := range []func(context.Context) (string, error){r.followUp, r.promotion, r.deletion, r.opaque,
+		r.progress, r.rollback, r.apply} {
+		if made, err := attempt(ctx); err != nil || made != "" {
+			return made, err
+		}
+	}
+	return "", &CandidateContentError{Head: head.Revision(), Base: base.Revision(), Paths: r.nearest, Why: r.why}
+}
+
+// recordedEvidence is what a candidate records of its approval, and the evidence that it was made with; without a record of its own it is
+// the present one.
+func (svc *Service) recordedEvidence(ctx context.Context, head, base,
+	present *gitstate.Snapshot) (*resource.Approval, *gitstate.Snapshot, error) {
+	blob := head.BlobID(resource.ApprovalPath)
+	if blob == "" || blob == base.BlobID(resource.ApprovalPath) {
+		return nil, present, nil
+	}
+	data, err := head.ReadFile(resource.ApprovalPath)
+	if err != nil {
+		return nil, nil, err
+	}
+	approval, err := resource.DecodeApproval(resource.ApprovalPath, data)
+	if err != nil || approval.ObservedRevision == "" {
+		return approval, nil, err
+	}
+	if present == nil {
+		return nil, nil, fmt.Errorf("the candidate is made with the evidence of %s, and the observed branch does not exist; propose it again", report.Abbreviate(approval.ObservedRevision))
+	}
+	if known, err := svc.Environments.Store.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
+		return nil, nil, cmp.Or(err, fmt.Errorf("the candidate is made with the evidence of %s, which is not on the observed branch; propose it again", report.Abbreviate(approval.ObservedRevision)))
+	}
+	seen, err := svc.Environments.Store.SourceSnapshot(ctx, approval.ObservedRevision)
+	return approval, seen, err
+}
+
+// followUp tries the next level of a change that was approved as a whole.
+func (r *replay) followUp(ctx context.Context) (string, error) {
+	if r.approval != nil {
+		return "", nil
+	}
+	on, err := r.svc.OpenChain(ctx, r.scope, r.view)
+	if on == nil && err == nil {
+		return "", nil
+	}
+	var a *apply.Applier
+	if err == nil {
+		a, err = r.svc.ChainApplier(ctx, r.scope, on)
+	}
+	if err != nil {
+		return "", r.missed(ctx, "what follows from an approved change", err)
+	}
+	for _, finishes := range []bool{true, false} {
+		a.FinishesDeletions = finishes
+		candidate, err := a.Candidate(ctx, r.view)
+		if err == nil {
+			err = a.CheckCovered(r.view, candidate)
+		}
+		if err != nil {
+			return "", r.missed(ctx, "what follows from an approved change", err)
+		}
+		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
+			return fmt.Sprintf("%s of the change that was approved by the merge of %s",
+				on.LevelText(candidate.ChangedUnits()), report.Abbreviate(on.Merge.Revision())), err
+		}
+	}
+	return "", nil
+}
+
+// editsBetween are the edits that make one tree of another.
+func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
+	var edits []gitstate.Edit
+	for _, f := range next.Files("") {
+		if blob, ok := old.Blob(f.Path); !ok || blob != f.Blob {
+			data, err := next.ReadFile(f.Path)
+			if err == nil {
+				edits = append(edits, gitstate.Edit{Path: f.Path, Content: data})
+			}
+		}
+	}
+	for _, f := range old.Files("") {
+		if _, ok := next.Blob(f.Path); !ok {
+			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
+		}
+	}
+	return edits
+}
+
+// gives tells whether some edits of the base make the candidate's content, and remembers the nearest miss.
+func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
+	tree, err := r.svc.Environments.Store.BuildTree(r.view.Desired, edits)
+	if err != nil {
+		return false, err
+	}
+	made, err := r.svc.Environments.Store.Commit(ctx, tree, nil, "compared") // for its tree; it is never published
+	if err != nil {
+		return false, err
+	}
+	if made.TreeID() == r.head.TreeID() {
+		return true, nil
+	}
+	if paths := publish.Differing(r.head, made); r.nearest == nil || len(paths) < len(r.nearest) {
+		r.nearest = paths
+	}
+	return false, nil
+}
+
+// missed notes why an attempt could not be made, when what names it. That is no fault of the check unless the run was cancelled.
+func (r *replay) missed(ctx context.Context, what string, err error) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if fetch := (*gitstate.FetchError)(nil); errors.As(err, &fetch) {
+		return err
+	}
+	if text := what + ": " + err.Error(); what != "" && len(r.why) < 3 && !slices.Contains(r.why, text) {
+		r.why = append(r.why, text)
+	}
+	return nil
+}
+
+// builds tries to build the candidate from documents of a commit: all of the environment's, or those of the Units that change;
+// as they are, and as one partition.
+func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
+	svc := r.svc
+	all, err := svc.Apply.ReadDocuments(ctx, s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision})
+	if err != nil {
+		return false, r.missed(ctx, "", err)
+	}
+	roots := r.changedRoots(all, s)
+	files := func(wanted func(name, partition string) bool) []string {
+		out := slices.Clone(roots)
+		for _, d := range all.Units {
+			partition := ""
+			if u := r.view.State.Unit(d.Name()); u != nil {
+				partition = u.Metadata.Partition()
+			}
+			if wanted(d.Name(), partition) {
+				out = append(out, filepath.Join(svc.Environments.Store.Root(), filepath.FromSlash(d.File)))
+			}
+		}
+		return out
+	}
+	attempts := []apply.Request{
+		{Authored: true},
+		{Files: files(func(name, _ string) bool { return slices.Contains(r.changed, name) })},
+	}
+	for _, partition := range r.partitions() {
+		attempts = append(attempts, apply.Request{Authored: true, Partition: partition}, apply.Request{Partition: partition,
+			Files: files(func(name, of string) bool { return of == partition || slices.Contains(r.changed, name) })})
+	}
+	if r.approval != nil {
+		attempts = []apply.Request{svc.approvedRequest(s.Target, r.approval)}
+	}
+	for _, request := range attempts {
+		if !request.Authored && len(request.Files) == 0 && request.Partition == "" {
+			continue
+		}
+		request.Target, request.SourceRevision = s.Target, revision
+		in, err := svc.Apply.ReadDocuments(ctx, s, request)
+		if err != nil {
+			if err := r.missed(ctx, "", err); err != nil {
+				return false, err
+			}
+			continue
+		}
+		for _, finishes := range []bool{false, true} {
+			a := svc.Apply.New(s, request, in, p)
+			a.FinishesDeletions, a.Proposed = finishes, r.acquired()
+			candidate, err := a.Candidate(ctx, r.view)
+			if err != nil {
+				if err := r.missed(ctx, "", err); err != nil {
+					return false, err
+				}
+				continue
+			}
+			if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
+				return ok, err
+			}
+			if !slices.ContainsFunc(r.view.State.Names(),
+				func(name string) bool { return r.view.State.Unit(name).Metadata.Deletion != nil }) {
+				break // the other way makes no difference
+			}
+		}
+	}
+	return false, nil
+}
+
+// changedRoots are the files of the Stacks and StackTemplates that the candidate changes, where the source has them.
+func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []string {
+	changes := func(collection, name string) bool {
+		for _, path := range resource.Representations(collection + "/" + name) {
+			was, _ := r.view.Desired.Blob(path)
+			if is, _ := r.head.Blob(path); is != was {
+				return true
+			}
+		}
+		return false
+	}
+	var out []string
+	add := func(file string) {
+		out = append(out, filepath.Join(r.svc.Environments.Store.Root(), filepath.FromSlash(file)))
+	}
+	for _, st := range in.Stacks {
+		if changes(resource.StacksPath, st.Name) {
+			add(st.File)
+		}
+	}
+	given := map[string]bool{}
+	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {
+		templates, err := authored.Documents(in.Source, dir)
+		if err != nil {
+			return out
+		}
+		for _, file := range templates {
+			if name, _ := authored.Stem(path.Base(file)); !given[name] && changes(resource.StackTemplatesPath, name) {
+				given[name] = true
+				add(file)
+			}
+		}
+	}
+	return out
+}
+
+// partitions are those of the Units that change, before or after, sorted.
+func (r *replay) partitions() []string {
+	var out []string
+	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
+		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	for _, name := range r.changed {
+		if u := r.view.State.Unit(name); u != nil {
+			out = append(out, r.view.State.PartitionOf(u))
+		}
+		if err != nil {
+			continue
+		}
+		if u := after.Unit(name); u != nil {
+			out = append(out, after.PartitionOf(u))
+		}
+	}
+	slices.Sort(out)
+	return slices.DeleteFunc(slices.Compact(out), func(p string) bool { return p == "" })
+}

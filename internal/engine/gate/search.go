@@ -1,0 +1,195 @@
+package gate
+
+import (
+	"context"
+	"regexp"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+const (
+	// maxRevisions is how many commits of the source branch are tried; the id in a candidate's branch finds one among idRevisions.
+	maxRevisions, idRevisions = 20, 1000
+	// maxTargets is how many earlier states a rollback is looked for in.
+	maxTargets = 200
+)
+
+var candidateIDs = regexp.MustCompile(`(?:^|[^0-9a-f])([0-9a-f]{12})(?:$|[^0-9a-f])`)
+
+// apply tries apply, and converge with documents, from the commits that they may have read.
+func (r *replay) apply(ctx context.Context) (string, error) {
+	revisions, err := r.revisions(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, revision := range revisions {
+		snapshot, err := r.svc.Environments.Store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			if err := r.missed(ctx, "", err); err != nil {
+				return "", err
+			}
+			continue
+		}
+		tree := authored.Follow(snapshot).Of(r.svc.Environments.Work.Home())
+		p, err := environment.LoadProject(tree)
+		if err != nil {
+			continue // from before there was a Project
+		}
+		s, err := environment.OpenAt(tree, p, r.scope.Environment)
+		if err != nil || s.Refs != r.scope.Refs {
+			continue
+		}
+		ok, err := r.builds(ctx, s, revision, apply.DocumentsPurpose(s.Environment, &builder.Documents{Revision: revision}, ""))
+		if err != nil {
+			return "", err
+		}
+		if ok {
+			return "what " + report.Abbreviate(revision) + " authors for " + s.Environment, nil
+		}
+	}
+	return "", nil
+}
+
+// revisions are the commits that the candidate may have been made from, the likeliest first: the one that the id in its branch's
+// name fits, those that its changed Units are pinned to, and the newest ones of the source branch.
+func (r *replay) revisions(ctx context.Context) ([]string, error) {
+	if r.approval != nil {
+		return []string{r.approval.SourceRevision}, nil
+	}
+	var out []string
+	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
+		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range r.changed {
+		if u := after.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" {
+			out = append(out, u.Source().Revision)
+		}
+	}
+	branch := r.heads[r.svc.Environments.Store.DefaultBranch()]
+	fits := r.idFits()
+	n := 0
+	visit := func(revision string) bool {
+		n++
+		if fits(revision) {
+			out = append([]string{revision}, out...)
+			return false
+		}
+		if n <= maxRevisions {
+			out = append(out, revision)
+		}
+		return n < idRevisions
+	}
+	if err := r.svc.Environments.Store.Ancestors(ctx, branch, visit); err != nil {
+		return nil, err
+	}
+	for _, id := range r.heads { // of a branch that is not merged yet
+		if fits(id) {
+			out = append([]string{id}, out...)
+		}
+	}
+	var unique []string
+	for _, revision := range out {
+		if !slices.Contains(unique, revision) {
+			unique = append(unique, revision)
+		}
+	}
+	return unique, nil
+}
+
+// idFits tells of a commit whether an apply from it has the id that a branch of the candidate is named by.
+func (r *replay) idFits() func(revision string) bool {
+	var ids []string
+	for _, ref := range r.refs {
+		for _, found := range candidateIDs.FindAllStringSubmatch(ref, -1) {
+			ids = append(ids, found[1])
+		}
+	}
+	partitions := append([]string{""}, r.partitions()...)
+	if len(ids) == 0 {
+		return func(string) bool { return false }
+	}
+	return func(revision string) bool {
+		for _, partition := range partitions {
+			c := &publish.Change{Operation: "apply",
+				Context: document.NewMap(document.NewField("partition", document.TextOrNull(partition)),
+					document.NewField("sourceRevision", document.TextOrNull(revision)))}
+			if id, err := publish.CandidateID(r.scope, r.view.Desired.Revision(), c, r.head); err == nil && slices.Contains(ids, id) {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+// rollback tries the rollback that a message of the candidate records, and without one those to earlier states that hold what the
+// candidate changes.
+func (r *replay) rollback(ctx context.Context) (string, error) {
+	var requests []rollback.Request
+	for _, message := range r.messages {
+		if m, ok := publish.ParseRollback(message); ok {
+			requests = append(requests, rollback.Request{ToDesiredRevision: m.Target, Units: m.Requested})
+		}
+	}
+	if len(requests) == 0 {
+		earlier, err := r.earlier(ctx)
+		if err != nil {
+			return "", err
+		}
+		requests = earlier
+	}
+	for _, request := range requests {
+		edits, err := r.svc.Rollbacks.Repeat(ctx, r.view, request)
+		if err != nil {
+			if err := r.missed(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
+				return "", err
+			}
+			continue
+		}
+		if ok, err := r.gives(ctx, edits); err != nil || ok {
+			return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
+		}
+	}
+	return "", nil
+}
+
+// earlier are the rollbacks, whole and of the changed Units, to states before the base that hold a changed document of the
+// candidate.
+func (r *replay) earlier(ctx context.Context) ([]rollback.Request, error) {
+	var wanted []string
+	for _, f := range r.head.Files("units") {
+		if old, ok := r.view.Desired.Blob(f.Path); !ok || old != f.Blob {
+			wanted = append(wanted, f.Path)
+		}
+	}
+	var out []rollback.Request
+	if len(wanted) == 0 {
+		return nil, nil
+	}
+	n := 0
+	err := r.svc.Environments.Store.History(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+		n++
+		holds := slices.ContainsFunc(wanted, func(path string) bool {
+			blob, ok := at.Blob(path)
+			want, _ := r.head.Blob(path)
+			return ok && blob == want
+		})
+		if holds && at.Revision() != r.view.Desired.Revision() {
+			out = append(out, rollback.Request{ToDesiredRevision: at.Revision()},
+				rollback.Request{ToDesiredRevision: at.Revision(), Units: r.changed})
+		}
+		return n < maxTargets, nil
+	})
+	return out, err
+}

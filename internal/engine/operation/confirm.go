@@ -1,0 +1,80 @@
+package operation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A Confirmer previews the actions of operations and asks the user to confirm them.
+type Confirmer struct {
+	// Prompt asks the user; an error is a refusal. A nil Prompt confirms everything.
+	Prompt func(context.Context, report.Intent) error
+	// MayPush fails if the run cannot publish, so that the user is not asked in vain.
+	MayPush func() error
+	Emit    func(report.Event)
+}
+
+// Begin starts the confirmation of one run.
+func (c Confirmer) Begin(operation, environment string) *Confirmation {
+	return &Confirmation{confirmer: c, operation: operation, environment: environment, confirmed: map[string]bool{}}
+}
+
+// A Confirmation remembers the actions that were confirmed in one run, so that the user is asked about each only once.
+type Confirmation struct {
+	confirmer              Confirmer
+	operation, environment string
+	confirmed              map[string]bool
+	begun                  bool
+}
+
+// Interactive reports whether Ask may prompt the user.
+func (c *Confirmation) Interactive() bool { return c.confirmer.Prompt != nil }
+
+// Missing returns the actions that are not confirmed yet.
+func (c *Confirmation) Missing(acts ...report.Act) []report.Act {
+	return slices.DeleteFunc(slices.Clone(acts), func(a report.Act) bool { return c.confirmed[a.Key()] })
+}
+
+// Ask previews the missing actions and asks for confirmation. Releasing the lease of a finished run needs none.
+func (c *Confirmation) Ask(ctx context.Context, acts ...report.Act) error {
+	if acts = c.Missing(acts...); len(acts) == 0 {
+		return nil
+	}
+	if err := c.confirmer.MayPush(); err != nil {
+		return err
+	}
+	preview := report.Intent{Operation: c.operation, Environment: c.environment, Acts: acts, Further: c.begun}
+	c.confirmer.Emit(preview)
+	needed := slices.ContainsFunc(acts, func(a report.Act) bool { return a.Verb != report.WillTakeOver })
+	if c.Interactive() && needed {
+		if err := c.confirmer.Prompt(ctx, preview); err != nil {
+			return &RefusedError{Begun: c.begun, Cause: err}
+		}
+	}
+	for _, a := range acts {
+		c.confirmed[a.Key()] = true
+	}
+	c.begun = c.begun || needed
+	return nil
+}
+
+// A RefusedError tells that what a run was about to do was not approved.
+type RefusedError struct {
+	// Begun tells that an earlier part of the run was approved and is done.
+	Begun bool
+	// Cause is the answer, or why there was none.
+	Cause error
+}
+
+func (e *RefusedError) Error() string {
+	if e.Begun {
+		return fmt.Sprintf("%s; what was approved before is done and published, and nothing further was started", e.Cause)
+	}
+	return fmt.Sprintf("%s; no ref was moved and nothing was run", e.Cause)
+}
+
+// Unwrap returns the cause.
+func (e *RefusedError) Unwrap() error { return e.Cause }

@@ -1,0 +1,72 @@
+package operation
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// collected keeps the events of a test.
+type collected []report.Event
+
+func (c *collected) Event(e report.Event) { *c = append(*c, e) }
+
+// What was approved is not asked for again; what comes up later is told apart and asked for alone, and its refusal says that
+// something was done before.
+func TestAskCoversWhatWasTold(t *testing.T) {
+	t.Parallel()
+	publish := report.Act{Verb: report.WillPublish, On: "desired"}
+	net := report.Act{Verb: report.WillApply, On: "net"}
+	app := report.Act{Verb: report.MayApply, On: "app"}
+	lease := report.Act{Verb: report.WillTakeOver, On: "net"}
+	later := report.Act{Verb: report.WillApply, On: "app"}
+	gone := report.Act{Verb: report.WillDestroy, On: "app"}
+	var told collected
+	var asked [][]report.Act
+	no := errors.New("no")
+	answer := error(nil)
+	c := Confirmer{MayPush: func() error { return nil }, Emit: told.Event, Prompt: func(_ context.Context, i report.Intent) error {
+		asked = append(asked, i.Acts)
+		return answer
+	}}.Begin("", "")
+	ask := func(acts ...report.Act) error { return c.Ask(t.Context(), acts...) }
+	if err := ask(lease); err != nil || len(asked) != 0 || len(told) != 1 {
+		t.Fatalf("a lease of an ended run: %v, asked %v, told %d events; it is told and not asked for", err, asked, len(told))
+	}
+	if err := ask(lease, publish, net, app); err != nil {
+		t.Fatal(err)
+	}
+	if err := ask(publish, later, net); err != nil {
+		t.Fatalf("a Unit that may follow starts without a question: %v", err)
+	}
+	if diff := cmp.Diff([][]report.Act{{publish, net, app}}, asked); diff != "" {
+		t.Errorf("asked (-want +got):\n%s", diff)
+	}
+	answer = no
+	err := ask(later, gone)
+	var refused *RefusedError
+	if !errors.As(err, &refused) || !refused.Begun || !errors.Is(err, no) {
+		t.Errorf("a later destroy: got %v, want a refusal that says that something was done", err)
+	}
+	if diff := cmp.Diff(report.Intent{Acts: []report.Act{gone}, Further: true}, told[len(told)-1]); diff != "" {
+		t.Errorf("told (-want +got):\n%s", diff)
+	}
+	answer = nil
+	if err := ask(gone); err != nil {
+		t.Errorf("a refusal is asked again: %v", err)
+	}
+}
+
+func TestRefusalOfTheFirstQuestionMovedNothing(t *testing.T) {
+	t.Parallel()
+	c := Confirmer{MayPush: func() error { return nil }, Emit: func(report.Event) {},
+		Prompt: func(context.Context, report.Intent) error { return errors.New("no") }}.Begin("", "")
+	err := c.Ask(t.Context(), report.Act{Verb: report.WillApply, On: "net"})
+	if want := "no; no ref was moved and nothing was run"; err == nil || err.Error() != want {
+		t.Errorf("want %q, got %v", want, err)
+	}
+}

@@ -1,0 +1,111 @@
+// Package operation contains the parts that all operations share: outcomes, errors, run reports and confirmation.
+package operation
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Drivers gives an operation the means to run drivers.
+type Drivers struct {
+	Runner  *runner.Executor
+	Surveys *ownership.Surveys
+	// MaxParallel limits how many drivers run at once.
+	MaxParallel int
+}
+
+// OpenSession prepares the driver calls of one operation in an environment.
+func (d Drivers) OpenSession(s *environment.Scope) (*runner.Session, error) {
+	return d.Runner.NewSession(s, ownership.NewGuard(d.Surveys, s))
+}
+
+// An Outcome is what an operation reports: the run for people, and the facts for outputs.
+type Outcome struct {
+	Run         report.Run
+	Publication publish.Publication
+	// Reconciled tells whether something was run or finalized; nil when the operation does not say.
+	Reconciled *bool
+	// Provenance is what a rollback records, as JSON.
+	Provenance []byte
+	// Promotion is set by promote, but not by its dry run.
+	Promotion *Promotion
+	// Revision is the resolved desired revision of prepare.
+	Revision string
+	// Environments is how many the Project has, where a plan could read it.
+	Environments int
+}
+
+// Published are the outputs of a workflow's step that tell what was published (chapter B, section 1).
+func (o Outcome) Published() []stepfile.Output {
+	var out []stepfile.Output
+	add := func(name, value string) { out = append(out, stepfile.Output{Name: name, Value: value}) }
+	if p := o.Publication; p.Revision != "" {
+		add("change_revision", p.Revision)
+		add("target_ref", p.TargetRef)
+		add("candidate_ref", p.CandidateRef)
+		add("change_status", p.Status)
+		add("change_url", p.URL)
+	}
+	if p := o.Promotion; p != nil {
+		add("candidate_revision", p.CandidateRevision)
+		add("source_desired_revision", p.SourceDesiredRevision)
+	}
+	return out
+}
+
+// A UsageError is a mistake in how an operation was called: exit code 2.
+type UsageError struct{ Message string }
+
+func (e *UsageError) Error() string { return e.Message }
+
+// A Promotion is what a promotion tells beside its publication.
+type Promotion struct {
+	// CandidateRevision is "" without a change gate.
+	CandidateRevision, SourceDesiredRevision string
+	// Summary is Markdown for the job summary; "" when nothing was published.
+	Summary string
+}
+
+// A DriverError is the failure of one or more drivers; the run's results hold the details.
+type DriverError struct {
+	Units []string
+	// Cause is why the first of them failed, in one line; "" when that is told elsewhere.
+	Cause string
+}
+
+func (e *DriverError) Error() string {
+	text, of := fmt.Sprintf("Unit %s failed", e.Units[0]), ": "
+	if len(e.Units) > 1 {
+		text, of = fmt.Sprintf("%d Units failed: %s", len(e.Units), wording.List(e.Units)), "; "+e.Units[0]+": "
+	}
+	if e.Cause == "" {
+		return text
+	}
+	return text + of + e.Cause
+}
+
+// DriversFailed is the error of a run in which these Units failed, nil for none.
+func DriversFailed(results []report.UnitResult) error {
+	var e *DriverError
+	for _, r := range results {
+		switch {
+		case r.Outcome != report.Failed:
+		case e == nil:
+			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(cmp.Or(r.Err, r.Reason))}
+		default:
+			e.Units = append(e.Units, r.Unit)
+		}
+	}
+	if e == nil {
+		return nil
+	}
+	return e
+}

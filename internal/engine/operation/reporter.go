@@ -1,0 +1,91 @@
+package operation
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Reporter emits the events that are common to all operations.
+type Reporter struct {
+	Emit func(report.Event)
+	Now  func() time.Time
+	// Offline is set when branches are read from the clone instead of the remote.
+	Offline bool
+}
+
+// Finish sets the duration of a run and emits its result.
+func (rep Reporter) Finish(run *report.Run, start time.Time) {
+	run.Duration = rep.Now().Sub(start)
+	rep.Emit(report.RunFinished{Run: *run})
+}
+
+// Refs tells which commits the run works on.
+func (rep Reporter) Refs(view *environment.View) {
+	rep.Emit(report.RefRead{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision(), Subject: view.Desired.Subject()})
+	rep.Emit(report.RefRead{Plane: "observed", Ref: view.Refs.Observed, Revision: view.Observed.Revision(), Subject: view.Observed.Subject(),
+		NotFetched: rep.Offline && view.Observed.Revision() == ""})
+	if view.Hold != nil {
+		rep.Emit(report.Note{Word: "HELD", Text: view.Hold.Text()})
+	}
+}
+
+// NothingToDo tells that hasNothing holds.
+func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
+	rep.Emit(report.Note{Word: "NONE", Text: "nothing to " + toDo + ": environment " + s.Environment + " has no Units"})
+}
+
+// OutdatedImages warns of Units that are clean although they use an image which its producer has replaced: without documents nothing
+// gives them the new one.
+func (rep Reporter) OutdatedImages(state *observed.State, results []report.UnitResult) {
+	for i := range results {
+		r := &results[i]
+		for _, p := range state.OutdatedPins(r.Unit) {
+			text := fmt.Sprintf("it uses %s, but Unit %s has recorded %s since; a converge with the documents (--authored) gives it that one", p.URI, p.Producer, p.Now)
+			r.Warnings = append(r.Warnings, text)
+			rep.Emit(report.Note{Word: "WARN", Text: r.Unit + ": " + text})
+		}
+	}
+}
+
+// heldProblem is what a report says of a hold.
+func heldProblem(h *holds.Hold) report.Problem {
+	return report.Problem{Severity: report.Notice, Message: h.Text(),
+		Fix: "run gitopsctr lift-hold --environment " + h.Environment + ", or the operation lift-hold, when newer documents may be applied again"}
+}
+
+// Diffs shows a dry run's planned changes in the log.
+func (rep Reporter) Diffs(units []report.ProposedUnit) {
+	for _, u := range units {
+		text := u.Unit + " is " + u.Change
+		if u.Change == "waits" {
+			text = u.Unit + " waits: " + u.Reason
+		}
+		rep.Emit(report.Note{Word: "DIFF", Text: text})
+		for _, line := range report.PlainLines(u.Diff) {
+			rep.Emit(report.Note{Word: "|", Text: line})
+		}
+	}
+}
+
+func NewRun(operation string, view *environment.View) report.Run {
+	run := report.Run{
+		Operation: operation, Environment: view.Environment,
+		DesiredRef: view.Refs.Desired, DesiredBefore: view.Desired.Revision(), DesiredRevision: view.Desired.Revision(),
+		ObservedRef: view.Refs.Observed, ObservedBefore: view.Observed.Revision(), ObservedRevision: view.Observed.Revision(),
+	}
+	if view.Hold != nil {
+		run.Problems = append(run.Problems, heldProblem(view.Hold))
+	}
+	return run
+}
+
+func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
+	run.Result, run.Duration = report.RunFailed, rep.Now().Sub(start)
+	rep.Emit(report.RunFinished{Run: run})
+	return run
+}

@@ -1,0 +1,141 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+)
+
+// wire gives each operation its dependencies.
+func (e *Engine) wire(documents *builder.Reader) {
+	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
+	confirm := operation.Confirmer{Prompt: e.Consent, MayPush: e.store.MayPush, Emit: e.emit}
+	drivers := operation.Drivers{Runner: e.effects, Surveys: e.surveys, MaxParallel: e.MaxParallel}
+	rollbacks := rollback.Maker{Store: e.store, Effects: e.effects, Emit: e.emit}
+
+	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.effects,
+		Inspect: e.reader(), Confirm: confirm, Report: e.report}
+	e.promote = &promote.Service{Environments: e.environments, Apply: e.apply, Inspect: e.reader(), Report: e.report,
+		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
+	e.gate = &gate.Service{Environments: e.environments, Apply: e.apply, Promote: e.promote, Rollbacks: rollbacks,
+		Report: e.report}
+	e.plan = &plan.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.reader(),
+		Report: e.report}
+	e.converge = &converge.Service{Environments: e.environments, Apply: e.apply, Gate: e.gate, Drivers: drivers,
+		Inspect: e.reader(), Confirm: confirm, Report: e.report}
+	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.reader(),
+		Confirm: confirm, Report: e.report}
+	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.effects, Surveys: e.surveys,
+		Confirm: confirm, Report: e.report}
+	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.effects,
+		Inspect: e.reader(), Report: e.report}
+	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.effects, Report: e.report}
+}
+
+// Apply publishes desired state built from documents.
+func (e *Engine) Apply(ctx context.Context, r ApplyRequest) (Outcome, error) {
+	return e.apply.Apply(ctx, r)
+}
+
+// Converge runs drivers until nothing is left to do.
+func (e *Engine) Converge(ctx context.Context, r ConvergeRequest) (Outcome, error) {
+	return e.converge.Converge(ctx, r)
+}
+
+// Promote applies documents with the values of another environment.
+func (e *Engine) Promote(ctx context.Context, r PromoteRequest) (Outcome, error) {
+	return e.promote.Promote(ctx, r)
+}
+
+// Rollback publishes an earlier desired state again.
+func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, error) {
+	return e.restore.Rollback(ctx, r)
+}
+
+// LiftHold resumes deployments after a rollback.
+func (e *Engine) LiftHold(ctx context.Context, r LiftRequest) (Outcome, error) {
+	return e.restore.LiftHold(ctx, r)
+}
+
+// Delete marks a resource for deletion.
+func (e *Engine) Delete(ctx context.Context, r DeleteRequest) (Outcome, error) {
+	return e.remove.Delete(ctx, r)
+}
+
+// Verify detects drift.
+func (e *Engine) Verify(ctx context.Context, r VerifyRequest) (Outcome, error) {
+	return e.reconcile.Verify(ctx, r)
+}
+
+// RecoverOpaqueUnit restores a Unit that is readable again.
+func (e *Engine) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (Outcome, error) {
+	return e.remove.RecoverOpaqueUnit(ctx, r)
+}
+
+// ResolveOpaqueUnit finalizes an unreadable Unit.
+func (e *Engine) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) (Outcome, error) {
+	return e.remove.ResolveOpaqueUnit(ctx, r)
+}
+
+// RecoverLeases releases the leases of finished runs.
+func (e *Engine) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (Outcome, error) {
+	return e.recovery.RecoverLeases(ctx, r)
+}
+
+// Plan previews a converge.
+func (e *Engine) Plan(ctx context.Context, r PlanRequest) (Outcome, error) {
+	r.ReportDir = e.reportDirectory(r.ReportDir)
+	return e.plan.Plan(ctx, r)
+}
+
+// Reconcile runs the driver of one Unit.
+func (e *Engine) Reconcile(ctx context.Context, r ReconcileRequest) (Outcome, error) {
+	r.ReportDir = e.reportDirectory(r.ReportDir)
+	return e.reconcile.Reconcile(ctx, r)
+}
+
+// Shards splits the Units into independent groups.
+func (e *Engine) Shards(ctx context.Context, r ApplyRequest, n int) ([][]string, error) {
+	return e.plan.Shards(ctx, r, n)
+}
+
+// CheckCandidate verifies a candidate before it is merged.
+func (e *Engine) CheckCandidate(ctx context.Context, c CandidateCheck) error {
+	return e.gate.CheckCandidate(ctx, c)
+}
+
+// EnvironmentBehind finds the environment of a desired branch.
+func (e *Engine) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
+	return e.gate.EnvironmentBehind(ctx, branch)
+}
+
+// RollbackTargets lists the states that a rollback can restore.
+func (e *Engine) RollbackTargets(ctx context.Context, t Target, limit int) ([]inspect.Event, error) {
+	return e.restore.RollbackTargets(ctx, t, limit)
+}
+
+// RecoverEffectLease removes one abandoned lease.
+func (e *Engine) RecoverEffectLease(ctx context.Context, r RecoverRequest) (string, error) {
+	return e.recovery.RecoverEffectLease(ctx, r)
+}
+
+// ConfirmRecovery releases a Unit after state recovery.
+func (e *Engine) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (string, error) {
+	return e.recovery.ConfirmRecovery(ctx, r)
+}
+
+// GateCoverings returns the valid values of GateCovers.
+func GateCoverings() []string { return apply.GateCoverings() }

@@ -1,0 +1,116 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// What waits for a value that no plan knows is not harmless: it may replace a database. When everything else is planned, such
+// Units are planned with what was recorded last of their producers, and with what their producers' plans know. These plans are
+// approximate, and everybody is told so; a candidate with assumed values is made in memory and never published.
+
+// approximate goes on with assumed values when Units still wait for some; false when there is nothing to assume for.
+func (p *planning) approximate(ctx context.Context) (bool, error) {
+	if p.assumed != nil || !p.anyWaits() {
+		return false, nil
+	}
+	p.certain, p.certainNext, p.assumed = p.candidate, p.next, map[string]*document.Node{}
+	p.applier.Assume(assumption{p})
+	if err := p.rebuild(ctx); err != nil {
+		if ctx.Err() != nil {
+			return false, ctx.Err()
+		}
+		p.candidate = p.certain // without assumptions there was no fault
+		return false, nil
+	}
+	return true, nil
+}
+
+// anyWaits tells whether a Unit in scope waits for values.
+func (p *planning) anyWaits() bool {
+	scope := p.InScope()
+	return slices.ContainsFunc(p.candidate.Decisions, func(d desired.Decision) bool {
+		_, covered := slices.BinarySearch(scope, d.Unit)
+		return covered && len(d.Waits) > 0
+	})
+}
+
+// approximates tells whether a Unit's plan is approximate: its document holds assumed values.
+func (p *planning) approximates(name string) bool {
+	d := p.decision(name)
+	return d != nil && len(d.Assumed) > 0
+}
+
+// assumption implements desired.Assumed with the last Receipts, in which outputs that a plan foretells take the place of those
+// recorded.
+type assumption struct{ p *planning }
+
+// Receipt implements desired.Assumed.
+func (a assumption) Receipt(unit string) (expression.Evidence, bool) {
+	if !a.comes(unit) {
+		return expression.Evidence{}, false
+	}
+	result := document.NewMap()
+	if receipt, err := a.p.view.State.Receipt(unit); err == nil && receipt != nil {
+		result = receipt.Result
+	}
+	for _, plans := range []map[string]*document.Node{a.p.foretold, a.p.assumed} {
+		if known := plans[unit]; known != nil {
+			outputs := result.Get("outputs")
+			if outputs == nil {
+				outputs = document.NewMap()
+			}
+			for _, f := range known.Get("outputs").Fields() {
+				outputs = outputs.With(f.Key, f.Value)
+			}
+			result = result.With("outputs", outputs)
+		}
+	}
+	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob}, len(result.Fields()) > 0
+}
+
+// Artifact implements desired.Assumed.
+func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bool) {
+	if !a.comes(ref.Unit) {
+		return expression.Evidence{}, false
+	}
+	wanted := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
+	payload, err := a.p.view.State.LastArtifact(ref.Unit, ref.Name, wanted)
+	if err != nil || payload == nil {
+		return expression.Evidence{}, false
+	}
+	return expression.Evidence{Document: payload, Fingerprint: apply.PlannedBlob}, true
+}
+
+// comes tells whether a producer will be there after a converge, so that its values of today say something of tomorrow's.
+func (a assumption) comes(unit string) bool {
+	u := a.p.next.Unit(unit)
+	return u != nil && u.Metadata.Deletion == nil || a.p.remade(unit)
+}
+
+// awaited are values that a Unit waits for, with what this plan knows of their producers.
+func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
+	var out []report.Awaited
+	for _, w := range waits {
+		out = append(out, report.Awaited{Value: valueName(w.Reference), At: "/spec" + w.Reference.At, Cause: p.cause(w)})
+	}
+	return out
+}
+
+// tellApproximate tells which Units were planned with assumed values.
+func (p *planning) tellApproximate(results []report.UnitResult) {
+	for _, r := range results {
+		if r.Foresight != nil && r.Foresight.Certainty == report.Approximate {
+			p.svc.Report.Emit(report.Note{Word: "APPROX", Text: r.Unit + ": " + r.Reason})
+		}
+	}
+}
+
+var _ desired.Assumed = assumption{}

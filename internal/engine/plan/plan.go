@@ -1,0 +1,316 @@
+// Package plan previews a converge. It builds the desired state in memory and asks drivers for plans; it writes no branch.
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Service plans environments.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Drivers      operation.Drivers
+	Inspect      *inspect.Reader
+	Report       operation.Reporter
+}
+
+// ApplyRequest selects the documents.
+type ApplyRequest = apply.Request
+
+// A Request asks what a converge of the documents would do.
+type Request struct {
+	ApplyRequest
+	// Units limits the plan to these Units and their producers; none means all.
+	Units []string
+	// WithoutDependencies leaves the producers of the Units, or of the partition's, out.
+	WithoutDependencies bool
+	// Static forbids every driver: only documents are resolved and compared.
+	Static bool
+	// ReportDir is the directory for the drivers' plan files, "" for none.
+	ReportDir string
+	// Candidate is a commit that proposes a desired state, which is planned in the place of documents; "" plans documents.
+	Candidate string
+}
+
+// Plan shows what applying the documents and converging would change, and changes nothing: no ref is written and no driver
+// is run for effect.
+//
+// It walks the way of a converge with plans in the place of effects. The desired candidate is built in memory with dry
+// resolution; every Unit that would run is planned from its candidate document, producers first. What a producer's plan
+// knows of its outputs stands in for the Receipt that it would get, so that its consumers are planned with the values that
+// they will have; a consumer of a value that is not known before the apply is planned with the last one, and its plan is called
+// approximate. Without a last value it is deferred, and the plan says which value.
+func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := s.CheckGate("apply"); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "plan", Environment: r.Environment})
+	r.Dry = true
+	a, view, err := svc.Apply.ReadWithView(ctx, s, func() (*apply.Applier, error) { return svc.planApplier(ctx, s, r) })
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Refs(view)
+	p := &planning{
+		svc: svc, scope: s, request: r, applier: a, view: view,
+		plans: map[string]*unitPlan{}, foretold: map[string]*document.Node{}, done: make(chan planned),
+	}
+	a.Foretold, a.FinishesDeletions = p.evidence, true
+	run := operation.NewRun("plan", view)
+	run.SourceRevision = a.Documents.Revision
+	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if r.Candidate != "" {
+		if err := p.propose(ctx, r.Candidate); err != nil {
+			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		}
+	}
+	if err := p.run(ctx); err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	changedLine := svc.Inspect.ChangedLine(s)
+	p.changedLine = func(before, now string, u *resource.Unit) (string, int) { return changedLine(ctx, before, now, u) }
+	outcome, err := p.outcome(run, start)
+	if names, listErr := environment.Names(s.Tree, s.Project); listErr == nil {
+		outcome.Environments = len(names)
+	}
+	return outcome, err
+}
+
+// planning is one Plan on its way.
+type planning struct {
+	svc     *Service
+	scope   *environment.Scope
+	request Request
+	applier *apply.Applier
+	view    *environment.View // as they are; they do not move
+	// proposed is the candidate that is planned, nil when one is made of documents.
+	proposed *gitstate.Snapshot
+	work     *runner.Session
+
+	candidate *desired.Candidate
+	next      *observed.State // the candidate joined with the present evidence
+	// certain and certainNext are these without assumed values, once there are some.
+	certain     *desired.Candidate
+	certainNext *observed.State
+	plans       map[string]*unitPlan
+	foretold    map[string]*document.Node // Unit → the result that its plan foretells, as far as it is known
+	assumed     map[string]*document.Node // the same of approximate plans; nil before these
+	ran         []string
+	stale       string // why a converge would stop before anything of this, "" when it would not
+	// changedLine finds the first line that differs in a Unit's source files.
+	changedLine func(before, now string, u *resource.Unit) (file string, line int)
+	// teardowns are what deletions will remove, as far as drivers tell.
+	teardowns map[string]report.UnitResult
+	running   int
+	done      chan planned
+	standing  workset.Tracker
+	news      []string // Units of which something is foretold that the candidate does not have yet
+	rebuilt   time.Time
+	took      time.Duration
+}
+
+// unitPlan is what this run did with one Unit.
+type unitPlan struct {
+	running bool
+	result  report.UnitResult
+}
+
+type planned struct {
+	unit     string
+	result   report.UnitResult
+	foretold *document.Node
+}
+
+// run plans until there is nothing left to plan.
+func (p *planning) run(ctx context.Context) (err error) {
+	if err := p.rebuild(ctx); err != nil {
+		return err
+	}
+	if p.proposed != nil {
+		// What it was made of was admitted when it was.
+	} else if err := p.applier.Admit(ctx, p.view, p.candidate); err != nil {
+		held := (*apply.HeldError)(nil)
+		if p.stale = apply.StaleText(err); errors.As(err, &held) {
+			p.stale = held.Error()
+		}
+		if p.stale == "" {
+			return err
+		}
+	}
+	if err := p.checkUnits(); err != nil {
+		return err
+	}
+	if p.work, err = p.svc.Drivers.OpenSession(p.scope); err != nil {
+		return err
+	}
+	for {
+		startErr := p.startReady(ctx)
+		if err = errors.Join(err, startErr); err == nil && ctx.Err() == nil {
+			var again bool
+			if again, err = p.takeIn(ctx); again && err == nil {
+				continue
+			}
+		}
+		if p.running == 0 {
+			if err == nil && ctx.Err() == nil {
+				var again bool
+				if again, err = p.approximate(ctx); again {
+					continue
+				}
+			}
+			if err == nil && ctx.Err() == nil {
+				p.planTeardowns(ctx)
+			}
+			p.hideChanged(ctx)
+			return errors.Join(err, ctx.Err())
+		}
+		p.settle(<-p.done)
+		for more := true; more; {
+			select {
+			case d := <-p.done:
+				p.settle(d)
+			default:
+				more = false
+			}
+		}
+		if err != nil || ctx.Err() != nil {
+			for p.running > 0 {
+				p.settle(<-p.done)
+			}
+			return errors.Join(err, ctx.Err())
+		}
+	}
+}
+
+// takeIn builds the candidate with the news of plans when there is nothing else to start, or so that it takes a tenth of the
+// plan's time at most. Until then those plans count as running, so that what reads from them is held back.
+func (p *planning) takeIn(ctx context.Context) (done bool, err error) {
+	if len(p.news) == 0 || p.running >= p.svc.Drivers.MaxParallel && time.Since(p.rebuilt) < workset.RefreshShare*p.took {
+		return false, nil
+	}
+	for _, name := range p.news {
+		p.plans[name].running = false
+	}
+	p.standing.Moved, p.news = append(p.standing.Moved, p.news...), nil
+	begun := time.Now()
+	err = p.rebuild(ctx)
+	p.rebuilt, p.took = time.Now(), time.Since(begun)
+	return true, err
+}
+
+// rebuild makes the candidate with what is foretold by now.
+func (p *planning) rebuild(ctx context.Context) error {
+	if p.proposed != nil {
+		return p.takeProposed()
+	}
+	candidate, err := p.applier.Candidate(ctx, p.view)
+	if err != nil {
+		return err
+	}
+	before := p.next
+	if before == nil {
+		before = p.view.State
+	}
+	next, err := observed.Next(before, observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(),
+		Tree: apply.CandidateTree(candidate, p.view.Desired)}, p.view.State.Observed)
+	if err != nil {
+		return err
+	}
+	p.candidate, p.next = candidate, next
+	return nil
+}
+
+// checkUnits refuses Units that neither the documents nor the desired ref know.
+func (p *planning) checkUnits() error {
+	known := p.names()
+	for _, name := range p.request.Units {
+		if !slices.Contains(known, name) {
+			return p.scope.UnknownUnit(name, known)
+		}
+	}
+	return nil
+}
+
+// settle takes in the end of one plan. What it foretells is news, which may make the candidate another one.
+func (p *planning) settle(d planned) {
+	p.running--
+	plan := p.plans[d.unit]
+	plan.running, plan.result = d.foretold != nil, d.result
+	if d.foretold == nil {
+		p.standing.Moved = append(p.standing.Moved, d.unit)
+		return
+	}
+	if p.assumed != nil { // what is planned for certain does not get to know it
+		p.assumed[d.unit] = d.foretold
+	} else {
+		p.foretold[d.unit] = d.foretold
+	}
+	p.applier.Changed = append(p.applier.Changed, d.unit)
+	p.news = append(p.news, d.unit)
+}
+
+// evidence serves what plans foretell to references.
+func (p *planning) evidence(unit string) (expression.Evidence, bool) {
+	result := p.foretold[unit]
+	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob}, result != nil
+}
+
+// outcome puts the report together.
+func (p *planning) outcome(run report.Run, start time.Time) (operation.Outcome, error) {
+	svc := p.svc
+	var err error
+	p.applier.ReportWaits(p.candidate)
+	if run.Units, err = p.results(); err != nil {
+		return operation.Outcome{}, err
+	}
+	p.tellApproximate(run.Units)
+	svc.Inspect.ReportUnauthored(run.Units)
+	svc.Inspect.ReportInvalid(run.Units)
+	run.DriversRan = p.ran
+	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
+	run.Result = report.RunClean
+	for _, u := range run.Units {
+		switch {
+		case u.Outcome == report.Failed:
+			run.Result = report.RunFailed
+		case run.Result == report.RunFailed:
+		case u.Outcome == report.Planned, u.Teardown():
+			run.Result = report.RunPlanned
+		case u.Outcome == report.Waiting && run.Result == report.RunClean:
+			run.Result = report.RunWaiting
+		}
+	}
+	svc.Report.Emit(apply.DryRunEvent(cmp.Or(p.certain, p.candidate), p.scope))
+	if p.stale != "" {
+		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "converge would stop here: " + p.stale})
+		svc.Report.Emit(report.Note{Word: "STALE", Text: "converge would stop here: " + p.stale})
+	}
+	p.applier.ReportOlder(&run)
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run}, operation.DriversFailed(run.Units)
+}

@@ -1,0 +1,268 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// results are the Units in scope as the report shows them: what the candidate decided, and what their plans say.
+func (p *planning) results() ([]report.UnitResult, error) {
+	next := *p.view
+	next.State = p.next
+	results, err := p.applier.Results(&next, p.candidate)
+	if err != nil {
+		return nil, err
+	}
+	scope := p.InScope()
+	results = slices.DeleteFunc(results, func(r report.UnitResult) bool {
+		_, covered := slices.BinarySearch(scope, r.Unit)
+		return !covered
+	})
+	for i := range results {
+		p.complete(&results[i])
+	}
+	if p.request.WholeEnvironment() {
+		inspect.MarkUnauthored(results, p.next, p.scope.Environment, func(name string) bool { return p.applier.Documents.Given[name] })
+	}
+	return results, nil
+}
+
+// complete adds to a Unit's state what is known of its future.
+func (p *planning) complete(r *report.UnitResult) {
+	f := &report.Foresight{Certainty: report.Exact}
+	if plan := p.plans[r.Unit]; plan != nil {
+		state, receipt, revision, position, producers, template := r.State, r.Receipt, r.ReceiptRevision,
+			r.Position, r.Producers, r.Template
+		source := r.SourceDir
+		*r = plan.result
+		r.SourceDir = source
+		r.State, r.Receipt, r.ReceiptRevision, r.Position, r.Producers, r.Template = state, receipt, revision, position, producers, template
+		if plan.result.Foresight != nil {
+			f.Certainty = plan.result.Foresight.Certainty
+		}
+	}
+	p.completePayload(r, f.Certainty == report.DocumentOnly)
+	r.Foresight = f
+	f.Diff, f.Changed = p.diff(r.Unit)
+	if u := p.next.Unit(r.Unit); u != nil {
+		f.Teardown = u.Metadata.Deletion != nil // now, or by an earlier apply
+	}
+	d := p.decision(r.Unit)
+	if f.Teardown {
+		f.Remade = d != nil && d.Declaration != nil
+		r.Reason = p.teardownReason(r.Unit, d)
+		if told, ok := p.teardowns[r.Unit]; ok {
+			r.Changes, r.PlanText, r.Warnings, r.Tool = told.Changes, told.PlanText, told.Warnings, told.Tool
+		}
+	}
+	if d == nil {
+		return
+	}
+	for _, ref := range d.Fallbacks {
+		f.Fallbacks = append(f.Fallbacks, report.Fallback{At: "/spec" + ref.At, Reference: ref.String()})
+	}
+	switch {
+	case len(d.Waits) > 0:
+		f.Certainty, f.Awaited = report.Deferred, p.awaited(d.Waits)
+		r.Reason = "waits on " + awaitedValues(f.Awaited)
+		if d.Draft != nil {
+			f.Diff, f.Changed = p.applier.DraftDiff(p.view, d)
+			p.place(r, d, d.Draft)
+		}
+	case len(d.Assumed) > 0:
+		f.Awaited = p.awaited(d.Assumed)
+		p.completeApproximate(r)
+	case f.Certainty == report.DocumentOnly:
+	case len(d.Fallbacks) > 0:
+		f.Certainty = report.WithFallbacks
+	case slices.ContainsFunc(r.Producers, func(producer string) bool { return p.foretold[producer] != nil }):
+		f.Certainty = report.ExactPlanned
+	}
+	if r.Outcome == report.Planned && f.Changed {
+		p.place(r, d, p.next.Unit(r.Unit).Spec)
+	}
+}
+
+// completeApproximate says of a plan what it is worth that was made with assumed values, or why there is none.
+func (p *planning) completeApproximate(r *report.UnitResult) {
+	f := r.Foresight
+	switch {
+	case f.Certainty == report.DocumentOnly:
+	case r.Outcome == report.Failed:
+		r.Outcome, f.Certainty = report.Waiting, report.Deferred
+		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with the last values"
+	default:
+		f.Certainty = report.Approximate
+		r.Reason = "planned with last values: " + awaitedValues(f.Awaited)
+	}
+}
+
+// cause says why a value is not there, with what this plan knows of its producer.
+func (p *planning) cause(w *expression.Unavailable) string {
+	plan := p.plans[w.Producer]
+	switch {
+	case plan != nil && plan.result.Outcome == report.Failed:
+		return "the plan of " + w.Producer + " failed"
+	case plan != nil:
+		return "known after apply of " + w.Producer
+	case p.remade(w.Producer):
+		return "known after " + w.Producer + " is made anew"
+	case w.Producer != "" && p.decision(w.Producer) != nil && len(p.decision(w.Producer).Waits) > 0:
+		return w.Producer + " waits itself"
+	}
+	return w.Error()
+}
+
+// teardownReason says what a converge does about a Unit that is marked for deletion.
+func (p *planning) teardownReason(name string, d *desired.Decision) string {
+	u := p.next.Unit(name)
+	reason := "marked for deletion: it is torn down"
+	if d != nil && d.Declaration != nil {
+		reason += ", then made anew from " + d.Declaration.File
+		if kind := d.Declaration.Kind(); kind != u.Kind {
+			reason = fmt.Sprintf("kind changes from %s to %s: the old unit is torn down, then the new one is made from %s",
+				u.Kind, kind, d.Declaration.File)
+		}
+	}
+	if blockers := deletion.Blockers(cmp.Or(p.certainNext, p.next), name); len(blockers) > 0 {
+		reason += "; it waits until " + wording.List(blockers) + " no longer needs it"
+	}
+	return reason
+}
+
+// remade tells whether a Unit goes and comes back.
+func (p *planning) remade(name string) bool {
+	u, d := p.next.Unit(name), p.decision(name)
+	return u != nil && u.Metadata.Deletion != nil && d != nil && d.Declaration != nil
+}
+
+// valueName names what a reference reads as people do: "infrastructure.api_url".
+func valueName(r *expression.Reference) string {
+	parts := []string{r.Unit}
+	if r.Name != "" {
+		parts = append(parts, r.Name)
+	}
+	if pointer := strings.Trim(strings.TrimPrefix(r.Pointer, "/outputs/"), "/"); pointer != "" {
+		parts = append(parts, strings.ReplaceAll(pointer, "/", "."))
+	}
+	if r.Unit == "" {
+		parts[0] = string(r.Kind)
+	}
+	return strings.Join(parts, ".")
+}
+
+func awaitedValues(awaited []report.Awaited) string {
+	var names []string
+	for _, a := range awaited {
+		if text := a.Value + " (" + a.Cause + ")"; !slices.Contains(names, text) {
+			names = append(names, text)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// raw are the bytes of a Unit's document, which was readable when the state was loaded.
+func raw(state *observed.State, u *observed.Unit) []byte {
+	data, err := state.Desired.Tree.ReadFile(u.Path)
+	if err != nil {
+		return nil
+	}
+	return data
+}
+
+// diff shows how a Unit's desired document would change.
+func (p *planning) diff(name string) (text string, changed bool) {
+	before, after := p.view.State.Unit(name), p.next.Unit(name)
+	if before == nil && after == nil || before != nil && after != nil && before.Path == after.Path && before.Blob == after.Blob {
+		return "", false
+	}
+	oldName, newName := "/dev/null", "/dev/null"
+	var old, next []byte
+	if before != nil {
+		oldName, old = before.Path, raw(p.view.State, before)
+	}
+	if after != nil {
+		newName, next = after.Path, raw(p.next, after)
+	}
+	return apply.DocumentDiff(oldName, old, newName, next)
+}
+
+// hideChanged hides the recorded secrets of all that the differences between documents may show.
+func (p *planning) hideChanged(ctx context.Context) {
+	for _, name := range p.InScope() {
+		old, next := p.view.State.Unit(name), p.next.Unit(name)
+		if next == nil || old != nil && old.Blob == next.Blob {
+			continue
+		}
+		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, append(p.Producers(name), name)...)
+	}
+}
+
+// place points a changed Unit to the line that made it change: the first field of its authored document that differs, else the first
+// line of its source files that does, else where its source is named.
+func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *document.Node) {
+	if d.Declaration == nil || d.Declaration.Unit == nil {
+		return
+	}
+	old := document.NewMap()
+	if u := p.view.State.Unit(r.Unit); u != nil {
+		old = u.Spec
+	}
+	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
+	if pointer == "" && slices.ContainsFunc(d.Causes,
+		func(cause string) bool { return cause == "source inputs changed" || ownership.IsBeside(cause) }) {
+		pointer = "/source"
+		if at := p.changedSource(r.Unit); at.File != "" {
+			r.Position = at
+			return
+		}
+	}
+	for pointer != "" {
+		if line, column := d.Declaration.Unit.Spec.Locate(pointer); line > 0 {
+			r.Position = report.Position{File: d.Declaration.File, Line: int(line), Column: int(column), Pointer: "/spec" + pointer}
+			return
+		}
+		pointer = pointer[:strings.LastIndexByte(pointer, '/')]
+	}
+}
+
+// changedSource is the first line that differs in a Unit's source files; the zero value when there is no telling.
+func (p *planning) changedSource(name string) report.Position {
+	old, next := p.view.State.Unit(name), p.next.Unit(name)
+	if old == nil || next == nil || old.Source() == nil || next.Source() == nil || p.changedLine == nil {
+		return report.Position{}
+	}
+	file, line := p.changedLine(old.Source().Revision, next.Source().Revision, next.Unit)
+	return report.Position{File: file, Line: line}
+}
+
+// firstDifference is the pointer of the first place at which next is not as old.
+func firstDifference(at string, old, next *document.Node) string {
+	if old == nil || next == nil || old.Kind != document.Map || next.Kind != document.Map {
+		return at
+	}
+	for _, f := range next.Fields() {
+		if before := old.Get(f.Key); before == nil || !document.Equal(before, f.Value) {
+			return firstDifference(at+"/"+document.PointerToken(f.Key), before, f.Value)
+		}
+	}
+	return at
+}
+
+// unitDirectory is a Unit's own directory below the report directory: two Units' plan files must not meet.
+func unitDirectory(dir, name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }

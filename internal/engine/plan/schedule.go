@@ -1,0 +1,206 @@
+package plan
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// startReady starts the plans that nothing holds back, as far as the limit allows. A Unit is held back while a producer,
+// direct or not, is still to be planned: its plan may foretell values that the Unit reads.
+func (p *planning) startReady(ctx context.Context) error {
+	if err := p.standing.Update(p.next, p); err != nil {
+		return err
+	}
+	for begun := true; begun; { // what is not asked of a driver is done at once, and may let others start
+		begun = false
+		for name := range p.standing.Schedule.Startable() {
+			if p.running >= p.svc.Drivers.MaxParallel || ctx.Err() != nil {
+				return nil
+			}
+			status, err := p.next.Status(name)
+			if err != nil {
+				return err
+			}
+			if err := p.start(ctx, name, status); err != nil {
+				return err
+			}
+			stands, err := p.Stands(name)
+			if err != nil {
+				return err
+			}
+			p.standing.Schedule.Set(name, stands)
+			begun = true
+		}
+	}
+	return nil
+}
+
+// Stands is how a Unit stands by itself: it holds back others until it is planned.
+func (p *planning) Stands(name string) (schedule.State, error) {
+	if plan := p.plans[name]; plan != nil && plan.running {
+		return schedule.Busy, nil
+	} else if plan != nil {
+		return schedule.Settled, nil
+	}
+	status, err := p.next.Status(name)
+	if err == nil && status.Condition == observed.Ready {
+		return schedule.Ready, nil
+	}
+	return schedule.Settled, err
+}
+
+func (p *planning) Limited() bool { return len(p.request.Units) > 0 || p.request.Partition != "" }
+
+func (p *planning) There(name string) bool {
+	_, waits := p.next.Blocks[name]
+	return waits || p.next.Unit(name) != nil || p.applier.Documents.Given[name]
+}
+
+// start plans one Unit from its candidate document, or notes why its driver is not asked.
+func (p *planning) start(ctx context.Context, name string, status observed.Status) error {
+	u := p.next.Unit(name)
+	receipt, err := p.next.Receipt(name)
+	if err != nil {
+		return err
+	}
+	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: p.reason(name, status),
+		Images: p.next.ImagePins(name)}
+	if t.Payload, t.Published, err = p.payloads(name); err != nil {
+		return err
+	}
+	if t.Earlier, err = p.next.LastRecorded(name); err != nil {
+		return err
+	}
+	if p.approximates(name) {
+		t.Reason += "; with last values"
+	}
+	if dir := p.request.ReportDir; dir != "" {
+		t.ReportDir = unitDirectory(dir, name)
+	}
+	if why := p.notAsked(u); why != "" {
+		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Planned,
+			Reason:    t.Reason + "; " + why,
+			Foresight: &report.Foresight{Certainty: report.DocumentOnly}}}
+		return nil
+	}
+	p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
+	p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, u.Producers()...)
+	p.plans[name] = &unitPlan{running: true}
+	p.ran = append(p.ran, name)
+	p.running++
+	go func() {
+		result, plan := p.work.Plan(ctx, t)
+		d := planned{unit: name, result: result}
+		if result.Outcome == report.Planned {
+			d.foretold = foretell(u.Unit, plan, receipt)
+		}
+		p.done <- d
+	}()
+	return nil
+}
+
+// notAsked says why a Unit's driver is not asked for a plan, "" when it is.
+func (p *planning) notAsked(u *observed.Unit) string {
+	if p.request.Static {
+		return "documents only, no driver was asked"
+	}
+	if d := p.svc.Drivers.Runner.Drivers[u.Kind]; d != nil {
+		if _, ok := d.(driver.Planner); !ok {
+			return "kind " + u.Kind + " has no plan"
+		}
+	}
+	return ""
+}
+
+// foretell returns the Receipt's result that a plan foretells, as far as it is known: the outputs that the plan shows, and,
+// when nothing would change, those of the last Receipt that the Unit still observes. Outputs that are sensitive are in neither.
+func foretell(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
+	outputs := document.NewMap()
+	if !plan.Changes.Any() && last != nil {
+		if known := last.Result.Get("outputs"); known != nil && known.Kind == document.Map {
+			outputs.Add(slices.DeleteFunc(slices.Clone(known.Fields()), func(f document.Field) bool {
+				return resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(f.Key)) != nil
+			})...)
+		}
+	}
+	if plan.Outputs != nil {
+		for _, f := range plan.Outputs.Fields() {
+			outputs = outputs.With(f.Key, f.Value)
+		}
+	}
+	if len(outputs.Fields()) == 0 {
+		return nil
+	}
+	return document.NewMap(document.NewField("outputs", outputs))
+}
+
+// reason says why a Unit would run: the causes that the candidate found, else its state.
+func (p *planning) reason(name string, status observed.Status) string {
+	if d := p.decision(name); d != nil && len(d.Causes) > 0 {
+		return strings.Join(d.Causes, ", ")
+	}
+	return status.Reason
+}
+
+func (p *planning) decision(name string) *desired.Decision {
+	d, ok := p.candidate.Decision(name)
+	if !ok {
+		return nil
+	}
+	return &d
+}
+
+// names are all Units that are known: desired, blocked or among the documents; sorted.
+func (p *planning) names() []string {
+	names := append(workset.Names(p.next, p.applier.Documents.Declarations), p.next.Blocks.Units()...)
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Producers are the Units that a Unit reads from, by its candidate document and by its authored one.
+func (p *planning) Producers(name string) []string {
+	var out []string
+	if u := p.next.Unit(name); u != nil {
+		out = u.Producers()
+	}
+	out = append(out, p.applier.Documents.Producers[name]...)
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// inPartition tells whether a Unit belongs to the partition that is planned: by its candidate document, by its present one,
+// or as one of the documents given.
+func (p *planning) inPartition(name string) bool {
+	for _, state := range []*observed.State{p.next, p.view.State} {
+		if u := state.Unit(name); u != nil && state.PartitionOf(u) == p.request.Partition {
+			return true
+		}
+	}
+	d := p.decision(name)
+	return d != nil && d.Declaration != nil
+}
+
+// InScope are the Units that this plan covers: those asked for and, transitively, their producers; sorted.
+func (p *planning) InScope() []string {
+	all := p.names()
+	targets := p.request.Units
+	switch {
+	case len(targets) > 0:
+	case p.request.Partition != "":
+		targets = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !p.inPartition(name) })
+	default:
+		return all
+	}
+	return workset.Covered(all, targets, p.Producers, p.request.WithoutDependencies)
+}

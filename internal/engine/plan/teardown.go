@@ -1,0 +1,51 @@
+package plan
+
+import (
+	"context"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// planTeardowns asks the drivers of marked Units what their deletion will remove. A driver that cannot tell stops nobody: the report
+// says then that everything goes.
+func (p *planning) planTeardowns(ctx context.Context) {
+	if p.request.Static {
+		return
+	}
+	var names []string
+	for _, name := range p.InScope() {
+		u := p.next.Unit(name)
+		if u == nil || u.Metadata.Deletion == nil || u.Source() == nil {
+			continue
+		}
+		if _, ok := p.svc.Drivers.Runner.Drivers[u.Kind].(driver.DestroyPlanner); ok {
+			names = append(names, name)
+		}
+	}
+	results := make([]report.UnitResult, len(names))
+	var group errgroup.Group
+	group.SetLimit(max(1, p.svc.Drivers.MaxParallel))
+	for i, name := range names {
+		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
+		t := runner.Task{Unit: p.next.Unit(name), DesiredRevision: p.view.Desired.Revision(), Reason: "marked for deletion"}
+		if dir := p.request.ReportDir; dir != "" {
+			t.ReportDir = unitDirectory(dir, name)
+		}
+		group.Go(func() error {
+			results[i] = p.work.PlanTeardown(ctx, t)
+			return nil
+		})
+	}
+	_ = group.Wait() // nothing fails
+	p.teardowns = map[string]report.UnitResult{}
+	for i, name := range names {
+		p.ran = append(p.ran, name)
+		if results[i].Outcome == report.Planned {
+			p.teardowns[name] = results[i]
+		}
+	}
+}

@@ -1,0 +1,159 @@
+// Package promote applies documents with values that another environment has deployed successfully.
+package promote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Service promotes between environments.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Sources      promotion.Reader
+	Inspect      *inspect.Reader
+	Report       operation.Reporter
+}
+
+// A Request asks to build an environment's desired state from explicit documents, with the proven state of another
+// environment for fromPromotion to read (chapter F, section 3).
+type Request struct {
+	From, To string
+	// Files are paths of documents and directories in the specification revision. Authored adds the target's own units and
+	// stacks directories, and the StackTemplates of those Stacks.
+	Files     []string
+	Authored  bool
+	Partition string
+	// SourceDesiredRevision picks an older commit of the source's desired ref; "" is its head.
+	SourceDesiredRevision string
+	// SpecificationRevision is the commit that documents and configuration are read from; "" is HEAD.
+	SpecificationRevision string
+	CandidateRef          string
+	// AllowOlderSource promotes by a specification revision older than the one that was promoted by last.
+	AllowOlderSource bool
+	// AllowEmpty and AllowUnpushed are those of ApplyRequest.
+	AllowEmpty, AllowUnpushed bool
+	// ForcedBranch is the branch that a push set back to SpecificationRevision, see ApplyRequest.
+	ForcedBranch string
+	// LiftHold is that of ApplyRequest.
+	LiftHold bool
+	// RequireProvenSource refuses source files that the source environment has not run.
+	RequireProvenSource bool
+	// GateCovers is that of ApplyRequest.
+	GateCovers string
+	// Dry shows what would change and publishes nothing.
+	Dry bool
+}
+
+// Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the
+// steps decides which error wins when several things are wrong (chapter F, 3.1).
+func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	if err := apply.CheckGateCovers(r.GateCovers); err != nil {
+		return operation.Outcome{}, err
+	}
+	t, err := svc.openPromotionTarget(ctx, r)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "promote", Environment: r.To})
+	a, err := t.applier(ctx, r)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	view, err := svc.Environments.Read(ctx, t.scope)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Refs(view)
+	run := operation.NewRun("promote", view)
+	run.SourceRevision = t.revision
+	base := view.Desired
+	approve := a.ApproveAll("promote")
+	a.Approve = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+		if err := t.checkProven(ctx, r, c); err != nil {
+			return err
+		}
+		return approve(ctx, view, c)
+	}
+	candidate, publication, err := a.Apply(ctx, view)
+	if err == nil && r.Dry { // then nobody is asked
+		err = t.checkProven(ctx, r, candidate)
+	}
+	if stale := apply.StaleText(err); stale != "" {
+		return svc.Apply.StaleOutcome(run, start, stale), nil
+	}
+	if held := (*apply.HeldError)(nil); errors.As(err, &held) {
+		return svc.Apply.HeldOutcome(run, start, held), nil
+	}
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if !r.Dry {
+		svc.Apply.Tidy(ctx, view)
+	}
+	a.ReportOlder(&run)
+	for _, text := range t.carried {
+		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "not proven in " + r.From + ": " + text})
+		svc.Report.Emit(report.Note{Word: "UNPROVEN", Text: text})
+	}
+	run.DesiredRevision = view.Desired.Revision()
+	if run.Units, err = a.Results(view, candidate); err != nil {
+		return operation.Outcome{}, err
+	}
+	apply.MarkProposed(run.Units, candidate, publication)
+	outcome := operation.Outcome{Publication: publication}
+	run.Result = report.RunUnchanged
+	switch {
+	case r.Dry:
+		if edits := candidate.Edits(); len(edits) > 0 {
+			run.Result = report.RunPlanned
+			svc.Report.Diffs(apply.ProposedUnits(base, candidate))
+		}
+	case publication.Revision != "":
+		run.Result = publication.Result()
+		outcome.Promotion, err = t.record(publication)
+	case view.Desired.Revision() != "":
+		// A promotion that changes nothing says what stands published (3.1 step 17).
+		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: t.scope.Refs.Desired, Status: "published"}
+		outcome.Promotion = &operation.Promotion{SourceDesiredRevision: t.source.Desired.Revision()}
+	}
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if !r.Dry {
+		svc.Apply.ReportLineage(ctx, &run, view.Desired)
+	}
+	refused := apply.Unstorable(&run, candidate)
+	svc.Report.Finish(&run, start)
+	outcome.Run = run
+	return outcome, refused
+}
+
+// Recorded returns the scope and purpose with which a recorded promotion to an environment can be replayed.
+func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.Promotion) (*environment.Scope, apply.Purpose, error) {
+	t, err := svc.openPromotionTarget(ctx, Request{From: recorded.Environment, To: to, SpecificationRevision: recorded.SpecificationRevision})
+	if err == nil {
+		t.source, err = svc.recordedSource(ctx, t, recorded)
+	}
+	if err != nil {
+		return nil, apply.Purpose{}, err
+	}
+	if !slices.Contains(t.scope.Configuration.AllowedSources, recorded.Environment) {
+		return nil, apply.Purpose{}, fmt.Errorf("%s may not be promoted from %s", to, recorded.Environment)
+	}
+	purpose, err := t.purpose()
+	return t.scope, purpose, err
+}

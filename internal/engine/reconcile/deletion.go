@@ -1,0 +1,76 @@
+package reconcile
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// reconcileDeletion is reconcile for a Unit that is marked for deletion (chapter D, 3.1 step 6).
+func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r Request,
+	head string) (report.UnitResult, bool, error) {
+	u := view.State.Unit(r.Unit)
+	blockers := deletion.Blockers(view.State, r.Unit)
+	waiting := report.UnitResult{
+		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
+		Reason: deletion.Pending(u.Metadata, blockers),
+	}
+	if r.Plan && len(blockers) == 0 {
+		waiting.Reason += "; reconcile without --plan tears it down"
+	}
+	if r.Plan || len(blockers) > 0 {
+		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: waiting.Reason})
+		return waiting, false, nil
+	}
+	if view.Desired.Revision() != head {
+		return report.UnitResult{}, false, fmt.Errorf("revision %s is not the head of %s: a deletion progresses only there; leave --desired-revision out", view.Desired.Revision(), view.Refs.Desired)
+	}
+	receipt, err := view.State.Receipt(r.Unit)
+	if err != nil {
+		return report.UnitResult{}, false, err
+	}
+	evidence, err := deletion.Evidence(view.Observed, u)
+	if err != nil {
+		return report.UnitResult{}, false, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
+	}
+	svc.Drivers.Runner.HideRecorded(ctx, view.State, r.Unit)
+	w, err := svc.Drivers.OpenSession(view.Scope)
+	if err != nil {
+		return report.UnitResult{}, false, err
+	}
+	if svc.Inspect.TearsDown(u.Kind) || evidence != nil {
+		act := report.Act{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
+		if evidence != nil {
+			act.Reason = "torn down already; its deletion is finalized"
+		}
+		if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
+			return report.UnitResult{}, false, err
+		}
+	}
+	result := w.Destroy(ctx, runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
+		Evidence: evidence, Reason: "marked for deletion"})
+	return result, result.Outcome == report.Destroyed, failure(result)
+}
+
+// reconcileFinalized is reconcile for a Unit of which only tombstones are left: it releases a lease that the teardown may
+// have left behind (chapter D, 3.1 step 7). ok is false when the name is not that of such a Unit.
+func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.View,
+	r Request) (result report.UnitResult, released, ok bool, err error) {
+	if view.State.Unit(r.Unit) != nil || !workset.Finalized(view.State, r.Unit) {
+		return result, false, false, nil
+	}
+	if !r.Plan {
+		if released, err = svc.Drivers.Runner.ReleaseEnded(ctx, view); err != nil {
+			return result, false, true, err
+		}
+	}
+	result = report.UnitResult{Unit: r.Unit, State: report.Wait, Outcome: report.Waiting,
+		Reason: "its deletion is finalized; nothing is left to do"}
+	svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: result.Reason})
+	return result, released, true, nil
+}

@@ -1,0 +1,224 @@
+// Package reconcile runs drivers outside the converge loop: to reconcile one Unit, or to verify Units against the live
+// infrastructure.
+package reconcile
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Service reconciles and verifies Units.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Drivers      operation.Drivers
+	Inspect      *inspect.Reader
+	Confirm      operation.Confirmer
+	Report       operation.Reporter
+}
+
+// A Request asks to run one Unit's driver (chapter D, section 3).
+type Request struct {
+	environment.Target
+	Unit            string
+	DesiredRevision string
+	Plan            bool
+	Reapply         bool
+	// AcceptNewResult lets a Reapply record a result that differs from the recorded one of the same desired document.
+	AcceptNewResult bool
+	// Rebuild builds anew what the Unit builds, and records it whatever it is.
+	Rebuild   bool
+	ReportDir string
+}
+
+// Reconcile runs one Unit's driver unless its Receipt is current (chapter D, section 3).
+func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	if r.Rebuild {
+		r.Reapply, r.AcceptNewResult = true, true
+	}
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "reconcile", Environment: r.Environment, Unit: r.Unit})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	head := view.Desired.Revision()
+	if err := view.SelectDesired(ctx, r.DesiredRevision); err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Refs(view)
+	run := operation.NewRun("reconcile", view)
+	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
+	if err == nil && result.Outcome == report.Applied {
+		err = svc.moveStacksOn(ctx, view)
+		run.DesiredRevision = view.Desired.Revision()
+	}
+	if !r.Plan {
+		svc.Apply.Tidy(ctx, view)
+	}
+	run.Duration = svc.Report.Now().Sub(start)
+	if result.Unit != "" {
+		run.Units = []report.UnitResult{result}
+	}
+	if result.Action == report.Apply || result.Action == report.Destroy {
+		run.DriversRan = []string{result.Unit}
+		if result.ReceiptRevision != "" {
+			run.ObservedRevision = result.ReceiptRevision
+		}
+	}
+	if err != nil {
+		run.Result = report.RunFailed
+		svc.Report.Emit(report.RunFinished{Run: run})
+		return operation.Outcome{Run: run}, err
+	}
+	switch result.Outcome {
+	case report.Waiting:
+		run.Result = report.RunWaiting
+	case report.Planned:
+		run.Result = report.RunPlanned
+	case report.Applied, report.Destroyed:
+		run.Result = report.RunClean
+	default:
+		run.Result = report.RunUnchanged
+	}
+	svc.Report.Emit(report.RunFinished{Run: run})
+	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
+}
+
+// moveStacksOn projects the desired Stacks anew after a Receipt: what waited for it gets its document, as the next converge would
+// give it (chapter D, 3.4).
+func (svc *Service) moveStacksOn(ctx context.Context, view *environment.View) error {
+	if err := view.MoveOn(ctx, nil); err != nil {
+		return err
+	}
+	a, err := svc.Apply.StacksOnly(view.Scope, view, apply.Request{Target: view.Target})
+	if a == nil || err != nil {
+		return err
+	}
+	a.KeepLeased, a.FinishesDeletions = true, true
+	if _, _, err = a.Apply(ctx, view); err != nil {
+		return fmt.Errorf("the Receipt is published, but the Stacks did not get on: %w; run converge", err)
+	}
+	return nil
+}
+
+func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r Request,
+	head string) (report.UnitResult, bool, error) {
+	none := report.UnitResult{}
+	if view.State.Blocks[r.Unit] == "" {
+		if result, released, finalized, err := svc.reconcileFinalized(ctx, view, r); finalized {
+			return result, released, err
+		}
+	}
+	if _, blocked := view.State.Blocks[r.Unit]; !blocked && view.State.Unit(r.Unit) == nil && !view.State.OpaqueRoot(r.Unit) {
+		return none, false, view.UnknownUnit(r.Unit, view.State.Names())
+	}
+	if u := view.State.Unit(r.Unit); u != nil && u.Metadata.Deletion != nil {
+		return svc.reconcileDeletion(ctx, view, r, head)
+	}
+	if err := view.State.CheckResolved(); err != nil {
+		return none, false, err
+	}
+	status, err := view.State.Status(r.Unit)
+	if err != nil {
+		return none, false, err
+	}
+	results, err := inspect.Results(view.State, []string{r.Unit})
+	if err != nil {
+		return none, false, err
+	}
+	result := results[slices.IndexFunc(results, func(u report.UnitResult) bool { return u.Unit == r.Unit })]
+	receipt, err := view.State.Receipt(r.Unit)
+	if err != nil {
+		return none, false, err
+	}
+	u := view.State.Unit(r.Unit)
+	kind := resource.UnitKind{}
+	if u != nil {
+		kind, _ = resource.UnitKindOf(u.Kind)
+	}
+	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 {
+		return none, false, fmt.Errorf("Unit %s is of kind %s, which builds nothing that could be built anew; leave --rebuild out", r.Unit, u.Kind)
+	}
+	clean := status.Condition == observed.Clean
+	switch {
+	case status.Condition == observed.Wait, status.Condition == observed.Materialized,
+		clean && !r.Reapply && (!r.Plan || len(kind.Artifacts) > 0):
+		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
+		return result, false, nil
+	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
+		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: result.Err})
+		return result, false, failure(result)
+	}
+	svc.Drivers.Runner.HideRecorded(ctx, view.State, r.Unit)
+	w, err := svc.Drivers.OpenSession(view.Scope)
+	if err != nil {
+		return none, false, err
+	}
+	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
+		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply,
+		Rebuild: r.Rebuild, Accept: r.AcceptNewResult}
+	if len(kind.Artifacts) == 0 {
+		t.Accept = t.Accept || r.Reapply // what the world has become is what others have to read
+	}
+	t.Images = view.State.ImagePins(r.Unit)
+	if t.Earlier, err = view.State.LastRecorded(r.Unit); err != nil {
+		return none, false, err
+	}
+	if t.Recorded, err = view.State.Recorded(r.Unit); err != nil {
+		return none, false, err
+	}
+	if t.Payload, err = view.State.Payload(r.Unit); err != nil {
+		return none, false, err
+	}
+	if r.Plan {
+		result, _ = w.Plan(ctx, t)
+		return result, false, failure(result)
+	}
+	if view.Desired.Revision() != head {
+		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state may be made true; leave --desired-revision out, or plan with --plan",
+			view.Desired.Revision(), view.Refs.Desired, head)
+	}
+	act := report.Act{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
+	if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
+		return none, false, err
+	}
+	result = w.Apply(ctx, t)
+	return result, result.Outcome == report.Applied, failure(result)
+}
+
+// failure is the error of a run whose only Unit failed.
+func failure(r report.UnitResult) error {
+	return operation.DriversFailed([]report.UnitResult{r})
+}
+
+func runReason(status observed.Status, r Request) string {
+	switch {
+	case r.Plan:
+		return "plan requested"
+	case r.Rebuild:
+		return "to be built anew"
+	case r.Reapply && status.Condition == observed.Invalid:
+		return "its evidence is written anew: " + status.Reason
+	case r.Reapply && status.Condition == observed.Clean:
+		return "reapply requested"
+	}
+	return status.Reason
+}

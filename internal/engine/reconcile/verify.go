@@ -1,0 +1,213 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A VerifyRequest asks to compare the world with the desired Units (chapter D, 9.1).
+type VerifyRequest struct {
+	environment.Target
+	Units []string
+	// Able leaves out Units whose kind cannot be verified, instead of refusing the whole request for one.
+	Able bool
+}
+
+// A DriftError tells that Units differ from the world.
+type DriftError struct{ Units []string }
+
+func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
+
+// Verify compares the world with the desired Units; nothing is written (chapter D, 9.1). Units are checked in parallel, in
+// no particular order: none changes anything.
+func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "verify", Environment: r.Environment})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if len(r.Units) == 0 && workset.Empty(view) {
+		svc.Report.NothingToDo(s, "verify")
+		run := operation.NewRun("verify", view)
+		run.Result = report.RunClean
+		svc.Report.Finish(&run, start)
+		return operation.Outcome{Run: run}, nil
+	}
+	if err := view.RequireDesired(); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Refs(view)
+	if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
+		return operation.Outcome{}, err
+	}
+	names, err := svc.verifiable(view, r.Units, r.Able)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	w, err := svc.Drivers.OpenSession(s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Drivers.Runner.HideRecorded(ctx, view.State, names...)
+	run := operation.NewRun("verify", view)
+	if err := svc.verifyUnits(ctx, w, view, names, &run); err != nil {
+		return operation.Outcome{}, err
+	}
+	run.Duration = svc.Report.Now().Sub(start)
+	if err := svc.completeVerified(view, run.Units); err != nil {
+		return operation.Outcome{}, err
+	}
+	run.Result, err = report.RunClean, nil
+	switch {
+	case len(report.Named(run, report.Failed))+len(report.Named(run, report.Skipped)) > 0:
+		run.Result, err = report.RunFailed, operation.DriversFailed(run.Units)
+	case len(report.Named(run, report.Drifted)) > 0:
+		run.Result, err = report.RunDrifted, &DriftError{Units: report.Named(run, report.Drifted)}
+	case len(report.Named(run, report.Waiting)) > 0:
+		run.Result = report.RunWaiting
+	}
+	svc.Report.Emit(report.RunFinished{Run: run})
+	return operation.Outcome{Run: run}, err
+}
+
+// verifyUnits asks the drivers of the named Units, several at a time, and puts the results into the run in their order.
+func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *environment.View, names []string, run *report.Run) error {
+	run.Units = make([]report.UnitResult, len(names))
+	var group errgroup.Group
+	group.SetLimit(svc.Drivers.MaxParallel)
+	for i, name := range names {
+		if ctx.Err() != nil {
+			run.Units[i] = report.UnitResult{Unit: name, Kind: view.State.Unit(name).Kind, Outcome: report.Skipped,
+				Reason: "the run was cancelled"}
+			continue
+		}
+		pending, err := svc.pendingVerification(view, name)
+		if err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		if pending != nil {
+			run.Units[i] = *pending
+			continue
+		}
+		t := runner.Task{Unit: view.State.Unit(name), DesiredRevision: view.Desired.Revision()}
+		if t.Recorded, err = view.State.Recorded(name); err == nil {
+			t.Payload, err = view.State.Payload(name)
+		}
+		if err == nil {
+			t.Receipt, err = view.State.Receipt(name)
+		}
+		if err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		run.DriversRan = append(run.DriversRan, name)
+		group.Go(func() error {
+			run.Units[i] = w.Verify(ctx, t)
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// completeVerified adds to the results where a Unit's document and its Receipt are.
+func (svc *Service) completeVerified(view *environment.View, units []report.UnitResult) error {
+	files, _ := svc.Inspect.UnitFiles(view.Scope) // for people only: validate tells what cannot be read
+	for i := range units {
+		u := &units[i]
+		if u.Outcome == report.Verified {
+			u.State = report.Clean
+		}
+		if file := files[u.Unit]; file != "" {
+			u.Position = report.Position{File: file, Line: 1}
+		}
+		receipt, err := view.State.Receipt(u.Unit)
+		if err != nil {
+			return err
+		}
+		if receipt != nil {
+			u.Receipt, u.ReceiptRevision = receipt.Path, view.Observed.Revision()
+		}
+	}
+	return nil
+}
+
+// pendingVerification is the result of a Unit whose desired document is not the one that its Receipt is about: nobody has made it
+// true yet, so that a difference says nothing of what others did to the world. It is nil for a Unit that can be verified.
+func (svc *Service) pendingVerification(view *environment.View, name string) (*report.UnitResult, error) {
+	u := view.State.Unit(name)
+	receipt, err := view.State.Receipt(name)
+	if err != nil {
+		return nil, err
+	}
+	if receipt != nil && receipt.UnitBlob == u.Blob {
+		return nil, nil
+	}
+	status, err := view.State.Status(name)
+	if err != nil {
+		return nil, err
+	}
+	result := &report.UnitResult{
+		Unit: name, Kind: u.Kind, State: report.State(status.Condition), Outcome: report.Waiting, Producers: u.Producers(),
+		Reason: "not verified, since its desired document was not run yet (" + status.Reason + "); run converge first",
+	}
+	if status.Condition == observed.Materialized {
+		result.Reason = "not verified: another controller delivers it, and nothing observes that"
+	}
+	svc.Report.Emit(report.UnitState{Unit: name, State: result.State, Reason: result.Reason})
+	return result, nil
+}
+
+// verifiable checks all selected Units before the first driver runs: known, resolved, of a kind that can be verified.
+func (svc *Service) verifiable(view *environment.View, units []string, able bool) ([]string, error) {
+	if err := view.State.CheckResolved(); err != nil {
+		return nil, err
+	}
+	names := slices.Clone(units)
+	if len(names) == 0 { // all but those that another controller delivers, unseen
+		names = slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool {
+			u := view.State.Unit(name)
+			kind, _ := resource.UnitKindOf(u.Kind)
+			return !u.HasReferences() && !kind.Reconciles(u.Spec)
+		})
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	if able {
+		names = slices.DeleteFunc(names, func(name string) bool {
+			u := view.State.Unit(name)
+			if u == nil {
+				return false
+			}
+			_, ok := svc.Drivers.Runner.Drivers[u.Kind].(driver.Verifier)
+			return !ok
+		})
+	}
+	for _, name := range names {
+		u := view.State.Unit(name)
+		if u == nil {
+			return nil, view.UnknownUnit(name, view.State.Names())
+		}
+		if _, ok := svc.Drivers.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
+			return nil, fmt.Errorf("Unit %s cannot be verified: kind %s has no verify; name the Units to verify with --unit", name, u.Kind)
+		}
+	}
+	return names, nil
+}

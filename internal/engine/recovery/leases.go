@@ -1,0 +1,159 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// A RecoverLeasesRequest asks to release Units that nobody works on any more.
+type RecoverLeasesRequest struct {
+	environment.Target
+	// Units are those to look at; nil is all.
+	Units []string
+	// Stopped says that the runs which hold the Units are gone, where nobody else can tell. It is for named Units only.
+	Stopped bool
+	// DealtWith says that the states which tools left for the Units were stored, or are not needed. It is for named Units only.
+	DealtWith bool
+}
+
+// RecoverLeases releases Units whose holders are known to be over: by the forge, or because the caller says so. A run that the
+// forge knows to be at work keeps its Units whatever the caller says. What stays held is told with the reason, and waits.
+func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	if (r.Stopped || r.DealtWith) && len(r.Units) == 0 {
+		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with are about certain Units: name them with unit"}
+	}
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "recover", Environment: r.Environment})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	run := operation.NewRun("recover", view)
+	run.Result = report.RunUnchanged
+	if s.Leases == nil {
+		for _, unit := range r.Units {
+			if !r.DealtWith {
+				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can hold Unit %s", unit)
+			}
+			if _, err := svc.Runner.ConfirmLocally(s, unit); err != nil {
+				return operation.Outcome{}, err
+			}
+			run.Result = report.RunPublished
+		}
+		svc.Report.Emit(report.RunFinished{Run: run})
+		return operation.Outcome{Run: run}, nil
+	}
+	leases, err := svc.Runner.Leases(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	released, left := false, false
+	if r.DealtWith {
+		for _, unit := range r.Units {
+			here, err := svc.Runner.ConfirmLocally(s, unit)
+			if err != nil {
+				return operation.Outcome{}, err
+			}
+			released = released || here
+		}
+	}
+	for _, l := range leases {
+		if len(r.Units) > 0 && !slices.Contains(r.Units, l.QualifiedName) {
+			continue
+		}
+		result, err := svc.recoverLease(ctx, view, r, l)
+		if err != nil {
+			return operation.Outcome{}, err
+		}
+		if result == nil { // of another environment
+			continue
+		}
+		run.Units = append(run.Units, *result)
+		released = released || result.Outcome == report.Unchanged
+		left = left || result.Outcome == report.Waiting
+	}
+	for _, unit := range r.Units {
+		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
+			svc.Report.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s: Unit %s is not leased; nothing is to recover", s.Leases.Ref(), unit)})
+		}
+	}
+	switch {
+	case left:
+		run.Result = report.RunWaiting
+	case released:
+		run.Result = report.RunPublished
+	}
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run, Reconciled: &released}, nil
+}
+
+// recoverLease releases one lease if its holder is over, and says what became of it; nil when it is of another environment.
+func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
+	l *resource.EffectLease) (*report.UnitResult, error) {
+	ours, err := svc.Runner.LeaseIsOurs(ctx, view.Desired, l)
+	if err != nil || !ours {
+		return nil, err
+	}
+	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
+	if u := view.State.Unit(l.QualifiedName); u != nil {
+		result.Kind = u.Kind
+	}
+	ended, err := svc.Runner.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+	if err != nil {
+		return nil, err
+	}
+	held, _ := svc.Runner.HolderOf(ctx, l)
+	_, _, kept := lease.Kept(l)
+	why := ""
+	switch {
+	case kept && r.DealtWith:
+		why = "what its tool left was dealt with"
+	case kept, held == runner.HolderWorks:
+	case ended:
+		why = "its effect had ended"
+	case held == runner.HolderOver:
+		why = "its run is over"
+	case r.Stopped:
+		why = "nothing of its run works any more, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
+	}
+	if why == "" {
+		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, l, "")
+		result.Stuck = kept || held != runner.HolderWorks
+		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
+		return result, nil
+	}
+	_, err = view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
+	var other *lease.MismatchError
+	if errors.As(err, &other) { // released and taken anew while we looked: somebody works on it
+		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, other.Lease, "")
+		return result, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	owner, _, _ := lease.Kept(l)
+	svc.Report.Emit(report.Note{Word: "RELEASED", Text: fmt.Sprintf("%s: the lease of %s; %s", l.QualifiedName, owner, why)})
+	result.Outcome, result.State, result.Reason = report.Unchanged, report.Ready, "released: "+why
+	return result, nil
+}
+
+func by(who string) string {
+	if who == "" {
+		return ""
+	}
+	return "by " + who
+}

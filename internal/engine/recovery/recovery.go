@@ -1,0 +1,104 @@
+// Package recovery releases Units that a dead run left locked, or that needed state recovery.
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// A Service releases leases.
+type Service struct {
+	Environments *environment.Repository
+	Runner       *runner.Executor
+	Report       operation.Reporter
+}
+
+// A RecoverRequest asks to remove the lease of a run that is gone (chapter D, 6.8). That nothing of the run works any more
+// is for the caller to know: nothing here could find out.
+type RecoverRequest struct {
+	environment.Target
+	Unit, UID, Token string
+}
+
+// RecoverEffectLease removes an abandoned lease. The revision is that of the lease branch, "" when there was no lease. Only
+// the very lease that is named is removed, so a Unit that is gone meanwhile does not matter.
+func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (revision string, err error) {
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return "", err
+	}
+	if s.Leases == nil {
+		return "", fmt.Errorf("the Project has no lease branch (spec.effectLease), so Unit %s cannot be leased", r.Unit)
+	}
+	revision, err = s.Leases.Recover(ctx, r.Unit, r.UID, r.Token)
+	var other *lease.MismatchError
+	switch {
+	case errors.As(err, &other):
+		return "", fmt.Errorf("%w; to recover that one: %s", err, runner.RecoverCommand(s.Environment, other.Lease))
+	case err != nil:
+		return "", err
+	case revision == "":
+		svc.Report.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s: Unit %s is not leased; nothing is to recover", s.Leases.Ref(), r.Unit)})
+	default:
+		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
+			Message: "Recover abandoned effect lease for " + r.Unit, Units: []string{r.Unit}})
+	}
+	return revision, nil
+}
+
+// A ConfirmRecoveryRequest says that what a Unit's tool left behind was dealt with.
+type ConfirmRecoveryRequest struct {
+	environment.Target
+	Unit string
+}
+
+// ConfirmRecovery releases a Unit that is held for recovery. The revision is that of the lease branch, "" without leases.
+func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (revision string, err error) {
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return "", err
+	}
+	released, err := svc.Runner.ConfirmLocally(s, r.Unit)
+	if err != nil || s.Leases == nil {
+		return "", err
+	}
+	heads, err := svc.Environments.Store.Fetch(ctx, s.Leases.Ref())
+	if err != nil {
+		return "", err
+	}
+	var held *resource.EffectLease
+	if branch := heads[s.Leases.Ref()]; branch != nil {
+		if held, err = lease.Find(branch, r.Unit); err != nil {
+			return "", fmt.Errorf("read %s: %w", s.Leases.Ref(), err)
+		}
+	}
+	if held == nil && released {
+		return "", nil
+	}
+	if held == nil {
+		return "", fmt.Errorf("Unit %s is not held: there is no lease for it on %s", r.Unit, s.Leases.Ref())
+	}
+	if _, _, kept := lease.Kept(held); !kept {
+		if released { // the lease of a run that was killed, as any other such lease
+			return "", nil
+		}
+		return "", fmt.Errorf("Unit %s is not held for recovery, but leased by %s; gitopsctr status --environment %s tells what can be done", r.Unit, held.Owner, s.Environment)
+	}
+	if err := svc.Runner.RequireOurLease(ctx, s, held); err != nil {
+		return "", err
+	}
+	revision, err = s.Leases.Recover(ctx, r.Unit, held.UID, held.Token)
+	if err == nil {
+		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
+			Message: "Recover abandoned effect lease for " + r.Unit, Units: []string{r.Unit}})
+	}
+	return revision, err
+}

@@ -1,0 +1,240 @@
+package remove
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// An opaque cleanup root is a desired Unit that its controller could not read any more. It waits for ever, and blocks every
+// teardown, until it can be read again or a person answers for what it stands for (chapter D, 7.6).
+
+// A RecoverOpaqueRequest asks to turn an opaque cleanup root back into the Unit that it was.
+type RecoverOpaqueRequest struct {
+	environment.Target
+	Unit, UID string
+	// SourceRevision is the commit of the source to compare with: a Unit that is not there any more is marked for deletion.
+	SourceRevision string
+}
+
+// A ResolveOpaqueRequest asks to forget a marked opaque cleanup root that cannot be read, since people have removed what it
+// stands for.
+type ResolveOpaqueRequest struct {
+	environment.Target
+	Unit, UID string
+	// Generation is that of the deletion mark.
+	Generation int64
+	// Reason is kept in the commit message.
+	Reason string
+}
+
+// RecoverOpaqueUnit writes an opaque cleanup root back as a desired Unit.
+func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (operation.Outcome, error) {
+	return svc.changeOpaque(ctx, r.Target, "recover-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
+		root, file, err := opaqueRoot(view, r.Unit, r.UID)
+		if err != nil {
+			return nil, err
+		}
+		u, err := resource.UnitFromNode(file, root.Payload)
+		if err != nil {
+			return nil, fmt.Errorf("the document of Unit %s can still not be read; remove what it made, mark it with gitopsctr delete unit, then use resolve-opaque-unit: %w", r.Unit, err)
+		}
+		if u.Metadata.UID != r.UID || u.Metadata.Name != r.Unit {
+			return nil, fmt.Errorf("the document in %s is that of Unit %s with UID %s; it is not what the root says", file,
+				u.Metadata.Name, u.Metadata.UID)
+		}
+		kind, err := AuthoredKind(ctx, svc.Environments, view.Scope, r.SourceRevision, r.Unit)
+		if err != nil {
+			return nil, err
+		}
+		edits, err := RecoveredEdits(root, file, u, kind == u.Kind)
+		if err != nil {
+			return nil, err
+		}
+		return opaqueChange(view, "deletion-progression", "Recover opaque cleanup for "+r.Unit, r.Unit, []document.Field{
+			document.NewField("unit", document.NewString(r.Unit)), document.NewField("uid", document.NewString(r.UID)),
+			document.NewField("operation", document.NewString("recover-opaque-unit")),
+		}, edits...)
+	})
+}
+
+// RecoveredEdits write an opaque cleanup root back as the Unit that it was: marked, unless the source still has it.
+func RecoveredEdits(root *resource.OpaqueRoot, file string, u *resource.Unit, authored bool) ([]gitstate.Edit, error) {
+	metadata := u.Metadata
+	metadata.Deletion = nil
+	u = u.With(metadata)
+	if root.Metadata.Deletion != nil || !authored {
+		u = u.Marked()
+	}
+	format := document.FormatOf(file)
+	data, err := u.Encode(format)
+	return []gitstate.Edit{{Path: file, Delete: true}, {Path: resource.UnitPath(u.Metadata.Name, format), Content: data}}, err
+}
+
+// ResolvedEdits put a tombstone in the place of an opaque cleanup root.
+func ResolvedEdits(root *resource.OpaqueRoot, file, unit string) ([]gitstate.Edit, error) {
+	tombstone := &resource.Tombstone{GVK: tombstoneKind(root.Payload), Name: unit, QualifiedName: unit, UID: root.Metadata.UID,
+		DeletionGeneration: root.Metadata.Deletion.Generation, Partition: root.Metadata.Partition()}
+	data, err := tombstone.Encode()
+	return []gitstate.Edit{{Path: file, Delete: true}, {Path: tombstone.Path(), Content: data}}, err
+}
+
+// AuthoredKind is the kind of the Unit in the source, "" when it is not there.
+func AuthoredKind(ctx context.Context, repository *environment.Repository, s *environment.Scope, revision, unit string) (string, error) {
+	full, err := repository.Store.Resolve(ctx, revision)
+	if err != nil {
+		return "", err
+	}
+	snapshot, err := repository.Store.SourceSnapshot(ctx, full)
+	if err != nil {
+		return "", err
+	}
+	tree := authored.Follow(snapshot).Of(repository.Work.Home())
+	file, err := inspect.UnitFile(tree, s, unit)
+	if err != nil || file == "" {
+		return "", err
+	}
+	data, err := tree.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	n, err := document.Decode(file, data)
+	return n.Get("kind").Str(), err
+}
+
+const maxOpaqueReason = 500
+
+// ResolveOpaqueUnit removes a marked opaque cleanup root and leaves a tombstone.
+func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) (operation.Outcome, error) {
+	reason := strings.TrimSpace(r.Reason)
+	if reason == "" || utf8.RuneCountInString(reason) > maxOpaqueReason || strings.ContainsFunc(reason, unicode.IsControl) {
+		return operation.Outcome{}, &operation.UsageError{Message: fmt.Sprintf("--reason must be one line of 1 to %d characters", maxOpaqueReason)}
+	}
+	return svc.changeOpaque(ctx, r.Target, "resolve-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
+		root, file, err := opaqueRoot(view, r.Unit, r.UID)
+		if err != nil {
+			return nil, err
+		}
+		mark := root.Metadata.Deletion
+		switch {
+		case mark == nil:
+			return nil, fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit --environment %s --name %s --uid %s first", r.Unit, view.Environment, r.Unit, r.UID)
+		case mark.Generation != r.Generation:
+			return nil, fmt.Errorf("the deletion of Unit %s has the generation %d, not %d", r.Unit, mark.Generation, r.Generation)
+		case mark.ResourceDigest != root.Digest():
+			return nil, fmt.Errorf("%s on %s was changed after it had been marked for deletion; restore it as it was marked", file, view.Refs.Desired)
+		}
+		if _, err := resource.UnitFromNode(file, root.Payload); err == nil {
+			return nil, fmt.Errorf("the document of Unit %s can be read again; use recover-opaque-unit, so that its driver tears it down", r.Unit)
+		}
+		edits, err := ResolvedEdits(root, file, r.Unit)
+		if err != nil {
+			return nil, err
+		}
+		return opaqueChange(view, "resolve-opaque-unit",
+			fmt.Sprintf("Resolve opaque cleanup for %s: %s", r.Unit, reason), r.Unit, []document.Field{
+				document.NewField("unit", document.NewString(r.Unit)), document.NewField("uid", document.NewString(r.UID)),
+				document.NewField("reason", document.NewString(reason)),
+			}, edits...)
+	})
+}
+
+var safeAPIVersion, safeKind = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*/[a-z0-9]+$`), regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
+
+// tombstoneKind is the kind for the tombstone of a document that cannot be read. It becomes a path, so it must look like one.
+func tombstoneKind(payload *document.Node) resource.GVK {
+	gvk := resource.GVK{APIVersion: payload.Get("apiVersion").Str(), Kind: payload.Get("kind").Str()}
+	if safeAPIVersion.MatchString(gvk.APIVersion) && safeKind.MatchString(gvk.Kind) {
+		return gvk
+	}
+	return resource.GVK{APIVersion: resource.CoreAPI, Kind: "OpaqueUnit"}
+}
+
+// changeOpaque publishes a change of one opaque cleanup root, or proposes it behind a change gate.
+func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name, unit string,
+	build func(*environment.View) (*publish.Change, error)) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	s, err := svc.Environments.Open(ctx, t)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := s.CheckGate("resolve-opaque-unit"); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: name, Environment: s.Environment, Unit: unit})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := view.RequireDesired(); err != nil {
+		return operation.Outcome{}, err
+	}
+	run := operation.NewRun(name, view)
+	publication, err := svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return build(view) })
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	svc.Apply.Tidy(ctx, view)
+	run.Result, run.DesiredRevision, run.Duration = publication.Result(), view.Desired.Revision(), svc.Report.Now().Sub(start)
+	svc.Report.Emit(report.RunFinished{Run: run})
+	return operation.Outcome{Run: run, Publication: publication}, nil
+}
+
+func opaqueChange(view *environment.View, operation, message, unit string, identity []document.Field,
+	edits ...gitstate.Edit) (*publish.Change, error) {
+	blocks, err := deletion.WithoutBlock(view.Desired, unit)
+	return &publish.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,
+		Edits: append(edits, blocks...), Units: []string{unit}}, err
+}
+
+// opaqueRoot finds the opaque cleanup root that a request means, and its file.
+func opaqueRoot(view *environment.View, unit, uid string) (*resource.OpaqueRoot, string, error) {
+	file, err := resource.Representation(resource.CleanupPath+"/"+unit, func(path string) bool { return view.Desired.BlobID(path) != "" })
+	if err != nil {
+		return nil, "", err
+	}
+	if file == "" {
+		return nil, "", fmt.Errorf("environment %s has no opaque cleanup root %q on %s; it has %s", view.Environment, unit,
+			view.Refs.Desired, wording.OrNone(view.State.OpaqueRoots()))
+	}
+	data, err := view.Desired.ReadFile(file)
+	if err != nil {
+		return nil, "", err
+	}
+	root, err := resource.DecodeOpaqueRoot(file, data)
+	if err != nil {
+		return nil, "", err
+	}
+	if root.Metadata.UID != uid {
+		return nil, "", fmt.Errorf("the opaque cleanup root %s on %s has the UID %s, not %s", unit,
+			view.Refs.Desired, root.Metadata.UID, uid)
+	}
+	return root, file, nil
+}
+
+// MarkOpaque marks an opaque cleanup root for deletion.
+func MarkOpaque(view *environment.View, r Request) ([]gitstate.Edit, []string, error) {
+	root, file, err := opaqueRoot(view, r.Name, r.UID)
+	if err != nil || root.Metadata.Deletion != nil {
+		return nil, nil, err
+	}
+	digest := root.Digest()
+	root.Metadata.Deletion = &resource.Deletion{Generation: 1, ResourceDigest: digest}
+	data, err := root.Encode(document.FormatOf(file))
+	return []gitstate.Edit{{Path: file, Content: data}}, []string{r.Name}, err
+}

@@ -1,0 +1,86 @@
+package remove
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// deleteKeepingResources takes a Unit from the desired ref and leaves what it made as it is: no driver runs, at no time. It is for a Unit that was
+// renamed, whose state the new name goes on with, and for resources that somebody else manages from now on. The document
+// and its tombstone change in one commit, so that no run ever sees a mark that it would follow with a teardown. What reads
+// from the Unit keeps its values until it is applied again.
+func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+	if r.Kind != "" && r.Kind != "Unit" {
+		return publish.Publication{}, &operation.UsageError{Message: "--keep-resources is for Units; a " + r.Kind + " has no resources of its own"}
+	}
+	if err := view.RequireLiveDesired(); err != nil {
+		return publish.Publication{}, err
+	}
+	var tombstone *resource.Tombstone
+	build := func() (*publish.Change, error) {
+		var edits []gitstate.Edit
+		var err error
+		if tombstone, edits, err = OrphanEdits(view, r); err != nil {
+			return nil, err
+		}
+		return &publish.Change{
+			Operation: "delete",
+			Context: document.NewMap(document.NewField("kind", document.NewString("Unit")),
+				document.NewField("name", document.NewString(r.Name)),
+				document.NewField("uid", document.NewString(r.UID)), document.NewField("keepResources", document.NewBool(true))),
+			Message: "Let go of Unit " + r.Name + " and keep its resources", Edits: edits, Units: []string{r.Name},
+		}, nil
+	}
+	if r.Dry {
+		_, err := build()
+		if err == nil {
+			svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would be taken from %s; nothing that it made would be touched", r.Name, view.Refs.Desired)})
+		}
+		return publish.Publication{}, err
+	}
+	desiredRevision := view.Desired.Revision()
+	publication, err := svc.Apply.PublishChange(ctx, view, build)
+	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
+		return publication, err
+	}
+	evidence := &resource.TeardownEvidence{
+		Name: r.Name, QualifiedName: r.Name, UID: r.UID, DeletionGeneration: tombstone.DeletionGeneration, DesiredRevision: desiredRevision,
+		EffectLeaseRef: view.LeaseRef(), Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
+	}
+	if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence); err != nil {
+		return publication, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", r.Name,
+			view.Refs.Desired, view.Refs.Observed, err)
+	}
+	return publication, nil
+}
+
+// OrphanEdits replace the document of a Unit, marked or not, by a tombstone.
+func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gitstate.Edit, error) {
+	u, err := deletable(view, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	tombstone := &resource.Tombstone{GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: 1,
+		EffectLeaseRef: view.LeaseRef(), Partition: view.State.PartitionOf(u)}
+	if u.Metadata.Deletion != nil {
+		tombstone.DeletionGeneration = u.Metadata.Deletion.Generation
+	}
+	data, err := tombstone.Encode()
+	blocks, blocksErr := deletion.WithoutBlock(view.Desired, u.Name)
+	return tombstone, slices.Concat([]gitstate.Edit{
+		{Path: u.Path, Delete: true},
+		{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
+		{Path: tombstone.Path(), Content: data},
+	}, blocks), errors.Join(err, blocksErr)
+}

@@ -1,0 +1,258 @@
+// Package remove changes the desired state to delete or orphan a resource, and repairs unreadable Units. Teardown itself is
+// left to converge and reconcile.
+package remove
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Service marks resources for deletion.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Runner       *runner.Executor
+	Surveys      *ownership.Surveys
+	Confirm      operation.Confirmer
+	Report       operation.Reporter
+}
+
+// A Request asks to delete one root resource (chapter D, 7.1).
+type Request struct {
+	environment.Target
+	// Kind is "Unit", "Stack" or "StackTemplate"; "" is a Unit.
+	Kind string
+	// Name is the resource's name, UID the incarnation that is meant.
+	// An empty UID is that of the one there is.
+	Name, UID string
+	Dry       bool
+	// TornDownByHand tells that people removed what the Unit made: it is recorded as torn down, no driver runs. The Unit
+	// must be marked already.
+	TornDownByHand bool
+	// KeepResources takes the Unit from the desired ref at once, marked or not, and leaves what it made: no driver runs.
+	KeepResources bool
+}
+
+// Delete marks a resource and what it owns for deletion; converge and reconcile then tear the Units down and finalize all of
+// it. Units that read from them are not looked at here: the teardown waits for them.
+func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := s.CheckGate("delete"); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "delete", Environment: r.Environment, Unit: r.Name})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := view.RequireDesired(); err != nil {
+		return operation.Outcome{}, err
+	}
+	if r.UID == "" {
+		if r.UID, err = presentUID(view, r); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
+	run := operation.NewRun("delete", view)
+	var publication publish.Publication
+	switch {
+	case r.TornDownByHand:
+		err = svc.deleteByHand(ctx, view, r)
+	case r.KeepResources:
+		publication, err = svc.deleteKeepingResources(ctx, view, r)
+	default:
+		if r.Kind == "" || r.Kind == "Unit" {
+			err = svc.checkMark(ctx, view, r)
+		}
+		if err == nil {
+			publication, err = svc.markForDeletion(ctx, view, r)
+		}
+	}
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if !r.Dry {
+		svc.Apply.Tidy(ctx, view)
+	}
+	run.Result, run.DesiredRevision = report.RunUnchanged, view.Desired.Revision()
+	if publication.Revision != "" {
+		run.Result = publication.Result()
+	}
+	if view.State.Unit(r.Name) != nil {
+		if run.Units, err = inspect.Results(view.State, []string{r.Name}); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run, Publication: publication}, nil
+}
+
+// presentUID is the UID of the resource that has the name now, "" when there is none.
+func presentUID(view *environment.View, r Request) (string, error) {
+	if r.Kind == "" || r.Kind == "Unit" {
+		if u := view.State.Unit(r.Name); u != nil {
+			return u.Metadata.UID, nil
+		}
+		return "", nil
+	}
+	roots, err := view.State.Roots()
+	if root := roots[r.Kind+" "+r.Name]; err == nil && root != nil {
+		return root.Metadata.UID, nil
+	}
+	return "", err
+}
+
+// deletable finds the Unit that a request means.
+func deletable(view *environment.View, r Request) (*observed.Unit, error) {
+	u := view.State.Unit(r.Name)
+	switch {
+	case u == nil:
+		return nil, view.UnknownUnit(r.Name, view.State.Names())
+	case u.Metadata.UID != r.UID:
+		return nil, fmt.Errorf("Unit %s on %s has the UID %s, not %s: it is another Unit of that name; look at it, then name its UID", r.Name, view.Refs.Desired, u.Metadata.UID, r.UID)
+	case u.Metadata.Owner != nil:
+		return nil, fmt.Errorf("Unit %s belongs to the %s %s; delete that, or take the Unit out of it", r.Name,
+			u.Metadata.Owner.Kind, u.Metadata.Owner.Name)
+	}
+	return u, u.CheckMark()
+}
+
+// markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone.
+func (svc *Service) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+	kind := cmp.Or(r.Kind, "Unit")
+	build := func() (*publish.Change, error) {
+		edits, units, err := MarkEdits(view, r)
+		if err != nil || len(edits) == 0 {
+			return &publish.Change{}, err
+		}
+		return &publish.Change{
+			Operation: "delete",
+			Context: document.NewMap(
+				document.NewField("kind", document.NewString(kind)), document.NewField("name", document.NewString(r.Name)),
+				document.NewField("uid", document.NewString(r.UID))),
+			Message: "Mark " + kind + " " + r.Name + " for deletion", Edits: edits, Units: units,
+		}, nil
+	}
+	if !r.Dry {
+		return svc.Apply.PublishChange(ctx, view, build)
+	}
+	c, err := build()
+	if err != nil {
+		return publish.Publication{}, err
+	}
+	text := fmt.Sprintf("%s is marked for deletion already", r.Name)
+	if len(c.Edits) > 0 {
+		text = fmt.Sprintf("%s would be marked for deletion on %s", r.Name, view.Refs.Desired)
+		if blockers := deletion.Blockers(view.State, r.Name); len(blockers) > 0 {
+			text += "; its teardown would wait for " + wording.List(blockers)
+		}
+	}
+	svc.Report.Emit(report.Note{Word: "DRY", Text: text})
+	return publish.Publication{}, nil
+}
+
+// MarkEdits are the marks of the resource and of what it owns, none when it has one already; units are those marked.
+func MarkEdits(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
+	if r.Kind != "" && r.Kind != "Unit" {
+		return markRoot(view, r)
+	}
+	if view.State.Unit(r.Name) == nil && view.State.OpaqueRoot(r.Name) {
+		return MarkOpaque(view, r)
+	}
+	u, err := deletable(view, r)
+	if err != nil || u.Metadata.Deletion != nil {
+		return nil, nil, err
+	}
+	edit, err := markUnit(u)
+	return []gitstate.Edit{edit}, []string{u.Name}, err
+}
+
+func markUnit(u *observed.Unit) (gitstate.Edit, error) {
+	data, err := u.Marked().Encode(document.FormatOf(u.Path))
+	if err != nil {
+		err = fmt.Errorf("mark Unit %s for deletion: %w", u.Name, err)
+	}
+	return gitstate.Edit{Path: u.Path, Content: data}, err
+}
+
+// deleteByHand finishes the deletion of a marked Unit that people tore down: the evidence says so.
+func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r Request) error {
+	u, err := deletable(view, r)
+	if err != nil {
+		return err
+	}
+	if err := view.RequireLiveDesired(); err != nil {
+		return err
+	}
+	if u.Metadata.Deletion == nil {
+		return fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
+	}
+	if blockers := deletion.Blockers(view.State, r.Name); len(blockers) > 0 {
+		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or change what it reads", r.Name, wording.List(blockers))
+	}
+	evidence, err := deletion.Evidence(view.Observed, u)
+	if err != nil {
+		return fmt.Errorf("read %s: %w", view.Refs.Observed, err)
+	}
+	if r.Dry {
+		svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would be recorded as torn down and be finalized", r.Name)})
+		return nil
+	}
+	act := report.Act{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "people removed what it made; no driver runs"}
+	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
+		return err
+	}
+	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Evidence: evidence}
+	held, refused, ok := svc.Runner.Lock(ctx, view.Scope, &t, true)
+	if !ok {
+		return fmt.Errorf("Unit %s: %s%s", r.Name, refused.Reason, refused.Err)
+	}
+	defer svc.Runner.Unlock(ctx, view.Scope, held)
+	if err := svc.Runner.FinishTeardown(ctx, view.Scope, t,
+		document.NewMap(document.NewField("tornDownByHand", document.NewBool(true)))); err != nil {
+		return err
+	}
+	heads, err := svc.Environments.Store.Fetch(ctx, view.Refs.Desired)
+	if head := heads[view.Refs.Desired]; err == nil && head != nil {
+		err = view.MoveOn(ctx, head)
+	}
+	return err
+}
+
+// checkMark refuses to mark a Unit for deletion whose teardown would be refused, since a mark is never taken back.
+func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Request) error {
+	u := view.State.Unit(r.Name)
+	if u == nil || u.Metadata.Deletion != nil {
+		return nil
+	}
+	survey, err := svc.Surveys.SurveyDesired(ctx, view.Environment, view.Environment, u.Unit)
+	if err != nil || survey.Claim == nil {
+		return nil //nolint:nilerr // without its source it cannot be torn down either
+	}
+	present, err := svc.Surveys.Index(ctx, u.Source().Revision)
+	if err == nil {
+		err = ownership.NewGuard(svc.Surveys, view.Scope).Check(ctx, r.Name, report.Destroy, *survey.Claim, present.FileSystem(),
+			path.Clean(u.Source().Path))
+	}
+	return err
+}

@@ -1,0 +1,54 @@
+package remove
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it (chapter
+// D, 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
+
+// markRoot marks a Stack with its Units, or a StackTemplate.
+func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
+	roots, err := view.State.Roots()
+	if err != nil {
+		return nil, nil, err
+	}
+	root := roots[r.Kind+" "+r.Name]
+	switch {
+	case root == nil:
+		return nil, nil, fmt.Errorf("environment %s has no %s %q on %s", view.Environment, r.Kind, r.Name, view.Refs.Desired)
+	case root.Metadata.UID != r.UID:
+		return nil, nil, fmt.Errorf("%s %s on %s has the UID %s, not %s: it is another one of that name; look at it, then name its UID",
+			r.Kind, r.Name, view.Refs.Desired, root.Metadata.UID, r.UID)
+	case root.Metadata.Deletion != nil:
+		return nil, nil, nil
+	}
+	var data []byte
+	if r.Kind == "Stack" {
+		data, err = (&resource.Stack{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+	} else {
+		data, err = (&resource.StackTemplate{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("mark %s %s for deletion: %w", r.Kind, r.Name, err)
+	}
+	edits = []gitstate.Edit{{Path: root.Path, Content: data}}
+	for _, name := range view.State.Names() {
+		u := view.State.Unit(name)
+		if !deletion.Owns(root, u) || u.Metadata.Deletion != nil {
+			continue
+		}
+		edit, err := markUnit(u)
+		if err != nil {
+			return nil, nil, err
+		}
+		edits, units = append(edits, edit), append(units, name)
+	}
+	return edits, units, nil
+}

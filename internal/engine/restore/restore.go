@@ -1,0 +1,168 @@
+// Package restore implements the rollback and lift-hold operations. Package rollback computes the state to restore.
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// A Service rolls environments back.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Rollbacks    rollback.Maker
+	Runner       *runner.Executor
+	Inspect      *inspect.Reader
+	Report       operation.Reporter
+}
+
+// A RollbackRequest asks to publish an earlier desired state again, whole or for some Units (chapter F, section 4).
+type RollbackRequest struct {
+	environment.Target
+	rollback.Request
+	Dry bool
+}
+
+// Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
+func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	if r.ToDesiredRevision == "" {
+		return operation.Outcome{}, svc.noTarget(ctx, r.Target)
+	}
+	reason, err := rollbackReason(r.Reason)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if svc.Runner.Masker.String(reason) != reason {
+		return operation.Outcome{}, &operation.UsageError{Message: "the reason contains a secret of this run, and the commit would record it for ever; write it without"}
+	}
+	r.Reason = reason
+	s, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := s.CheckGate("rollback"); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Emit(report.RunStarted{Operation: "rollback", Environment: r.Environment})
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := view.RequireDesired(); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Refs(view)
+	run := operation.NewRun("rollback", view)
+	base := view.Desired
+	var b *rollback.Rollback
+	var c *publish.Change
+	build := func() (_ *publish.Change, err error) {
+		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Request); err != nil {
+			return nil, err
+		}
+		if c, err = b.Change(); err != nil {
+			return nil, err
+		}
+		return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
+	}
+	outcome := operation.Outcome{}
+	if r.Dry {
+		_, err = build()
+	} else {
+		outcome.Publication, err = svc.publishRollback(ctx, view, build,
+			func(c *publish.Change) (*holds.Hold, error) { return svc.placeHold(ctx, view, b, r.Reason, c) })
+	}
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if !r.Dry {
+		svc.Apply.Tidy(ctx, view)
+	}
+	outcome.Provenance = document.EncodeJSON(b.Provenance())
+	run.DesiredRevision = view.Desired.Revision()
+	run.Result = report.RunUnchanged
+	switch {
+	case r.Dry:
+		units := publish.Units(base, c.Edits)
+		svc.Report.Diffs(units)
+		svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would go back to %s: %s", s.Refs.Desired,
+			report.Abbreviate(b.Target.Revision()), rollback.DescribeUnits(units))})
+		run.Result = report.RunPlanned
+	case outcome.Publication.Revision != "":
+		run.Result = outcome.Publication.Result()
+	default:
+		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: s.Refs.Desired, Status: "published"}
+	}
+	if run.Units, err = inspect.Results(view.State, view.State.Names()); err != nil {
+		return operation.Outcome{}, err
+	}
+	svc.Report.Finish(&run, start)
+	outcome.Run = run
+	return outcome, nil
+}
+
+// publishRollback publishes what a rollback makes, and its hold, once both are approved. Without the one there is not the other.
+func (svc *Service) publishRollback(ctx context.Context, view *environment.View, build func() (*publish.Change, error),
+	place func(*publish.Change) (*holds.Hold, error)) (publish.Publication, error) {
+	var held *holds.Hold
+	approved := svc.Apply.Confirmed(ctx, view, build)
+	publication, err := svc.Apply.Publisher.Publish(ctx, view, publish.Maker{
+		Make: func() (*publish.Change, error) {
+			c, err := approved()
+			if err == nil && len(c.Edits) > 0 {
+				held, err = place(c)
+			}
+			return c, err
+		},
+		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
+			return c.Edits, svc.Apply.RefuseLeased(ctx, view, pinned, c.Edits)
+		},
+	})
+	if err != nil && held != nil {
+		err = errors.Join(err, holds.Lift(context.WithoutCancel(ctx), svc.Environments.Store, held))
+	}
+	return publication, err
+}
+
+// maxReason bounds a rollback's reason, in characters.
+const maxReason = 1000
+
+// rollbackReason makes one line of the reason. The commit message carries it as a trailer: a line of its own could pass for
+// another trailer (chapter F, "Do better" 7).
+func rollbackReason(reason string) (string, error) {
+	if !utf8.ValidString(reason) {
+		return "", fmt.Errorf("the reason is not valid UTF-8 text; write it again")
+	}
+	folded := strings.Join(strings.FieldsFunc(reason,
+		func(r rune) bool { return r == '\n' || r == '\r' || r == '\u2028' || r == '\u2029' }), " ")
+	folded = strings.TrimSpace(strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, folded))
+	switch n := utf8.RuneCountInString(folded); {
+	case n == 0:
+		return "", fmt.Errorf("the reason is blank; say why the environment is rolled back, the commit records it")
+	case n > maxReason:
+		return "", fmt.Errorf("the reason has %d characters, and the limit is %d; put the details elsewhere and refer to them", n, maxReason)
+	}
+	return folded, nil
+}

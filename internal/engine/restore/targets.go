@@ -1,0 +1,128 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// shownTargets is how many states to go back to an error names.
+const shownTargets = 10
+
+// maxTargets limits how many commits are searched for rollback targets.
+const maxTargets = 200
+
+// RollbackTargets are the earlier states of an environment that a rollback can return to, newest first: of each promotion or change the
+// state that it came to in the end, if all Units worked in it. The steps in which a change got there are no states that anybody wants
+// back. Units are those that the whole change was about, and What is what began it.
+func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
+	s, err := svc.Environments.Open(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	view, err := svc.Environments.Read(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	events, err := svc.Inspect.History(ctx, t, "", maxTargets)
+	if err != nil {
+		return nil, err
+	}
+	var out []inspect.Event
+	last, at := inspect.Event{}, view.Desired // the change that the steps before it belong to, and the state that it came to
+	listed := false
+	finish := func() {
+		if listed {
+			last.What = svc.changeInWords(ctx, s, at, last)
+			out = append(out, last)
+		}
+	}
+	for i, event := range events {
+		state, err := svc.Environments.Store.SourceSnapshot(ctx, event.Revision)
+		if err != nil {
+			return nil, err
+		}
+		complete := false
+		if i > 0 && !sameUnits(state, at) {
+			if complete, err = svc.Rollbacks.Worked(ctx, view, state); err != nil {
+				return nil, err
+			}
+		}
+		if complete {
+			if finish(); len(out) == limit {
+				return out, nil
+			}
+			last, at, listed = event, state, true
+			continue
+		}
+		last.What, last.Source = event.What, event.Source
+		last.Units = slices.Concat(last.Units, event.Units)
+		slices.Sort(last.Units)
+		last.Units = slices.Compact(last.Units)
+	}
+	finish()
+	return out, nil
+}
+
+// sameUnits tells whether two states have the same desired Units.
+func sameUnits(a, b *gitstate.Snapshot) bool {
+	return !slices.ContainsFunc(a.Since(b), func(d gitstate.Difference) bool { return strings.HasPrefix(d.Path, resource.UnitsPath+"/") })
+}
+
+var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
+
+// changeInWords is what people call a change: the promotion, or the commit that was applied.
+func (svc *Service) changeInWords(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
+	what := fullRevision.ReplaceAllStringFunc(event.What, report.Abbreviate)
+	if event.What != apply.DocumentsPurpose(s.Environment, &builder.Documents{}, "").Message {
+		return what
+	}
+	source := event.Source
+	for _, name := range event.Units {
+		if source != "" {
+			break
+		}
+		for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+			if data, err := at.ReadFile(path); err == nil {
+				if u, err := resource.DecodeUnit(path, data); err == nil && u.Source() != nil {
+					source = u.Source().Revision
+				}
+			}
+		}
+	}
+	if source == "" {
+		return what
+	}
+	commit, err := svc.Environments.Store.SourceSnapshot(ctx, source)
+	if err != nil {
+		return what
+	}
+	return fmt.Sprintf("%s (%s)", commit.Subject(), report.Abbreviate(source))
+}
+
+// noTarget is the error of a rollback that does not say where to.
+func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
+	text := "a rollback needs the state to go back to: --to-desired-revision, the input rollback-revision"
+	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
+	switch {
+	case err != nil:
+		return err
+	case len(targets) == 0:
+		text += fmt.Sprintf("; %s has no earlier state in which all Units worked", t.Environment)
+	default:
+		text += fmt.Sprintf("; the states of %s in which all Units worked:\n%s", t.Environment,
+			strings.TrimRight(inspect.HistoryTable(targets, svc.Report.Now()), "\n"))
+	}
+	return &operation.UsageError{Message: text}
+}
