@@ -47,6 +47,12 @@ var terraform = UnitKind{
     variables: {}
     # Outputs to record, where other Units can read them.
     observeOutputs: []
+    # Optional. File paths are relative to source.path.
+    # workspace: staging
+    # varFiles: [staging.tfvars]
+    # backendFiles: [staging.tfbackend]
+    # tool: opentofu
+    # version: 1.11.5
 `},
 }
 
@@ -60,5 +66,18 @@ func terraformSettings(variables *shape) *shape {
 			requiredField("type", oneOf("http"), "http: a GET request that must succeed."),
 			requiredField("urlOutput", anyText, "The observed output that holds the URL."),
 			defaultField("path", anyText, document.NewString(""), "Text to append to the URL."))), "Checks that must pass after apply."),
+		addedField("workspace", text(workspaceName), "The workspace to select. It is created at the first apply."),
+		addedField("varFiles", list(text(moduleRelativePath)),
+			".tfvars or .tfvars.json files, relative to source.path. Later files override earlier ones, and variables override them all."),
+		addedField("backendFiles", list(text(moduleRelativePath)),
+			"Files of backend settings, relative to source.path. Later files override earlier ones, and backend overrides them all."),
+		addedField("tool", oneOf("terraform", "opentofu"), "The program that runs this Unit."),
+		addedField("version", text(toolVersion), "The exact version of the tool, downloaded if it is not on PATH. Requires tool."),
 	)
 }
+
+var (
+	workspaceName      = patternRule(`^[A-Za-z0-9_][A-Za-z0-9_.~:@+=-]*$`, "a workspace name: letters, digits and the characters _.~:@+=-")
+	moduleRelativePath = patternRule(`^[^/\\][^\\]*$`, `a path relative to source.path, with "/" as separator`)
+	toolVersion        = patternRule(`^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$`, "an exact version such as 1.11.4")
+)
