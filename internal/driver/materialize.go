@@ -15,6 +15,8 @@ type Rendering struct {
 	Spec *document.Node
 	// SourceDir is an absolute, private directory with the tree of source.revision: the driver may write into it.
 	SourceDir string
+	// Env overrides the job's environment; it is empty for an untrusted source.
+	Env Overrides
 	// TempDir is an absolute, private directory, removed after the call.
 	TempDir string
 	// Log receives the transcript, line by line. Never nil.

@@ -25,6 +25,8 @@ type Unit struct {
 	SourceDir string
 	// Unlike names what SourceDir lacks of a checkout of git, or has otherwise, such as the files of submodules; nil without a source.
 	Unlike func() []string
+	// Env overrides the job's environment for every tool and API client of this Unit.
+	Env Overrides
 	// TempDir is an absolute, private directory, removed after the call.
 	TempDir string
 	// ReportDir is the absolute directory for plan files that the user asked for, "" for none.

@@ -4,13 +4,13 @@ package resource
 var frontendS3Cloudfront = UnitKind{
 	Kind: "FrontendS3Cloudfront", Driver: "frontend-s3-cloudfront", DriverVersion: 1,
 	shapes: unitShapes{
-		authored: object("A frontend bundle that is published to S3 behind CloudFront.",
+		authored: unitSpec("A frontend bundle that is published to S3 behind CloudFront.",
 			specSchemaField,
 			optionalField("source", authoredSource, "Optional: files whose change makes the Unit new."),
 			optionalField("inputs", authoredFrontendInputs, "What is published, and where. A Unit without inputs waits."),
 			optionalField("pull", frontendPull, "How the bundle is pulled."),
 		),
-		desired: object("A frontend on S3 and CloudFront.",
+		desired: unitSpec("A frontend on S3 and CloudFront.",
 			specSchemaField,
 			optionalField("source", desiredSource, "The exact source, null without one."),
 			requiredField("inputs", desiredFrontendInputs, "What is published, and where."),

@@ -10,13 +10,13 @@ import (
 var kubernetesManifests = UnitKind{
 	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1, Destroys: true,
 	shapes: unitShapes{
-		authored: object("Kubernetes manifests, plain or from a Helm chart.",
+		authored: unitSpec("Kubernetes manifests, plain or from a Helm chart.",
 			specSchemaField,
 			authoredSourceField(),
 			requiredField("materialize", kubernetesMaterialize(unitBindings), "How the manifests are made."),
 			requiredField("delivery", kubernetesDelivery, "How the manifests reach the cluster."),
 		),
-		desired: object("Kubernetes manifests that were rendered into the desired ref.",
+		desired: unitSpec("Kubernetes manifests that were rendered into the desired ref.",
 			specSchemaField,
 			desiredSourceField(),
 			requiredField("materialize", kubernetesMaterialize(materializedObject), "How the manifests were made."),

@@ -8,6 +8,8 @@ var (
 		optionalField("revision", text(objectID), "Commit of the source. Only in StackTemplates."),
 		optionalField("inputs", list(text(sourcePath)),
 			"Globs and paths, relative to path, of the files whose content decides whether the Unit is new. Without it all files below path count; an empty list means none."),
+		addedField("extraInputs", list(text(sourcePath)),
+			"Globs and paths, relative to the repository root, of files outside path whose changes also redeploy the Unit."),
 	))
 	desiredSource = named("source", object("The exact source of the Unit.",
 		requiredField("path", text(sourcePath), "Directory of the Unit, as authored."),
@@ -15,6 +17,7 @@ var (
 		optionalField("driverVersion", anyInteger, "Version of the driver's behaviour that entered the input hash."),
 		optionalField("inputHash", anyText, "Hash of the authored spec and the input files."),
 		optionalField("inputs", anyTexts, "Inputs, as authored."),
+		addedField("extraInputs", anyTexts, "Inputs outside path, as authored."),
 	))
 	resolvedInputsShape = named("resolvedInputs", object("Fingerprints of the documents that references were resolved from.",
 		optionalField("promotions", table("", nil, anyText), "Blob ids of the promoted Units, by UNIT#POINTER."),

@@ -1,0 +1,104 @@
+package resource
+
+import (
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Settings are the fields of a Unit's spec that control how its driver runs, whatever the kind.
+type Settings struct {
+	// DependsOn names the Units that are deployed before this one and destroyed after it.
+	DependsOn []string
+	// Timeout limits one operation, including its retries; 0 is no limit.
+	Timeout time.Duration
+	Retry   Retry
+	// Env holds literal environment variables. In SecretEnv, each value is the name of a variable of the job.
+	Env, SecretEnv []Variable
+	// Prepare holds shell commands that run in source.path before the driver.
+	Prepare []string
+}
+
+// Retry says which failures of a driver are retried.
+type Retry struct {
+	// Attempts is the total number of attempts, at least 1.
+	Attempts int
+	// Errors holds regular expressions. If it is empty, every error is retried.
+	Errors []string
+	// Delay is the pause before the second attempt.
+	Delay time.Duration
+}
+
+// A Variable is one entry of spec.env or spec.secretEnv.
+type Variable struct{ Name, Value string }
+
+const defaultRetryDelay = 5 * time.Second
+
+// SettingsOf reads the settings from an authored or desired spec that has passed its shape check.
+func SettingsOf(spec *document.Node) Settings {
+	retry := spec.Get("retry")
+	attempts, _ := retry.Get("attempts").Int64()
+	return Settings{
+		DependsOn: spec.Get("dependsOn").Strs(),
+		Timeout:   durationOr(spec.Get("timeout"), 0),
+		Retry: Retry{
+			Attempts: max(int(attempts), 1),
+			Errors:   retry.Get("errors").Strs(),
+			Delay:    durationOr(retry.Get("delay"), defaultRetryDelay),
+		},
+		Env:       variablesOf(spec.Get("env")),
+		SecretEnv: variablesOf(spec.Get("secretEnv")),
+		Prepare:   spec.Get("prepare").Strs(),
+	}
+}
+
+func durationOr(n *document.Node, fallback time.Duration) time.Duration {
+	d, err := time.ParseDuration(n.Str())
+	if err != nil {
+		return fallback
+	}
+	return d
+}
+
+func variablesOf(n *document.Node) []Variable {
+	if n.IsNull() {
+		return nil
+	}
+	var variables []Variable
+	for _, f := range n.Fields() {
+		variables = append(variables, Variable{f.Key, f.Value.Str()})
+	}
+	return variables
+}
+
+var (
+	// The bounds on digits and parts keep every match within time.Duration.
+	durationRule = patternRule(`^([0-9]{1,5}(ms|s|m|h)){1,3}$`, "a duration such as 90s, 20m or 1h30m")
+	envNameRule  = patternRule(`^[A-Za-z_][A-Za-z0-9_-]*$`, "the name of an environment variable")
+)
+
+// unitSpec is the shape of a Unit's spec: the fields of its kind, followed by the settings that every kind has.
+func unitSpec(doc string, fields ...field) *shape {
+	return object(doc, append(fields,
+		addedField("dependsOn", &shape{kind: listShape, elem: text(qualifiedName), unique: true},
+			"Units that are deployed before this one and destroyed after it. A reference implies this order already."),
+		addedField("timeout", text(durationRule),
+			"Time limit for one operation, including retries, for example 30m. The tool is then interrupted and may stop gracefully."),
+		addedField("retry", object("When a failed operation is retried.",
+			requiredField("attempts", integer(0, 1), "Total number of attempts, including the first."),
+			omittedField("errors", list(text(nonEmpty)),
+				"Regular expressions (RE2). Only errors that match one are retried. Default: all errors."),
+			omittedField("delay", text(durationRule), "Pause before the second attempt; it doubles after each attempt. Default: 5s."),
+		), "Retries a failed operation. Each attempt starts from a clean checkout and plans again."),
+		addedField("env", table("", envNameRule, anyText),
+			"Environment variables for this Unit's tools and API clients. The values are stored in Git."),
+		addedField("secretEnv", table("", envNameRule, text(envNameRule)),
+			"Environment variables copied from the job, as NAME: JOB_VARIABLE. The values are redacted and never stored."),
+	)...)
+}
+
+// prepareField is for kinds whose driver works in a writable checkout and has no build step of its own.
+func prepareField() field {
+	return addedField("prepare", list(text(nonEmpty)),
+		"Shell commands that run in source.path before every operation, for example to build a zip file.")
+}
