@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -21,6 +22,8 @@ type Description struct {
 	Producers, Consumers []string
 	// Held says who works on it, "" for nobody.
 	Held string
+	// LastFailure is the last driver run if it did not succeed.
+	LastFailure *report.Failure
 	// Desired and Receipt are the persisted documents; nil when there is none.
 	Desired, Receipt *document.Node
 	// Events are the last changes of its desired document.
@@ -67,6 +70,11 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 			return d, err
 		}
 	}
+	attempt, err := view.State.Attempt(name)
+	if err != nil {
+		return d, err
+	}
+	d.LastFailure = report.FailureOf(attempt)
 	if r.Effects != nil && !r.Environments.Offline {
 		held, err := r.heldUnits(ctx, s, view.Desired, view.Observed)
 		if err != nil {
@@ -99,6 +107,11 @@ func (d Description) Text(now time.Time) string {
 		state += ": " + d.Status.Reason
 	}
 	line("State", state)
+	if f := d.LastFailure; f != nil {
+		line("Last attempt", f.Headline())
+		line("Changed", f.Impact())
+		line("Attempt run", f.RunURL)
+	}
 	if d.Held != "" {
 		line("Held", d.Held)
 	}
@@ -159,9 +172,26 @@ func (d Description) Node() *document.Node {
 		document.NewField("state", document.NewString(string(d.Status.Condition))),
 		document.NewField("reason", orNull(d.Status.Reason)),
 		document.NewField("held", orNull(d.Held)),
+		document.NewField("lastFailure", failureNode(d.LastFailure)),
 		document.NewField("readsFrom", document.NewStrings(d.Producers)),
 		document.NewField("readBy", document.NewStrings(d.Consumers)),
 		document.NewField("changes", document.NewList(changes...)),
 		document.NewField("desired", orNone(d.Desired)),
 		document.NewField("receipt", orNone(d.Receipt)))
+}
+
+func failureNode(f *report.Failure) *document.Node {
+	if f == nil {
+		return document.NewNull()
+	}
+	return document.NewMap(
+		document.NewField("operation", document.NewString(string(f.Operation))),
+		document.NewField("outcome", document.NewString(string(f.Outcome))),
+		document.NewField("time", document.NewString(f.Time.Format(time.RFC3339))),
+		document.NewField("runUrl", document.NewString(f.RunURL)),
+		document.NewField("step", document.NewString(f.Step)),
+		document.NewField("planned", document.NewString(f.Planned)),
+		document.NewField("dirty", document.NewBool(f.Dirty)),
+		document.NewField("changed", document.NewStrings(f.Changed)),
+		document.NewField("changedOmitted", document.NewInt(f.ChangedOmitted)))
 }

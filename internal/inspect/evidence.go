@@ -73,6 +73,11 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 		if receipt != nil {
 			r.Receipt, r.ReceiptRevision = receipt.Path, state.Observed.Revision
 		}
+		attempt, err := state.Attempt(status.Unit)
+		if err != nil {
+			return nil, err
+		}
+		r.LastFailure = report.FailureOf(attempt)
 		out = append(out, r)
 	}
 	slices.SortFunc(out, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })

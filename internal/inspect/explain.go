@@ -52,6 +52,9 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		return nil, err
 	}
 	current := x.view.State.Unit(status.Unit)
+	if receipt != nil && current != nil && receipt.Current(current.Blob) {
+		return nil, nil // the document is unchanged; the attempt record is the explanation
+	}
 	var prior *resource.Unit
 	if receipt != nil && current != nil {
 		prior = x.reader.Environments.UnitAt(ctx, receipt.DesiredRevision, status.Unit)

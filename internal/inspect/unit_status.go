@@ -47,6 +47,7 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, units []str
 		if result.Details, err = explainer.explain(ctx, status); err != nil {
 			return nil, err
 		}
+		result.Details = append(result.Details, result.LastFailure.Notes()...)
 		result.Remedy = r.remedy(view.Scope, view.State, status)
 		out = append(out, result)
 		r.Emit(report.UnitState{Unit: status.Unit, State: report.State(status.Condition),

@@ -184,6 +184,8 @@ type UnitResult struct {
 	Warnings []string
 	// Err is the whole error text of a failed Unit.
 	Err string
+	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
+	LastFailure *Failure
 	// Receipt is the path of the Receipt on the observed ref, ReceiptRevision the commit that holds it; "" without.
 	Receipt, ReceiptRevision string
 	// Position is where the authored Unit is, SourceDir the directory of its files, relative to the repository root; "" for none.

@@ -97,6 +97,8 @@ type jsonUnit struct {
 	Receipt    jsonReceipt  `json:"receipt"`
 	Position   jsonPosition `json:"position"`
 	Producers  []string     `json:"producers"`
+	// LastFailure is present while the Unit has an attempt record.
+	LastFailure *Failure `json:"lastFailure,omitempty"`
 	// Tool is there when the driver said which program it used.
 	Tool string `json:"tool,omitempty"`
 	// DeleteWith is there for Units that are not authored any more.
@@ -156,18 +158,19 @@ func jsonUnitOf(u UnitResult) jsonUnit {
 	}
 	return jsonUnit{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, State: u.State, Reason: u.Reason, Action: u.Action,
-		DurationMS: u.Duration.Milliseconds(),
-		Changes:    jsonChanges{c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs, resources, c.OutputNames},
-		Plan:       u.PlanText,
-		Error:      u.Err,
-		Receipt:    jsonReceipt{u.Receipt, u.ReceiptRevision},
-		Position:   jsonPosition(u.Position),
-		Producers:  append([]string{}, u.Producers...),
-		Tool:       u.Tool,
-		DeleteWith: u.DeleteWith,
-		Template:   u.Template,
-		Details:    jsonNotesOf(u.Details),
-		Foresight:  jsonForesightOf(u.Foresight),
+		DurationMS:  u.Duration.Milliseconds(),
+		Changes:     jsonChanges{c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs, resources, c.OutputNames},
+		Plan:        u.PlanText,
+		Error:       u.Err,
+		Receipt:     jsonReceipt{u.Receipt, u.ReceiptRevision},
+		Position:    jsonPosition(u.Position),
+		Producers:   append([]string{}, u.Producers...),
+		Tool:        u.Tool,
+		LastFailure: u.LastFailure,
+		DeleteWith:  u.DeleteWith,
+		Template:    u.Template,
+		Details:     jsonNotesOf(u.Details),
+		Foresight:   jsonForesightOf(u.Foresight),
 	}
 }
 

@@ -84,7 +84,7 @@ func masked[E any](list []E, hide func(string) string, mask func(E, func(string)
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
 	u.Details = maskedNotes(u.Details, hide)
-	u.Tool = hide(u.Tool)
+	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
 	u.Changes.OutputNames = slices.Clone(u.Changes.OutputNames)
 	for i, name := range u.Changes.OutputNames {
 		u.Changes.OutputNames[i] = hide(name)

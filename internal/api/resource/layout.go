@@ -59,7 +59,7 @@ func MarkOf(role Role, file string) Mark {
 		return MaybeOurs
 	}
 	if role == ObservedRole {
-		if below(path.Dir(TeardownsPath)) {
+		if below(path.Dir(TeardownsPath), AttemptsPath) {
 			return Ours
 		}
 		return NoMark

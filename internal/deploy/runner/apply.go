@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -21,6 +22,9 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 		}
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			failure = missing
+			return account{}, failure
+		}
+		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
 			return account{}, failure
 		}
 		evidence, failure = reconciler.Reconcile(ctx, u)
@@ -47,12 +51,17 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 		}
 		return result
 	}
+	t.journal = w.newJournal(t, resource.AttemptApply)
+	if t.Recorded == nil && t.Receipt != nil && t.Receipt.Current(t.Unit.Blob) {
+		t.Recorded = t.Earlier // consumers have pinned these artifacts, even though a later run failed
+	}
 	result, evidence, effect := w.reconcile(driver.WithHeld(ctx, held.file), t)
 	t.driverEnded()
+	cause := effect
 	if result.Outcome == report.Applied {
 		rec, err := e.publishReceipt(ctx, w.scope, t, evidence)
 		if err != nil {
-			result.Outcome = report.Failed
+			result.Outcome, cause = report.Failed, &driver.Error{Op: "publish the Receipt", Err: err}
 			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
 			var conflict *ConflictError
 			if errors.As(err, &conflict) {
@@ -65,6 +74,9 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 				result.Reason += "; its desired document changed while the driver ran, so it will run again"
 			}
 		}
+	}
+	if result.Outcome == report.Failed {
+		t.journal.fail(ctx, cause, &result)
 	}
 	e.unlockAfter(ctx, w.scope, held, t, effect, &result)
 	e.Emit(report.UnitFinished{Result: result})

@@ -69,6 +69,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		KeepDir: e.keepDir(w.scope, t), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
 	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
+	u.Journal = w.journalFor(t)
 	u.Payload, u.Published = t.Payload, t.Published
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if t.Receipt != nil {

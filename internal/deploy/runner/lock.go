@@ -9,10 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Lock keeps others from running a Unit: by its lease, or without leases by the lock of this machine.
@@ -146,11 +148,22 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 	if o == nil || t.Reapply || destroy {
 		return "", false, nil
 	}
-	receipt, err := existingReceipt(o, t.Unit.Name)
-	if err != nil || receipt == nil || receipt.UnitBlob != t.Unit.Blob {
+	if done, err := deployed(o, t.Unit); err != nil || !done {
 		return "", false, err
 	}
-	return "another run has just made it true", true, nil
+	return deployedElsewhere, true, nil
+}
+
+const deployedElsewhere = "another run has just deployed it"
+
+// deployed is observed.State.Deployed for a head of the observed branch.
+func deployed(head *gitstate.Snapshot, u *observed.Unit) (bool, error) {
+	receipt, err := existingReceipt(head, u.Name)
+	if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
+		return false, err
+	}
+	attempt, err := observed.ReadAttempt(head, u.Name)
+	return err == nil && !attempt.Invalidates(), err
 }
 
 // unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed

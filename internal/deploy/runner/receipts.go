@@ -62,6 +62,11 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			if err != nil {
 				return nil, err
 			}
+			message = fmt.Sprintf("Observe %s at %s", t.Unit.Name, revision)
+			change := gitstate.Change{Message: message, Together: "Observe %d Units"}
+			if change.Edits, err = t.journal.succeed(current, existing); err != nil {
+				return nil, err
+			}
 			sound := existing != nil && existing.UnitBlob == t.Unit.Blob
 			if sound && len(existing.Artifacts) > 0 {
 				// Evidence that somebody changed proves nothing any more: it is written anew (specification README, decision 13).
@@ -72,9 +77,13 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			if sound {
 				if document.Equal(existing.SemanticResult(), receipt.SemanticResult()) {
 					out.kept, out.path = true, existing.File
-					return nil, nil
+					if len(change.Edits) == 0 {
+						return nil, nil
+					}
+					return []gitstate.Change{change}, nil
 				}
-				if !t.Accept {
+				// A repair may replace resources and so change outputs. Artifacts are pinned and never change unasked.
+				if !t.Accept && (len(artifacts) > 0 || !t.journal.repairs(current)) {
 					return nil, &ConflictError{Unit: t.Unit.Name}
 				}
 				renewed = differentMembers(existing.Result, evidence.Result)
@@ -83,9 +92,8 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			if err != nil {
 				return nil, err
 			}
-			message = fmt.Sprintf("Observe %s at %s", t.Unit.Name, revision)
-			return []gitstate.Change{{Message: message, Together: "Observe %d Units",
-				Edits: receiptEdits(current, t.Unit.Name, out.path, data, files)}}, nil
+			change.Edits = append(change.Edits, receiptEdits(current, t.Unit.Name, out.path, data, files)...)
+			return []gitstate.Change{change}, nil
 		})
 	if err != nil {
 		return publishedReceipt{}, err

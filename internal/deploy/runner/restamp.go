@@ -36,6 +36,7 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 		result.Duration = planned.Duration
 	}
 	t.driverEnded()
+	t.journal = w.newJournal(t, "")
 	e := w.executor
 	rec, err := e.publishReceipt(ctx, w.scope, t, driver.Result{Result: t.Receipt.Result})
 	if err != nil {

@@ -35,6 +35,8 @@ type Task struct {
 	Images []observed.ImagePin
 	// Evidence is that of a teardown which is done already, nil for none.
 	Evidence *resource.TeardownEvidence
+	// journal is set while the task may change the Unit.
+	journal *journal
 }
 
 // controller is what the last Receipt says of the run that wrote it, nil without one.

@@ -45,6 +45,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 	}
 	var details *document.Node
 	var effect error
+	t.journal = w.newJournal(t, resource.AttemptTeardown)
 	if t.Evidence == nil {
 		ctx := driver.WithHeld(ctx, held.file)
 		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
@@ -55,7 +56,10 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 		if result.Outcome == report.Failed {
 			if errors.Is(effect, driver.ErrUnsupported) {
 				result.Outcome, result.Err, result.Reason = report.Waiting, "", e.noTeardown(t)
-			} else if ctx.Err() == nil {
+			} else {
+				t.journal.fail(ctx, effect, &result)
+			}
+			if result.Outcome == report.Failed && ctx.Err() == nil {
 				result.Err += "\n" + e.teardownRemedies(s, t)
 			}
 			e.unlockAfter(ctx, s, held, t, effect, &result)
@@ -82,6 +86,9 @@ func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult
 		if !ok {
 			return account{}, driver.ErrUnsupported
 		}
+		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
+			return account{}, failure
+		}
 		details, failure = destroyer.Destroy(ctx, u)
 		return account{}, failure
 	})
@@ -107,7 +114,7 @@ func (e *Executor) FinishTeardown(ctx context.Context, s *environment.Scope, t T
 	return e.finalize(ctx, s, t.Unit, evidence.EffectLeaseRef)
 }
 
-// RecordTeardown publishes teardown evidence and removes the Receipt and the artifacts in the same commit (chapter D, 7.4).
+// RecordTeardown publishes teardown evidence and removes the Receipt, artifacts and attempt record in the same commit.
 func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *resource.TeardownEvidence) error {
 	data, err := evidence.Encode()
 	if err != nil {
@@ -115,7 +122,10 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 	}
 	message := fmt.Sprintf("Record teardown of %s generation %d", evidence.QualifiedName, evidence.DeletionGeneration)
 	result, err := e.store.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		edits := []gitstate.Edit{{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true}}
+		edits := []gitstate.Edit{
+			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
+			{Path: resource.AttemptPath(evidence.QualifiedName), Delete: true},
+		}
 		for _, path := range resource.Representations(resource.UnitsPath + "/" + evidence.QualifiedName) {
 			edits = append(edits, gitstate.Edit{Path: path, Delete: true})
 		}

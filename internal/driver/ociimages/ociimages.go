@@ -125,6 +125,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	return driver.Plan{Changes: p.changes, Text: s.hide(p.text), Warnings: notes}, nil
 }
 
+// AnnouncesChanges implements driver.ChangeAnnouncer.
+func (*Driver) AnnouncesChanges() {}
+
 // Reconcile makes every target hold the image and returns the artifact "containers", which names one image per target:
 // registries first, each group in the order of the document.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
@@ -158,6 +161,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	changes := planOf(spec, found).changes
+	if err := u.BeginChange(ctx, driver.Change{Step: "publish the images", Planned: changes}); err != nil {
+		return driver.Result{}, err
+	}
 	if err := s.publish(ctx, found); err != nil {
 		return driver.Result{}, err
 	}

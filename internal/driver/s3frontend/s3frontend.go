@@ -112,6 +112,9 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	return drift, nil
 }
 
+// AnnouncesChanges implements driver.ChangeAnnouncer.
+func (*Driver) AnnouncesChanges() {}
+
 // Reconcile publishes the bundle and returns what is served.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(u)
@@ -128,8 +131,16 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err != nil {
 		return driver.Result{}, err
 	}
+	if err := u.BeginChange(ctx, driver.Change{Step: "publish the site", Planned: diff.changes(spec.Bucket)}); err != nil {
+		return driver.Result{}, err
+	}
 	if err := s.upload(ctx, diff); err != nil {
 		return driver.Result{}, err
+	}
+	for _, c := range diff.changes(spec.Bucket).Resources {
+		if c.Action != "destroy" { // files are removed last
+			u.Changed(c)
+		}
 	}
 	if err := s.invalidate(ctx, len(diff.added)+len(diff.changed) > 0); err != nil {
 		return driver.Result{}, err
@@ -174,6 +185,9 @@ func (d destroyer) Destroy(ctx context.Context, u driver.Unit) (*document.Node, 
 	s, diff, err := d.compare(ctx, u, spec)
 	defer s.close()
 	if err != nil {
+		return nil, err
+	}
+	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
 		return nil, err
 	}
 	pages, rest := diff.present()

@@ -114,6 +114,8 @@ type step struct {
 	effects bool
 	// warnings takes in what the tool warns of.
 	warnings *warnings
+	// progress receives the redacted output as well.
+	progress io.Writer
 	// ok are exit codes besides 0 that are no failure.
 	ok []int
 }
@@ -132,6 +134,9 @@ func (s *session) run(ctx context.Context, st step) (int, error) {
 	}
 	if st.warnings != nil {
 		log = io.MultiWriter(log, st.warnings)
+	}
+	if st.progress != nil {
+		log = io.MultiWriter(log, st.progress)
 	}
 	c := driver.Command{
 		Name: s.tool.Name + " " + st.name,
@@ -276,17 +281,15 @@ func (s *session) copyPlan() error {
 	return errors.Join(err, out.Close())
 }
 
-func (s *session) apply(ctx context.Context) error {
+func (s *session) apply(ctx context.Context, planned driver.Changes) error {
 	args := append([]string{"-auto-approve", "-input=false", "-no-color"}, s.lock()...)
-	_, err := s.run(ctx, step{name: "apply", args: append(args, s.planFile), effects: true})
-	return err
+	return s.change(ctx, step{name: "apply", args: append(args, s.planFile)}, planned)
 }
 
 func (s *session) destroy(ctx context.Context) error {
 	s.learnState(ctx)
 	args := append([]string{"-auto-approve", "-input=false", "-no-color"}, s.lock()...)
-	_, err := s.run(ctx, step{name: "destroy", args: append(args, s.variables()...), effects: true})
-	return err
+	return s.change(ctx, step{name: "destroy", args: append(args, s.variables()...)}, driver.Changes{})
 }
 
 func (s *session) variables() []string {

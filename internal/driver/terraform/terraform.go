@@ -136,7 +136,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := errors.Join(s.checkObservable(p), s.checkMoved(ctx, p)); err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.apply(ctx); err != nil {
+	if err := s.apply(ctx, p.changes); err != nil {
 		return driver.Result{}, err
 	}
 	outputs, err := s.outputsAfterEffect(ctx)

@@ -92,6 +92,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}, nil
 }
 
+// AnnouncesChanges implements driver.ChangeAnnouncer.
+func (*Driver) AnnouncesChanges() {}
+
 // Reconcile makes the registry hold the bundle and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(u)
@@ -108,6 +111,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		s.replaces, digest = digest, ""
 	}
 	if err := s.checkRecorded(digest); err != nil {
+		return driver.Result{}, err
+	}
+	if err := u.BeginChange(ctx, driver.Change{Step: "publish the bundle"}); err != nil {
 		return driver.Result{}, err
 	}
 	if digest == "" {

@@ -153,12 +153,8 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 // true yet, so that a difference says nothing of what others did to the world. It is nil for a Unit that can be verified.
 func (svc *Service) pendingVerification(view *environment.View, name string) (*report.UnitResult, error) {
 	u := view.State.Unit(name)
-	receipt, err := view.State.Receipt(name)
-	if err != nil {
+	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {
 		return nil, err
-	}
-	if receipt != nil && receipt.UnitBlob == u.Blob {
-		return nil, nil
 	}
 	status, err := view.State.Status(name)
 	if err != nil {

@@ -51,6 +51,14 @@ func (s *Store) UpdateReading(
 	return s.update(ref, &update{ctx: ctx, beside: beside, build: build, done: make(chan struct{})})
 }
 
+// UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Store.Gather], and takes the updates
+// that have gathered along.
+func (s *Store) UpdateNow(
+	ctx context.Context, ref string, beside []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
+) (UpdateResult, error) {
+	return s.update(ref, &update{ctx: ctx, beside: beside, urgent: true, build: build, done: make(chan struct{})})
+}
+
 // UpdatePinned is UpdateReading that publishes only if the other branches are where build saw them: one atomic push holds the
 // server's locks on all of them, so that nobody can move one of them in between. A branch that does not exist cannot be
 // locked; then, and with a server that knows no atomic pushes, the push looks at it when it begins.
@@ -85,7 +93,8 @@ func (s *Store) update(ref string, u *update) (UpdateResult, error) {
 
 // A queue holds the updates of one branch that wait for their turn. Whoever has the turn publishes all of them.
 type queue struct {
-	turn chan struct{} // capacity 1; full while somebody publishes
+	turn   chan struct{} // capacity 1; full while somebody publishes
+	urgent chan struct{} // capacity 1; full while an urgent update waits
 
 	mu      sync.Mutex
 	waiting []*update
@@ -126,6 +135,7 @@ func (q *queue) gather(ctx context.Context, most time.Duration) {
 	defer timer.Stop()
 	select {
 	case <-hurry:
+	case <-q.urgent:
 	case <-timer.C:
 	case <-ctx.Done():
 	}
@@ -140,6 +150,7 @@ func (q *queue) published(begun, ended time.Time) {
 type update struct {
 	ctx    context.Context
 	beside []string
+	urgent bool // it must not wait for more updates
 	pinned bool // the branches beside must not move
 	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
 	done   chan struct{} // closed when result and err are set
@@ -152,7 +163,7 @@ func (s *Store) queue(ref string) *queue {
 	defer s.mu.Unlock()
 	q := s.queues[ref]
 	if q == nil {
-		q = &queue{turn: make(chan struct{}, 1)}
+		q = &queue{turn: make(chan struct{}, 1), urgent: make(chan struct{}, 1)}
 		s.queues[ref] = q
 	}
 	return q
@@ -162,6 +173,9 @@ func (q *queue) add(u *update) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.waiting = append(q.waiting, u)
+	if u.urgent && len(q.urgent) == 0 {
+		q.urgent <- struct{}{}
+	}
 }
 
 func (q *queue) drain() []*update {
@@ -169,6 +183,10 @@ func (q *queue) drain() []*update {
 	defer q.mu.Unlock()
 	taken := q.waiting
 	q.waiting = nil
+	select {
+	case <-q.urgent:
+	default:
+	}
 	return taken
 }
 

@@ -65,6 +65,11 @@ func (e *Evidence) current(name string) (*Receipt, *Unit, error) {
 	if known, ok := e.checked[name]; ok {
 		return known.receipt, known.unit, nil
 	}
+	if attempt, err := e.State.Attempt(name); err != nil {
+		return nil, nil, err
+	} else if attempt.Invalidates() {
+		return nil, nil, &expression.Unavailable{Cause: expression.StaleReceipt, Producer: name}
+	}
 	u := &Unit{Unit: producer, Name: name, Blob: blob}
 	var differs artifactMismatch
 	if err := e.State.checkArtifactSet(u, receipt); errors.As(err, &differs) {

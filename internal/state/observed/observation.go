@@ -21,7 +21,7 @@ const (
 	Unknown       Observation = "UNKNOWN" // the Unit, or the evidence, cannot be read or contradicts itself
 )
 
-// Observation compares a Receipt with the desired Unit at its place: only the blob id of the desired document decides.
+// Observation compares a Receipt with the desired Unit at its place. A later unsuccessful run makes it stale.
 func (s *State) Observation(name string) (Observation, error) {
 	receipt, err := s.Receipt(name)
 	if err != nil {
@@ -37,7 +37,11 @@ func (s *State) Observation(name string) (Observation, error) {
 		return Unknown, fmt.Errorf("read %s: %w", s.Observed.Ref, &document.Error{File: receipt.Path, Pointer: "/spec/subject",
 			Message: fmt.Sprintf("is about the %s %q, but the Unit there is the %s %q", receipt.Subject.Kind,
 				receipt.Subject.Name, u.Kind, u.Metadata.Name)})
-	case receipt.UnitBlob == u.Blob:
+	}
+	switch deployed, err := s.Deployed(name, u.Blob); {
+	case err != nil:
+		return Unknown, err
+	case deployed:
 		return Current, nil
 	}
 	return Stale, nil

@@ -33,9 +33,9 @@ func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapsho
 	return found, err
 }
 
-// receiptBlobs identifies the Receipt of a Unit in an observed tree, in whatever format, with its artifacts.
+// receiptBlobs identifies the Receipt of a Unit in an observed tree, in whatever format, with its artifacts and attempt record.
 func receiptBlobs(at *gitstate.Snapshot, unit string) string {
-	var all []string
+	all := []string{at.BlobID(resource.AttemptPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
 		blob, _ := at.Blob(path)
 		all = append(all, blob)

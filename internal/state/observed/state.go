@@ -1,7 +1,7 @@
 // Package observed joins an environment's desired and observed planes into the state of each Unit: clean, ready, waiting or
 // materialized, and serves evidence (Receipts, Artifacts) to reference expressions (chapters B 5.3, D 2 and 4).
 //
-// Its central idea is that freshness is a comparison of Git blob ids and nothing else. It reads trees; it fetches nothing,
+// Its central idea is that freshness is a comparison of Git blob ids, which an attempt record can overrule. It reads trees; it fetches nothing,
 // writes nothing and knows no driver.
 package observed
 

@@ -33,6 +33,7 @@ const (
 	reasonNoReceipt       = "no observation receipt"
 	reasonCurrent         = "observation matches desired state"
 	reasonChanged         = "desired inputs changed since its last receipt"
+	reasonAttempted       = "a run since its last receipt has not succeeded"
 )
 
 // A Status is a Unit's condition and the reason for it.
@@ -105,6 +106,11 @@ func (s *State) classify(name string) (Status, error) {
 			return status(Invalid, err.Error())
 		} else if err != nil {
 			return Status{}, err
+		}
+		if attempt, err := s.Attempt(name); err != nil {
+			return Status{}, err
+		} else if attempt.Invalidates() {
+			return status(Ready, reasonAttempted)
 		}
 		return status(Clean, reasonCurrent)
 	}

@@ -1,0 +1,113 @@
+package resource
+
+import (
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// AttemptsPath is the directory of attempt records on the observed branch.
+const AttemptsPath = ".gitopsctr/attempts/units"
+
+// AttemptPath returns the path of a Unit's attempt record.
+func AttemptPath(qualified string) string { return AttemptsPath + "/" + qualified + ".json" }
+
+// An Attempt records the driver runs of a Unit since its last success (docs/spec/attempts.md). Dirty, Changed and Inventory
+// cover all of those runs; the other fields describe the latest.
+type Attempt struct {
+	// UnitBlob is the desired document of the run, and DesiredRevision a commit that contains it.
+	UnitBlob, DesiredRevision string
+	Operation                 AttemptOperation
+	Outcome                   AttemptOutcome
+	// Time is when the outcome was recorded.
+	Time time.Time
+	// RunURL is the page of the workflow run, "" outside a workflow.
+	RunURL string
+	// Step is the driver's last step, and Planned a summary of its plan. Either may be "".
+	Step, Planned string
+	// Dirty reports that the infrastructure may have changed since the Unit's Receipt was written.
+	Dirty bool
+	// Changed lists completed changes as "action address". ChangedOmitted counts those that did not fit.
+	Changed        []string
+	ChangedOmitted int64
+	// Inventory identifies the objects that may have been created, sorted. The driver defines the format.
+	Inventory []string
+}
+
+// An AttemptOperation is the driver call of an Attempt.
+type AttemptOperation string
+
+// The operations.
+const (
+	AttemptApply    AttemptOperation = "apply"
+	AttemptTeardown AttemptOperation = "teardown"
+)
+
+// An AttemptOutcome is how an Attempt ended.
+type AttemptOutcome string
+
+// The outcomes.
+const (
+	AttemptStarted    AttemptOutcome = "started" // still running, or killed
+	AttemptFailed     AttemptOutcome = "failed"
+	AttemptCancelled  AttemptOutcome = "cancelled"
+	AttemptTimedOut   AttemptOutcome = "timed-out"
+	AttemptPartial    AttemptOutcome = "partial"    // the tool skipped part of the Unit
+	AttemptOverlapped AttemptOutcome = "overlapped" // another run deployed a different document at the same time
+)
+
+// DecodeAttempt reads an attempt record.
+func DecodeAttempt(file string, data []byte) (*Attempt, error) {
+	n, err := decodeControl(file, data, attemptShape)
+	if err != nil {
+		return nil, err
+	}
+	at, err := time.Parse(time.RFC3339, n.Get("time").Str())
+	if err != nil {
+		return nil, &document.Error{File: file, Pointer: "/time", Message: "is not an RFC 3339 time",
+			Fix: "restore the file from the history of the branch"}
+	}
+	omitted, _ := n.Get("changedOmitted").Int64()
+	return &Attempt{
+		UnitBlob: n.Get("unitBlob").Str(), DesiredRevision: n.Get("desiredRevision").Str(),
+		Operation: AttemptOperation(n.Get("operation").Str()), Outcome: AttemptOutcome(n.Get("outcome").Str()),
+		Time: at, RunURL: n.Get("runUrl").Str(), Step: n.Get("step").Str(), Planned: n.Get("planned").Str(),
+		Dirty: n.Get("dirty").Bool, Changed: n.Get("changed").Strs(), ChangedOmitted: omitted, Inventory: n.Get("inventory").Strs(),
+	}, nil
+}
+
+// Encode returns the content of the record's file.
+func (a *Attempt) Encode() ([]byte, error) {
+	return encodeControl(schemaOne, controlKind("UnitAttempt"),
+		document.NewField("unitBlob", document.NewString(a.UnitBlob)),
+		document.NewField("desiredRevision", document.NewString(a.DesiredRevision)),
+		document.NewField("operation", document.NewString(string(a.Operation))),
+		document.NewField("outcome", document.NewString(string(a.Outcome))),
+		document.NewField("time", document.NewString(a.Time.UTC().Format(time.RFC3339))),
+		document.NewField("runUrl", document.NewString(a.RunURL)),
+		document.NewField("step", document.NewString(a.Step)),
+		document.NewField("planned", document.NewString(a.Planned)),
+		document.NewField("dirty", document.NewBool(a.Dirty)),
+		document.NewField("changed", document.NewStrings(a.Changed)),
+		document.NewField("changedOmitted", document.NewInt(a.ChangedOmitted)),
+		document.NewField("inventory", document.NewStrings(a.Inventory)))
+}
+
+// Invalidates reports whether the Unit's Receipt no longer describes its infrastructure. It is false for a nil Attempt.
+func (a *Attempt) Invalidates() bool { return a != nil && a.Dirty }
+
+// attemptShape accepts unknown fields and outcomes, so that a later version's record does not stop this one.
+var attemptShape = open(object("", needSchemaOne,
+	requiredField("kind", oneOf("UnitAttempt"), ""),
+	requiredField("unitBlob", text(objectID), ""),
+	requiredField("desiredRevision", text(objectID), ""),
+	requiredField("operation", text(nonEmpty), ""),
+	requiredField("outcome", text(nonEmpty), ""),
+	requiredField("time", anyText, ""),
+	requiredField("runUrl", anyText, ""),
+	requiredField("step", anyText, ""),
+	requiredField("planned", anyText, ""),
+	requiredField("dirty", anyFlag, ""),
+	requiredField("changed", anyTexts, ""),
+	requiredField("changedOmitted", anyInteger, ""),
+	requiredField("inventory", anyTexts, "")))

@@ -1,0 +1,225 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A journal is the write-ahead log of one task (docs/spec/attempts.md). It publishes the Unit's attempt record before the
+// driver's first change and updates it after a failure. The commit that records a success removes it.
+type journal struct {
+	executor *Executor
+	scope    *environment.Scope
+	unit     *observed.Unit
+	revision string // of the desired branch
+	reapply  bool
+	// operation is "" for a call that must not change anything.
+	operation resource.AttemptOperation
+
+	mu sync.Mutex
+	// begun reports that the driver was allowed to make changes. found is the record that existed before that.
+	begun bool
+	found *resource.Attempt
+	// The driver's reports so far.
+	step, planned      string
+	changed, inventory []string
+}
+
+func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal {
+	return &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply, operation: operation}
+}
+
+// journalFor returns the task's journal, or a read-only one for plans and drift checks.
+func (w *Session) journalFor(t Task) *journal {
+	if t.journal != nil {
+		return t.journal
+	}
+	return w.newJournal(t, "")
+}
+
+// A stoppedError stops a driver before its first change. This is not a failure, and nothing is recorded.
+type stoppedError struct {
+	reason string
+	// deployed reports that the Unit is clean. Otherwise it waits.
+	deployed bool
+}
+
+func (e *stoppedError) Error() string { return e.reason }
+
+// beginUnannounced begins the change on behalf of a driver that does not announce its changes.
+func (j *journal) beginUnannounced(ctx context.Context, d driver.Driver) error {
+	if _, announces := d.(driver.ChangeAnnouncer); announces {
+		return nil
+	}
+	return j.BeginChange(ctx, driver.Change{})
+}
+
+// BeginChange implements driver.Journal.
+func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
+	if j.operation == "" {
+		return errors.New("the driver tried to make a change during a read-only call")
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.step = j.recordable(c.Step)
+	if c.Planned.Any() {
+		j.planned = c.Planned.String()
+	}
+	inventory := sortedUnion(j.inventory, c.Inventory)
+	if j.begun && len(inventory) == len(j.inventory) {
+		return nil
+	}
+	refs := j.scope.Refs
+	_, err := j.executor.store.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
+		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+			previous, err := observed.ReadAttempt(current, j.unit.Name)
+			if err != nil {
+				return nil, err
+			}
+			if !j.begun {
+				if err := j.checkStillNeeded(heads[refs.Desired], current); err != nil {
+					return nil, err
+				}
+				j.found = previous
+			}
+			return j.startChange(current, previous, inventory)
+		})
+	if err != nil {
+		return fmt.Errorf("record the attempt on %s before making changes: %w", refs.Observed, err)
+	}
+	j.begun, j.inventory = true, inventory
+	return nil
+}
+
+// checkStillNeeded stops a driver whose work has become obsolete. A plan can take minutes, and without a lease nothing
+// prevents a rollback or another deployment in the meantime.
+func (j *journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
+	if desired == nil || desired.BlobID(j.unit.Path) != j.unit.Blob {
+		return &stoppedError{reason: "its desired document changed on " + j.scope.Refs.Desired + " before its driver changed anything"}
+	}
+	if j.reapply {
+		return nil
+	}
+	if done, err := deployed(current, j.unit); err != nil || !done {
+		return err
+	}
+	return &stoppedError{reason: deployedElsewhere, deployed: true}
+}
+
+// Changed implements driver.Journal.
+func (j *journal) Changed(c driver.ResourceChange) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.changed = append(j.changed, c.Action+" "+c.Address)
+}
+
+// AttemptedInventory implements driver.Journal.
+func (j *journal) AttemptedInventory(ctx context.Context) ([]string, error) {
+	ref := j.scope.Refs.Observed
+	heads, err := j.executor.Environments.Heads(ctx, ref)
+	if err != nil || heads[ref] == nil {
+		return nil, err
+	}
+	attempt, err := observed.ReadAttempt(heads[ref], j.unit.Name)
+	if err != nil || attempt == nil {
+		return nil, err
+	}
+	return attempt.Inventory, nil
+}
+
+// fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
+func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResult) {
+	if stopped := (*stoppedError)(nil); errors.As(cause, &stopped) && !j.begun {
+		result.Outcome, result.Err, result.Reason = report.Waiting, "", stopped.reason
+		if stopped.deployed {
+			result.Outcome, result.State = report.Unchanged, report.Clean
+		}
+		return
+	}
+	if ctx.Err() != nil && !j.begun {
+		return // a cancelled job has seconds left, and this Unit neither failed nor changed
+	}
+	if failed := (*driver.Error)(nil); errors.As(cause, &failed) && failed.Op != "" {
+		j.step = j.recordable(failed.Op)
+	}
+	outcome := outcomeOf(ctx, cause)
+	ctx, cancel := pause.AfterEffect(ctx)
+	defer cancel()
+	var record *resource.Attempt
+	_, err := j.executor.store.Update(ctx, j.scope.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		previous, err := observed.ReadAttempt(current, j.unit.Name)
+		if err != nil {
+			return nil, err
+		}
+		record = j.record(previous, outcome)
+		return j.change(record, "Record unsuccessful")
+	})
+	result.LastFailure = report.FailureOf(record)
+	if err != nil {
+		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
+		j.executor.Emit(report.Problem{Severity: report.Warning, Unit: j.unit.Name,
+			Message: "the details of its failure were not recorded: " + err.Error()})
+	}
+}
+
+func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
+	switch {
+	case errors.Is(cause, errOverlapped):
+		return resource.AttemptOverlapped
+	case errors.Is(cause, driver.ErrIncomplete):
+		return resource.AttemptPartial
+	case errors.Is(cause, context.DeadlineExceeded), errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return resource.AttemptTimedOut
+	case ctx.Err() != nil:
+		return resource.AttemptCancelled
+	}
+	return resource.AttemptFailed
+}
+
+// errOverlapped refuses the Receipt of a run that cannot know whether its changes were the last ones.
+var errOverlapped = errors.New("another run worked on a different version of the Unit at the same time; " +
+	"run converge again, and set spec.effectLease in the Project to prevent this")
+
+// succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in current.
+func (j *journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt) ([]gitstate.Edit, error) {
+	attempt, err := observed.ReadAttempt(current, j.unit.Name)
+	switch {
+	case err != nil:
+		return nil, err
+	case attempt == nil && j.begun && (receipt == nil || receipt.UnitBlob != j.unit.Blob):
+		return nil, errOverlapped // another run removed our record
+	case attempt == nil:
+		return nil, nil
+	case j.operation == "" && attempt.Dirty: // a result that is carried over repairs nothing
+		return nil, errOverlapped
+	case j.begun && attempt.UnitBlob != j.unit.Blob:
+		return nil, errOverlapped
+	}
+	return []gitstate.Edit{{Path: resource.AttemptPath(j.unit.Name), Delete: true}}, nil
+}
+
+// repairs reports whether the task follows a run that invalidated the Unit's Receipt.
+func (j *journal) repairs(current *gitstate.Snapshot) bool {
+	if j.begun {
+		return j.found.Invalidates()
+	}
+	attempt, err := observed.ReadAttempt(current, j.unit.Name)
+	return err == nil && attempt.Invalidates()
+}
+
+func sortedUnion(a, b []string) []string {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
+}

@@ -1,0 +1,95 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// The limits of an attempt record.
+const (
+	maxRecordedChanges = 100
+	maxRecordedText    = 300     // bytes in a step or a change
+	maxInventory       = 1 << 20 // bytes in all entries
+)
+
+// record returns the attempt record that replaces previous, which may be nil.
+func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
+	if previous == nil {
+		previous = &resource.Attempt{}
+	}
+	a := &resource.Attempt{
+		UnitBlob: j.unit.Blob, DesiredRevision: j.revision, Operation: j.operation, Outcome: outcome,
+		Time: j.executor.Now(), RunURL: j.executor.Controller.WorkflowURL, Step: j.step, Planned: j.planned,
+		Dirty: previous.Dirty || j.begun, Inventory: sortedUnion(previous.Inventory, j.inventory),
+		Changed: slices.Clone(previous.Changed),
+	}
+	for _, change := range j.changed {
+		switch change = j.recordable(change); {
+		case slices.Contains(a.Changed, change):
+		case len(a.Changed) < maxRecordedChanges:
+			a.Changed = append(a.Changed, change)
+		default:
+			a.ChangedOmitted++
+		}
+	}
+	a.ChangedOmitted = max(a.ChangedOmitted, previous.ChangedOmitted) // a sum would count a repeated change twice
+	return a
+}
+
+// startChange returns the commit that precedes the driver's changes.
+func (j *journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
+	a := j.record(previous, resource.AttemptStarted)
+	a.Dirty, a.Inventory = true, sortedUnion(a.Inventory, inventory)
+	size := 0
+	for _, entry := range a.Inventory {
+		size += len(entry)
+	}
+	if size > maxInventory { // dropping entries would leak objects
+		return nil, fmt.Errorf("the inventory of %d objects exceeds %d MiB; split the Unit, or deploy a version that adds no objects first",
+			len(a.Inventory), maxInventory>>20)
+	}
+	var stale []gitstate.Edit
+	if j.operation == resource.AttemptApply {
+		stale = j.dropTeardownEvidence(current)
+	}
+	return j.change(a, "Start", stale...)
+}
+
+// dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next
+// deletion of the Unit would otherwise skip the teardown.
+func (j *journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Edit {
+	var edits []gitstate.Edit
+	dir := resource.TeardownsPath + "/" + j.unit.Name + "/"
+	for _, f := range current.Files(dir) {
+		if strings.HasPrefix(f.Path, dir+j.unit.Metadata.UID+".") {
+			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
+		}
+	}
+	return edits
+}
+
+// change returns the commit that writes a record.
+func (j *journal) change(a *resource.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
+	data, err := a.Encode()
+	if err != nil {
+		return nil, err
+	}
+	return []gitstate.Change{{
+		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.operation, j.unit.Name, j.revision),
+		Together: "Record attempts of %d Units",
+		Edits:    append(more, gitstate.Edit{Path: resource.AttemptPath(j.unit.Name), Content: data}),
+	}}, nil
+}
+
+// recordable makes a driver's text fit for Git: redacted, one line, valid UTF-8 and of bounded length.
+func (j *journal) recordable(text string) string {
+	text, _, _ = strings.Cut(j.executor.Masker.String(text), "\n")
+	if len(text) > maxRecordedText {
+		text = text[:maxRecordedText] + "…"
+	}
+	return strings.ToValidUTF8(text, "")
+}

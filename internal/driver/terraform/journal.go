@@ -1,0 +1,83 @@
+package terraform
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// AnnouncesChanges implements driver.ChangeAnnouncer: init and plan change no infrastructure.
+func (*Driver) AnnouncesChanges() {}
+
+// change runs apply or destroy. It records the attempt first, reports each completed resource, and fails if the tool was
+// told to skip part of the configuration.
+func (s *session) change(ctx context.Context, st step, planned driver.Changes) error {
+	op := s.tool.Name + " " + st.name
+	if err := s.unit.BeginChange(ctx, driver.Change{Step: op, Planned: planned}); err != nil {
+		return err
+	}
+	progress := &progress{unit: s.unit}
+	st.effects, st.progress = true, progress
+	if _, err := s.run(ctx, st); err != nil {
+		return err
+	}
+	return s.checkComplete(st.name, progress.incomplete)
+}
+
+// checkComplete fails if apply or destroy did not cover the whole configuration. warned reports that the tool said so.
+func (s *session) checkComplete(command string, warned bool) error {
+	cause := partialFlag(s.env, command)
+	if cause == "" && warned {
+		cause = "resource targeting"
+	}
+	if cause == "" {
+		return nil
+	}
+	return &driver.Error{Op: s.tool.Name + " " + command, Err: driver.ErrIncomplete,
+		Detail: "succeeded, but did not cover the whole Unit because of " + cause, Fix: "run again without it to finish"}
+}
+
+// partialFlag names the flag in TF_CLI_ARGS that keeps a command from covering the whole configuration, or returns "".
+func partialFlag(env []string, command string) string {
+	variables := []string{"TF_CLI_ARGS", "TF_CLI_ARGS_" + command}
+	flags := []string{"target", "target-file", "exclude", "exclude-file"}
+	if command == "apply" {
+		variables, flags = append(variables, "TF_CLI_ARGS_plan"), append(flags, "refresh-only", "destroy")
+	}
+	for _, variable := range variables {
+		args, _ := driver.Lookup(env, variable)
+		for _, arg := range strings.Fields(args) {
+			flag, value, _ := strings.Cut(strings.Trim(arg, `"'`), "=")
+			if strings.HasPrefix(flag, "-") && value != "false" && slices.Contains(flags, strings.TrimLeft(flag, "-")) {
+				return flag + " in " + variable
+			}
+		}
+	}
+	return ""
+}
+
+// progress reads the output of apply and destroy, in whole lines.
+type progress struct {
+	unit driver.Unit
+	// incomplete reports that the tool warned of targeting, which a wrapper or a remote workspace can add.
+	incomplete bool
+}
+
+// completedLine matches only a resource address, so that the output of a provisioner is never recorded.
+var completedLine = regexp.MustCompile(
+	`^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+): (Creation|Modifications|Destruction) complete after `)
+
+func (p *progress) Write(lines []byte) (int, error) {
+	for line := range bytes.Lines(lines) {
+		p.incomplete = p.incomplete || bytes.HasPrefix(line, []byte("Warning: Applied changes may be incomplete"))
+		if m := completedLine.FindSubmatch(line); m != nil {
+			action := map[string]string{"Creation": "create", "Modifications": "update", "Destruction": "destroy"}[string(m[2])]
+			p.unit.Changed(driver.ResourceChange{Address: string(m[1]), Action: action})
+		}
+	}
+	return len(lines), nil
+}

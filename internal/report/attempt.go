@@ -1,0 +1,128 @@
+package report
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A Failure describes the last unsuccessful driver run of a Unit. Its fields are those of resource.Attempt.
+type Failure struct {
+	Operation      resource.AttemptOperation `json:"operation"`
+	Outcome        resource.AttemptOutcome   `json:"outcome"`
+	Time           time.Time                 `json:"time"`
+	RunURL         string                    `json:"runUrl"`
+	Step           string                    `json:"step"`
+	Planned        string                    `json:"planned"`
+	Dirty          bool                      `json:"dirty"`
+	Changed        []string                  `json:"changed"`
+	ChangedOmitted int64                     `json:"changedOmitted"`
+}
+
+// FailureOf returns the Failure for an attempt record, or nil without one.
+func FailureOf(a *resource.Attempt) *Failure {
+	if a == nil {
+		return nil
+	}
+	return &Failure{Operation: a.Operation, Outcome: a.Outcome, Time: a.Time.UTC().Truncate(time.Second), RunURL: a.RunURL,
+		Step: a.Step, Planned: a.Planned, Dirty: a.Dirty, Changed: append([]string{}, a.Changed...), ChangedOmitted: a.ChangedOmitted}
+}
+
+// Headline says in one line how, when and where the run ended.
+func (f *Failure) Headline() string {
+	verb, remark := string(f.Outcome), ""
+	switch f.Outcome {
+	case resource.AttemptStarted:
+		remark = "; it is still running or was killed"
+	case resource.AttemptCancelled:
+		verb = "was cancelled"
+	case resource.AttemptTimedOut:
+		verb = "timed out"
+	case resource.AttemptPartial:
+		verb = "skipped part of the Unit"
+	case resource.AttemptOverlapped:
+		verb = "overlapped with another run"
+	}
+	text := fmt.Sprintf("%s %s at %s", f.Operation, verb, f.Time.Format(time.RFC3339))
+	if f.Step != "" {
+		text += " (step: " + f.Step + ")"
+	}
+	return text + remark
+}
+
+// shownChanges is how many completed changes a line of text names.
+const shownChanges = 10
+
+// Impact says in one line which changes were made since the Unit last succeeded.
+func (f *Failure) Impact() string {
+	if !f.Dirty {
+		return "nothing"
+	}
+	text := "unknown"
+	if shown := f.Changed[:min(len(f.Changed), shownChanges)]; len(shown) > 0 {
+		text = strings.Join(shown, ", ")
+		if more := int64(len(f.Changed)-len(shown)) + f.ChangedOmitted; more > 0 {
+			text += fmt.Sprintf(" and %d more", more)
+		}
+	}
+	if f.Planned != "" {
+		text += " (planned: " + f.Planned + ")"
+	}
+	return text
+}
+
+// Notes returns the lines that status prints below the Unit; none for a nil Failure.
+func (f *Failure) Notes() []Note {
+	if f == nil {
+		return nil
+	}
+	notes := []Note{{Word: "ATTEMPT", Text: f.Headline()}, {Word: "CHANGED", Text: f.Impact()}}
+	if f.RunURL != "" {
+		notes = append(notes, Note{Word: "RUN", Text: f.RunURL})
+	}
+	return notes
+}
+
+// masked returns a copy without the secrets that became known after the record was written.
+func (f *Failure) masked(hide func(string) string) *Failure {
+	if f == nil {
+		return nil
+	}
+	out := *f
+	out.Step, out.Planned, out.RunURL = hide(f.Step), hide(f.Planned), hide(f.RunURL)
+	out.Changed = make([]string, len(f.Changed))
+	for i, change := range f.Changed {
+		out.Changed[i] = hide(change)
+	}
+	return &out
+}
+
+// lastFailures is the summary's section on Units whose last run, this one or an earlier one, did not succeed.
+func (s summary) lastFailures() section {
+	out := section{name: "unsuccessful run", open: "\n### Unsuccessful runs\n\n"}
+	for _, u := range s.run.Units {
+		f := u.LastFailure
+		if f == nil {
+			continue
+		}
+		text := "- " + inline(u.Unit) + ": " + inline(shorten(f.Headline()+". Changed: "+f.Impact(), 2000))
+		if address := s.site.workflowRun(f.RunURL); address != "" {
+			text += " (" + link("run", address) + ")"
+		}
+		out.parts = append(out.parts, part{text + "\n", rankFailure})
+	}
+	return out
+}
+
+var workflowRunPath = regexp.MustCompile(`^/actions/runs/\d+(/attempts/\d+)?$`)
+
+// workflowRun returns address if it is a workflow run of this repository, and "" otherwise: it was read from a branch.
+func (s site) workflowRun(address string) string {
+	if path, ok := strings.CutPrefix(address, s.base); ok && s.base != "" && workflowRunPath.MatchString(path) {
+		return address
+	}
+	return ""
+}

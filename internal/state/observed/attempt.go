@@ -1,0 +1,42 @@
+package observed
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// Attempt returns the record of a Unit's driver runs since its last success, or nil if there were none.
+func (s *State) Attempt(name string) (*resource.Attempt, error) {
+	attempt, err := ReadAttempt(s.Observed.Tree, name)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", s.Observed.Ref, err)
+	}
+	return attempt, nil
+}
+
+// ReadAttempt is State.Attempt for a tree of the observed branch.
+func ReadAttempt(tree Tree, name string) (*resource.Attempt, error) {
+	path := resource.AttemptPath(name)
+	data, err := tree.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return resource.DecodeAttempt(path, data)
+}
+
+// Deployed reports whether the desired document with the given blob ID is live: the Unit's Receipt is for that document,
+// and no later run may have changed the infrastructure.
+func (s *State) Deployed(name, blob string) (bool, error) {
+	receipt, err := s.Receipt(name)
+	if err != nil || receipt == nil || receipt.UnitBlob != blob {
+		return false, err
+	}
+	attempt, err := s.Attempt(name)
+	return err == nil && !attempt.Invalidates(), err
+}
