@@ -1,60 +1,89 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Unit that its authors remove from the source stays desired, with all that it manages: only a deletion that somebody asks
-// for, or a partition that omits it, takes it away. That is told wherever Units are listed, with the command, so that nobody
-// takes its silence for its end.
-
-// MarkUnauthored notes the Units that are desired and not among the documents, of which given tells. Units of Stacks and of
-// partitions belong to what they were applied with, and go with it.
-func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, given func(name string) bool) {
+// MarkUnauthored adds a delete command to the result of each desired Unit whose document, or whose Stack's document, was removed.
+// Removing a document destroys nothing, so reports must show that the Unit is still deployed. Members of a partition are left
+// out: the next apply of the partition deletes them.
+func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
 	for i := range results {
 		u := state.Unit(results[i].Unit)
-		if u == nil || given(u.Name) || u.Metadata.Deletion != nil || u.Metadata.Owner != nil || state.PartitionOf(u) != "" {
+		if u == nil || u.Metadata.Deletion != nil || state.PartitionOf(u) != "" || isAuthored(u.Name) {
 			continue
 		}
-		results[i].DeleteWith = fmt.Sprintf("gitopsctr delete unit --environment %s --name %s --uid %s",
-			environment, u.Name, u.Metadata.UID)
+		kind, name, uid := "unit", u.Name, u.Metadata.UID
+		if owner := u.Metadata.Owner; owner != nil {
+			if owner.Kind != "Stack" {
+				continue
+			}
+			kind, name, uid = "stack", owner.Name, owner.UID
+		}
+		results[i].DeleteWith = fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s", kind, environment, name, uid)
 	}
 }
 
-// Authored tells of a Unit whether it is among the environment's own documents in the worktree, where files are those. Where there are none
-// at all, the Units may have come from elsewhere, or the worktree is of something else: then a Unit is missed only if the commit that
-// it is pinned to had a document of it there, and is in the worktree's history.
-func (r *Reader) Authored(ctx context.Context, view *environment.View, files map[string]string) func(name string) bool {
-	if len(files) > 0 {
-		return func(name string) bool { return files[name] != "" }
+// Authored returns a test for whether the worktree has the document of a Unit or of its Stack. unitFiles come from UnitFiles.
+// If the worktree has no document of that kind at all, the Unit may have been applied from other files, so it counts as authored
+// unless history shows that its document was removed.
+func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles map[string]string) func(unit string) bool {
+	stacks := authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
+	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
+	return func(unit string) bool {
+		dir, files := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), unitFiles
+		owner := resource.StackOf(unit)
+		if owner != "" {
+			dir, files = stacks, stackFiles
+		}
+		switch name := cmp.Or(owner, unit); {
+		case owner != "" && stacksErr != nil:
+			return true // never suggest a deletion because a directory is unreadable
+		case len(files) > 0:
+			return files[name] != ""
+		default:
+			return !r.wasAuthored(ctx, appliedFrom(view, unit), dir, name)
+		}
+	}
+}
+
+// appliedFrom returns the commit that a Unit is pinned to or, for a Unit without source, the commit that was applied last.
+func appliedFrom(view *environment.View, unit string) string {
+	if u := view.State.Unit(unit); u != nil && u.Source() != nil {
+		return u.Source().Revision
+	}
+	return publish.Parse(view.Desired.Message()).Source
+}
+
+// wasAuthored reports whether revision is in the history of HEAD and has the named document in dir.
+func (r *Reader) wasAuthored(ctx context.Context, revision, dir, name string) bool {
+	if revision == "" {
+		return false
 	}
 	store := r.Environments.Store
-	head, known := store.Known(ctx, "HEAD")
-	return func(name string) bool {
-		u := view.State.Unit(name)
-		if !known || u == nil || u.Source() == nil || u.Source().Revision == "" {
-			return true
-		}
-		then, known := store.Known(ctx, u.Source().Revision)
-		if !known {
-			return true
-		}
-		file, err := UnitFile(authored.Follow(then).Of(r.Environments.Work.Home()), view.Scope, name)
-		if err != nil || file == "" {
-			return true
-		}
-		passed, err := store.IsAncestor(ctx, then.Revision(), head.Revision())
-		return err != nil || !passed
+	head, hasHead := store.Known(ctx, "HEAD")
+	then, known := store.Known(ctx, revision)
+	if !hasHead || !known {
+		return false
 	}
+	files, err := authored.ByName(authored.Follow(then), dir)
+	if err != nil || files[name] == "" {
+		return false
+	}
+	passed, err := store.IsAncestor(ctx, then.Revision(), head.Revision())
+	return err == nil && passed
 }
 
-// ReportUnauthored tells the Units that markUnauthored found.
+// ReportUnauthored logs the Units that MarkUnauthored marked.
 func (r *Reader) ReportUnauthored(results []report.UnitResult) {
 	for _, result := range results {
 		if result.DeleteWith != "" {

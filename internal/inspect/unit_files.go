@@ -7,13 +7,7 @@ import (
 
 // UnitFiles are the files of the environment's Units in the worktree, by the names of the Units, which are their stems.
 func (r *Reader) UnitFiles(s *environment.Scope) (map[string]string, error) {
-	files, err := authored.Documents(r.Environments.Work, authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
-	out := make(map[string]string, len(files))
-	for _, file := range files {
-		name, _ := authored.Stem(file)
-		out[name] = file
-	}
-	return out, err
+	return authored.ByName(r.Environments.Work, authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 }
 
 // UnitFile is the file of an authored Unit, "" when there is none.

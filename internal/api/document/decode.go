@@ -1,19 +1,8 @@
 package document
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
-)
-
-// Limits of what a document may be. They protect against hostile files and are far beyond any that people or gitopsctr write.
-const (
-	// maxDepth is how deep lists and mappings may nest.
-	maxDepth = 1000
-	// maxAliased is how many values the aliases of one YAML document may stand for in total.
-	maxAliased = 100_000
-	// maxValues is how many values a document that people write may have. Checking more against a schema takes minutes.
-	maxValues = 300_000
 )
 
 // Decode reads one document; the suffix of file selects the format. It is strict (chapter A 12.1): besides what is not
@@ -21,21 +10,25 @@ const (
 // ordered maps, unknown tags, values that contain themselves, several documents, and anything but a mapping at the top.
 // Every plain YAML scalar that remains means what chapter A 2 says. The error is an *Error with position and pointer.
 func Decode(file string, data []byte) (*Node, error) {
-	n, _, err := decode(file, data, false)
-	return n, err
+	return decode(file, data, false)
 }
 
 // DecodeLenient is Decode for documents that another program may have written: of duplicate keys the last value counts, at
 // the place of the first.
 func DecodeLenient(file string, data []byte) (*Node, error) {
-	n, _, err := decode(file, data, true)
-	return n, err
+	return decode(file, data, true)
 }
 
-// DecodeAuthored is Decode for documents that people write. The warnings, in document order, point at plain scalars that
-// YAML 1.1 takes for something else than most people expect: on, 017, 1:30, 1e5 (chapter A 12.2). They are not errors.
-func DecodeAuthored(file string, data []byte) (n *Node, warnings []*Error, err error) {
-	return decode(file, data, false)
+// DecodeAuthored is Decode with the tighter limits for documents that users write.
+func DecodeAuthored(file string, data []byte) (*Node, error) {
+	n, err := Decode(file, data)
+	if err != nil {
+		return nil, err
+	}
+	if err := CheckAuthoredLimits(file, n); err != nil {
+		return nil, err
+	}
+	return n, nil
 }
 
 // SchemaDirective returns the schema that the first line of a YAML document declares for editors, "" when there is none.
@@ -49,42 +42,24 @@ func SchemaDirective(data []byte) string {
 	return strings.TrimRight(line, " \r")
 }
 
-func decode(file string, data []byte, lenient bool) (*Node, []*Error, error) {
+func decode(file string, data []byte, lenient bool) (n *Node, err error) {
 	if err := CheckSize(file, int64(len(data))); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	n, warnings, err := decodeAny(file, data, lenient)
-	if err == nil && !lenient && len(data) > maxValues && countValues(n, maxValues) > maxValues {
-		return nil, nil, &Error{File: file, Message: fmt.Sprintf("has more than %d values", maxValues),
-			Fix: "cut it into several documents"}
-	}
-	return n, warnings, err
-}
-
-// countValues counts a node and what is in it, and stops soon after most.
-func countValues(n *Node, most int) int {
-	count := 1
-	for _, item := range n.Items() {
-		if count > most {
-			break
-		}
-		count += countValues(item, most-count)
-	}
-	for _, f := range n.Fields() {
-		if count > most {
-			break
-		}
-		count += countValues(f.Value, most-count)
-	}
-	return count
-}
-
-func decodeAny(file string, data []byte, lenient bool) (*Node, []*Error, error) {
 	if FormatOf(file) == JSON {
-		n, err := decodeJSON(file, data, lenient)
-		return n, nil, err
+		n, err = decodeJSON(file, data, lenient)
+	} else if n, err = decodeYAML(file, data, lenient); err != nil {
+		if cause := blameNoBreakSpace(file, data); cause != nil {
+			return nil, cause
+		}
 	}
-	return decodeYAML(file, data, lenient)
+	if err != nil || lenient {
+		return n, err
+	}
+	if err := (&meter{maxDepth: maxDepth, maxValues: maxValues}).check(file, n); err != nil {
+		return nil, err
+	}
+	return n, nil
 }
 
 // withArticle names a kind with its article.

@@ -145,12 +145,12 @@ func TestYAMLMeaning(t *testing.T) {
 func TestWarningsAboutSurprises(t *testing.T) {
 	t.Parallel()
 	text := "a: on\nb: true\nc: 017\nd: [1:30, '1:30']\ne: 1e5\nf: 1:30.5\ng: 'no'\nh: 0x1F\ni: 12\nj: no-thing\nk: [1.10, +49, 1_000, 1.0, 1.5e+3, 1e+16, 1.0e+16, -0, .5, -1.25, 0, 10]\n"
-	n, warnings, err := DecodeAuthored("x.yaml", []byte(text))
+	n, err := DecodeAuthored("x.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, w := range warnings {
+	for _, w := range Surprises("x.yaml", n) {
 		got = append(got, w.Error())
 	}
 	want := []string{
@@ -266,8 +266,8 @@ func TestStream(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if len(parts[1].Warnings) != 1 || parts[1].Warnings[0].Line != 9 {
-		t.Errorf("want one warning for line 9, got %v", parts[1].Warnings)
+	if warnings := Surprises("-", parts[1].Node); len(warnings) != 1 || warnings[0].Line != 9 {
+		t.Errorf("want one warning for line 9, got %v", warnings)
 	}
 	if parts, err := DecodeStream([]byte("# nothing\n---\n")); err != nil || len(parts) != 0 {
 		t.Errorf("want no documents, got %v, %v", parts, err)

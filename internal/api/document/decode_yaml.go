@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -9,16 +10,18 @@ import (
 
 // decodeYAML reads a file that holds exactly one YAML document. The engine parses; what a scalar, key or tag means is
 // decided here, by chapter A 2.
-func decodeYAML(file string, data []byte, lenient bool) (*Node, []*Error, error) {
+func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	roots, err := parseYAML(file, data)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
+	// A stray "---" starts a document without content.
+	roots = slices.DeleteFunc(roots, func(root *yaml.Node) bool { return isEmptyDocument(root) && root.Value == "" })
 	switch {
 	case len(roots) == 0 || len(roots) == 1 && isEmptyDocument(roots[0]):
-		return nil, nil, &Error{File: file, Line: 1, Column: 1, Message: "the document is empty"}
+		return nil, &Error{File: file, Line: 1, Column: 1, Message: "the document is empty"}
 	case len(roots) > 1:
-		return nil, nil, &Error{
+		return nil, &Error{
 			File: file, Line: int32(roots[1].Line), Column: int32(roots[1].Column),
 			Message: "a second document starts here", Fix: "a file holds exactly one document",
 		}
@@ -27,19 +30,19 @@ func decodeYAML(file string, data []byte, lenient bool) (*Node, []*Error, error)
 }
 
 // convertYAML turns the engine's tree of one document into ours.
-func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, []*Error, error) {
+func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, error) {
 	d := &yamlDecoder{file: file, lenient: lenient}
 	n, err := d.value(root)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if n.Kind != Map {
-		return nil, nil, d.fail(root, fmt.Sprintf("a document must be a mapping, not %s", withArticle(n.Kind)), "")
+		return nil, d.fail(root, fmt.Sprintf("a document must be a mapping, not %s", withArticle(n.Kind)), "")
 	}
 	if d.aliased > 0 && height(n) > maxDepth {
-		return nil, nil, d.fail(root, fmt.Sprintf("values nest deeper than %d levels through aliases", maxDepth), "")
+		return nil, d.fail(root, fmt.Sprintf("values nest deeper than %d levels through aliases", maxDepth), "")
 	}
-	return n, d.warnings, nil
+	return n, nil
 }
 
 // height returns how deep n nests; it stops counting beyond maxDepth.
@@ -61,10 +64,9 @@ func heightBelow(n *Node, depth int) int {
 
 // yamlDecoder turns the engine's nodes into ours.
 type yamlDecoder struct {
-	file     string
-	lenient  bool
-	trail    trail
-	warnings []*Error
+	file    string
+	lenient bool
+	trail   trail
 
 	anchors map[*yaml.Node]*anchored
 	names   map[string]bool
@@ -224,31 +226,14 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 	if !ok {
 		return nil, d.fail(y, fmt.Sprintf("%q is not %s", y.Value, tag), "")
 	}
-	if y.Style == 0 {
-		if surprise := yamlSurprise(y.Value, tag); surprise != "" {
-			d.warnings = append(d.warnings, &Error{
-				File: d.file, Line: int32(y.Line), Column: int32(y.Column), Pointer: d.trail.pointer(),
-				Message: surprise, Fix: surpriseFix(n, y.Value),
-			})
-		}
+	if y.Style == 0 && !d.lenient && ambiguous(y.Value, tag) {
+		n.own().literal = y.Value
 	}
 	return n, nil
 }
 
 func (d *yamlDecoder) loneHalf(y *yaml.Node) error {
 	return d.fail(y, "has half of a surrogate pair, which is no character", `write the character itself, or an escape such as \U0001F600`)
-}
-
-func surpriseFix(n *Node, text string) string {
-	switch n.Kind {
-	case Bool:
-		return fmt.Sprintf("write %t, or '%s' for a string", n.Bool, text)
-	case Int:
-		return fmt.Sprintf("write %s, or '%s' for a string", n.Text, text)
-	case Float:
-		return fmt.Sprintf("write %s, or '%s' for a string", appendFloat(nil, n.Float()), text)
-	}
-	return fmt.Sprintf("write '%s' if that is meant", text)
 }
 
 // scalarTag tells what a scalar is: by its tag, else a string when it is quoted, else by the table of chapter A 2.

@@ -31,7 +31,7 @@ func (f Format) Suffix() string {
 	return ".yaml"
 }
 
-// Encode writes n in format f, with the trailing line feed. It fails for what could not be read back: n is no mapping, holds
+// Encode writes n in format f, with the trailing line feed. It fails for what could not be read back: n exceeds a limit, is not a mapping, holds
 // a number that is not finite, or has a $schema with a line break or another control character, which the YAML form would
 // put raw into a comment (chapter A 3).
 func Encode(f Format, n *Node) ([]byte, error) {
@@ -53,9 +53,9 @@ func Encode(f Format, n *Node) ([]byte, error) {
 	}
 	switch f {
 	case JSON:
-		return EncodeJSON(n), nil
+		return encodeWithinLimits(f, n, EncodeJSON)
 	case YAML:
-		return EncodeYAML(n), nil
+		return encodeWithinLimits(f, n, EncodeYAML)
 	}
 	return nil, fmt.Errorf("unknown document format %q", string(f))
 }

@@ -50,6 +50,8 @@ type parts struct {
 	items  []*Node
 	fields []Field
 	float  float64
+	// literal is the source text of an ambiguous plain scalar; see Surprises.
+	literal string
 	// object tells which lists and mappings are one, see Share; nil for those that stand alone.
 	object *Node
 }

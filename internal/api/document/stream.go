@@ -8,16 +8,17 @@ const streamName = "-"
 // Part is one document of a YAML stream.
 type Part struct {
 	Node *Node
-	// Warnings are those of DecodeAuthored.
-	Warnings []*Error
 	// Offset and End bound the part's bytes in the stream: the parts are contiguous, the first starts at 0, each later one at
 	// its root value, the last ends with the stream (chapter B 2.1).
 	Offset, End int
 }
 
 // DecodeStream reads a YAML stream, such as standard input, that may hold any number of documents; empty ones are skipped.
-// Each document is read as Decode does; errors name the file "-".
+// Each document is read as DecodeAuthored does; errors name the file "-".
 func DecodeStream(data []byte) ([]Part, error) {
+	if err := CheckSize(streamName, int64(len(data))); err != nil {
+		return nil, err
+	}
 	roots, err := parseYAML(streamName, data)
 	if err != nil {
 		return nil, err
@@ -43,6 +44,12 @@ func DecodeStream(data []byte) ([]Part, error) {
 }
 
 func decodePart(root *yaml.Node) (Part, error) {
-	n, warnings, err := convertYAML(streamName, root, false)
-	return Part{Node: n, Warnings: warnings}, err
+	n, err := convertYAML(streamName, root, false)
+	if err != nil {
+		return Part{}, err
+	}
+	if err := CheckAuthoredLimits(streamName, n); err != nil {
+		return Part{}, err
+	}
+	return Part{Node: n}, nil
 }

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"fmt"
+	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -18,6 +19,27 @@ func Ignored(file string, n *document.Node) []*document.Error {
 	case n.Get("apiVersion").Str() == CoreAPI && kind == "Environment":
 		return append(ignored(file, "", environmentShape, n),
 			ignored(file, "/metadata", environmentShape.field("metadata").shape, n.Get("metadata"))...)
+	}
+	return nil
+}
+
+// CheckGatePlacement refuses an Environment that asks for a change gate outside spec, where it has no effect. DecodeEnvironment
+// accepts such a document, because stored projection contexts and old commits may contain one.
+func (e *Environment) CheckGatePlacement() error {
+	if e.ChangeGate == PullRequestGate {
+		return nil
+	}
+	for _, field := range Ignored(e.File, e.Document) {
+		value, err := e.Document.At(field.Pointer)
+		if err != nil {
+			return err
+		}
+		isGate := strings.EqualFold(strings.TrimSpace(path.Base(field.Pointer)), "changeGate")
+		if isGate && value.Str() != string(NoGate) || value.Get("changeGate").Str() == string(PullRequestGate) {
+			field.Message = "changeGate is outside spec, so changes would be deployed without review"
+			field.Fix = "indent it under spec with ordinary spaces"
+			return field
+		}
 	}
 	return nil
 }

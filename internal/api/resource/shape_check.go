@@ -27,6 +27,9 @@ func checkShape(file, base string, s *shape, n *document.Node) error {
 		c.path = append(c.path, strings.TrimPrefix(base, "/"))
 	}
 	c.check(s, n)
+	if len(c.faults) > 0 {
+		c.faults = append(document.NoBreakSpaces(file, n), c.faults...) // the likely cause comes first
+	}
 	return c.err()
 }
 

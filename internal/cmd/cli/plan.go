@@ -54,7 +54,8 @@ merge and the converge after it would change.`,
 				outcome, err := e.Plan(ctx, r)
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" && outcome.Run.Operation != "" {
-					err = errors.Join(err, o.writeMarkdown(markdown, outcome.Run))
+					run, _ := e.Redact(outcome.Run, nil) // also adds the warnings of the log
+					err = errors.Join(err, o.writeMarkdown(markdown, run))
 				}
 				return outcome, err
 			})

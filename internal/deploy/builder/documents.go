@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -43,6 +44,9 @@ type Documents struct {
 	treeErr  error
 	// Source is the same as documents are read from it, with links followed; nil as Snapshot is.
 	Source *authored.Tree
+	// origin is the commit or worktree that was read, and decoded are the selected documents; both are nil without documents.
+	origin  *authored.Tree
+	decoded []validation.Document
 	// context is the configuration that Stacks are projected in, without a promotion; nil without Stacks and templates.
 	context *stack.Context
 }
@@ -85,11 +89,17 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 		in.Revision, tree = revision, source.OfCommit(snapshot)
 		documents.Tree, documents.Committed = authored.Follow(snapshot).Of(r.Work.Home()), true
 	}
-	documentsRead, ownOnly, err := authored.Read(documents, r.Stdin, admit)
+	documentsRead, ownOnly, err := authored.Read(documents, r.Stdin, func(file string, n *document.Node, data []byte) (requested, error) {
+		d, err := admit(file, n, data)
+		d.Document = validation.Document{File: file, Node: n}
+		return d, err
+	})
 	if err != nil {
 		return nil, err
 	}
+	in.origin = documents.Tree
 	for _, d := range documentsRead {
+		in.decoded = append(in.decoded, d.Document)
 		switch {
 		case d.template != nil:
 			in.Templates = append(in.Templates, *d.template)
@@ -142,6 +152,14 @@ func (in *Documents) Files() []string {
 	return out
 }
 
+// Authors reports whether the documents include a Unit, or the Stack that owns it.
+func (in *Documents) Authors(unit string) bool {
+	if owner := resource.StackOf(unit); owner != "" {
+		return slices.ContainsFunc(in.Stacks, func(s desired.StackInput) bool { return s.Name == owner })
+	}
+	return in.Given[unit]
+}
+
 // FirstDesired is the file of the first document that is in desired form, "" when all are authored.
 func (in *Documents) FirstDesired() string {
 	for _, d := range in.Units {
@@ -183,12 +201,19 @@ func (in *Documents) Set(documents []desired.Declaration) {
 
 // openTree makes the run's source ready for questions.
 func (in *Documents) openTree() error {
-	in.treeOnce.Do(func() { in.tree, in.treeErr = source.NewIndex(in.Snapshot) })
+	in.treeOnce.Do(func() {
+		if in.Snapshot == nil { // the worktree
+			in.tree = in.Index
+			return
+		}
+		in.tree, in.treeErr = source.NewIndex(in.Snapshot)
+	})
 	return in.treeErr
 }
 
 // requested is one document of a request.
 type requested struct {
+	validation.Document
 	unit     desired.Declaration
 	template *desired.TemplateInput
 	stack    *desired.StackInput

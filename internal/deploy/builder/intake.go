@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -80,6 +81,9 @@ type Reader struct {
 	Worktree func(context.Context) (source.Tree, error)
 	// Commit is the one that the workflow runs on, "" outside of one: the remote has it, or had it.
 	Commit string
+
+	// warned is the set of findings that were emitted.
+	warned sync.Map
 }
 
 func (r *Reader) promotions() promotion.Reader { return promotion.Reader{Store: r.Store, Emit: r.Emit} }
@@ -124,6 +128,8 @@ type Intake struct {
 	hasher   *source.Hasher
 	hashes   *desired.InputHashes
 	usable   map[string]bool
+	// reviewed reports whether the documents passed review.
+	reviewed bool
 	// pushed tells that what is applied is known to be on the remote.
 	pushed bool
 	// surveyed is what surveys say of the documents, by name, nil before anybody looked.
@@ -156,7 +162,15 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 }
 
 // Build makes the candidate for an environment as it is.
-func (a *Intake) Build(ctx context.Context, p *environment.View) (*desired.Candidate, error) {
+func (a *Intake) Build(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
+	candidate, err := a.buildCandidate(ctx, view)
+	if err := a.review(ctx, view, err); err != nil {
+		return nil, err
+	}
+	return candidate, nil
+}
+
+func (a *Intake) buildCandidate(ctx context.Context, p *environment.View) (*desired.Candidate, error) {
 	promoted, err := a.promoted(ctx, p)
 	if err != nil {
 		return nil, err

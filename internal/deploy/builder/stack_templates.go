@@ -48,7 +48,7 @@ func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope)
 		if err != nil {
 			return err
 		}
-		n, err := document.Decode(file, data)
+		n, err := document.DecodeAuthored(file, data)
 		if err == nil {
 			var t *desired.TemplateInput
 			if t, err = templateInput(file, n, data); err == nil {
@@ -78,6 +78,15 @@ func (a *Intake) sourceMoved(ctx context.Context, d *desired.Declaration, from, 
 	if err != nil || !usable {
 		return true, err
 	}
+	return a.sourceDiffers(ctx, d, from, to)
+}
+
+// sourceDiffers reports whether a Unit's input files or external inputs differ between two commits.
+func (a *Intake) sourceDiffers(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+	if from == to {
+		return false, nil
+	}
+	src := d.Unit.Source()
 	before, err := a.Surveys.Index(ctx, from)
 	if err != nil {
 		return false, err

@@ -13,13 +13,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// survey reads a Unit's source in the worktree: what its document says too much or lacks, and what it claims.
-func (v *validation) survey(file string, u *resource.AuthoredUnit) error {
-	if v.Drivers.Analyzer(u.Kind) == nil || !u.Spec.Path("source", "revision").IsNull() {
+// analyze compares a Unit's document with the declarations in its source.
+func (v *validation) analyze(u *resource.AuthoredUnit) error {
+	if v.drivers.Analyzer(u.Kind) == nil || !u.Spec.Path("source", "revision").IsNull() {
 		return nil
 	}
-	v.surveyedUnits = true
-	survey := v.Drivers.Survey(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.tree()})
+	v.analyzed = true
+	survey := v.drivers.Survey(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.modules})
 	warnings := survey.Warnings
 	if survey.Broken != nil {
 		warnings = append(warnings, survey.Broken)
@@ -32,10 +32,6 @@ func (v *validation) survey(file string, u *resource.AuthoredUnit) error {
 	return ownership.FaultsAt(u, survey)
 }
 
-func (v *validation) tree() ownership.Worktree {
-	return ownership.Worktree{FS: v.Repository.Work, Dir: v.Root}
-}
-
 // run is the environment that the validation is about, "" when there are several.
 func (v *validation) run() string {
 	if len(v.request.Environments) == 1 {
@@ -44,15 +40,14 @@ func (v *validation) run() string {
 	return ""
 }
 
-// claims refuses Units that claim the same, in all environments: also those that were not asked for count, but a fault is told
-// only of what was.
+// claims refuses Units that share state. It compares all environments, but reports only the selected documents.
 func (v *validation) claims() error {
-	if !v.surveyedUnits {
+	if !v.analyzed {
 		return nil
 	}
-	names, err := environment.Names(v.Repository.Work, v.project)
+	names, err := environment.Names(v.tree, v.project)
 	if err != nil {
-		return v.fault(err)
+		return err
 	}
 	var all []*ownership.Claimant
 	for _, environment := range names {
@@ -65,8 +60,8 @@ func (v *validation) claims() error {
 			if !u.Spec.Path("source", "revision").IsNull() {
 				continue
 			}
-			if c := v.Drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: v.run(), Spec: u.Spec,
-				Tree: v.tree()}).Claim; c != nil {
+			if c := v.drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: v.run(), Spec: u.Spec,
+				Tree: v.modules}).Claim; c != nil {
 				all = append(all, &ownership.Claimant{Environment: environment, Unit: name, Kind: u.Kind,
 					Where: u.File, Claim: *c, Authored: u})
 			}
@@ -87,10 +82,10 @@ func (v *validation) claims() error {
 			faults = append(faults, ownership.Fault(c, other))
 		}
 	}
-	return v.fault(errors.Join(faults...))
+	return errors.Join(faults...)
 }
 
-// asked tells whether a Unit's document is among those that were to be validated.
+// asked reports whether a Unit's document was selected.
 func (v *validation) asked(c *ownership.Claimant) bool {
 	return v.valid[path.Clean(c.Where)] || v.units[c.Environment] != nil
 }

@@ -15,9 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// cycles reports Units that wait for each other, and warns of producers that no document defines: both wait for ever. Of broken
-// documents, whose faults are told, nothing more is.
-func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn map[string][]string, broken map[string]bool) error {
+// cycles reports Units that wait for each other, and warns about undefined producers unless their document is merely invalid.
+func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn map[string][]string, invalid map[string]bool) {
 	producers := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		producers[name] = slices.Clone(dependsOn[name])
@@ -27,8 +26,8 @@ func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn m
 			}
 			if units[p] != nil {
 				producers[name] = append(producers[name], p)
-			} else if !strings.Contains(p, "/") && !broken[p] {
-				v.problems = append(v.problems, unknownProducer(units[name], p, slices.Collect(maps.Keys(units))))
+			} else if !strings.Contains(p, "/") && !invalid[p] {
+				v.add(unknownProducer(units[name], p, slices.Collect(maps.Keys(units))))
 			}
 		}
 	}
@@ -38,12 +37,9 @@ func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn m
 	}
 	for _, cycle := range g.Cycles() {
 		at := referenceTo(units[cycle[0]], cycle[1])
-		if err := v.fault(&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
-			Message: "Units wait for each other: " + strings.Join(cycle, " -> "), Fix: "remove one of the references"}); err != nil {
-			return err
-		}
+		v.fail(&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
+			Message: "Units wait for each other: " + strings.Join(cycle, " -> "), Fix: "remove one of the references"})
 	}
-	return nil
 }
 
 // unknownProducer warns at the first reference to a Unit that the environment does not define.

@@ -13,9 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// promotions checks what the Units of an environment read from the environments that may be promoted into it. Only a
-// pointer that no Unit has is a fault; what today's documents of the sources do not have is a warning.
-func (v *validation) promotions(env *resource.Environment, units map[string]*resource.AuthoredUnit) error {
+// promotions checks fromPromotion references. A pointer that no Unit can have is an error; a value that the source environments
+// lack today is a warning.
+func (v *validation) promotions(env *resource.Environment, units map[string]*resource.AuthoredUnit) {
 	sources := map[string]map[string]*resource.AuthoredUnit{}
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		u := units[name]
@@ -27,31 +27,28 @@ func (v *validation) promotions(env *resource.Environment, units map[string]*res
 				sources[source] = v.authoredUnits(source)
 			}
 			if len(env.AllowedSources) > 0 && len(sources) == 0 {
-				return nil // that none of them exists is told of the Environment
+				return // allowedSources reports them
 			}
 		}
 		faults, doubts := desired.CheckPromotionReferences(u, sources)
 		for _, fault := range faults {
-			if err := v.fault(fault); err != nil {
-				return err
-			}
+			v.fail(fault)
 		}
 		for _, d := range doubts {
 			at := report.Position{File: u.File, Pointer: "/spec" + d.Reference.At}
 			if n := d.Reference.Node; n != nil {
 				at.Line, at.Column = int(n.Line), int(n.Column)
 			}
-			v.problems = append(v.problems, report.Problem{Severity: report.Warning, Unit: name, Position: at, Message: d.Reason})
+			v.add(report.Problem{Severity: report.Warning, Unit: name, Position: at, Message: d.Reason})
 		}
 	}
-	return nil
 }
 
 // allowedSources warns of environments that may be promoted from and do not exist.
-func (v *validation) allowedSources(env *resource.Environment, file string) {
-	known, err := environment.Names(v.Repository.Work, v.project)
+func (v *validation) allowedSources(env *resource.Environment) {
+	known, err := environment.Names(v.tree, v.project)
 	if err != nil {
-		return // told where the environments are listed
+		return // reported where the environments are listed
 	}
 	for i, source := range env.AllowedSources {
 		if slices.Contains(known, source) {
@@ -59,7 +56,7 @@ func (v *validation) allowedSources(env *resource.Environment, file string) {
 		}
 		pointer := fmt.Sprintf("/spec/promotion/allowedSources/%d", i)
 		line, column := env.Document.Locate(pointer)
-		v.warn(&document.Error{File: file, Line: line, Column: column, Pointer: pointer,
+		v.warn(&document.Error{File: env.File, Line: line, Column: column, Pointer: pointer,
 			Message: fmt.Sprintf("there is no environment %q to promote from", source),
 			Fix:     environment.DidYouMean(source, known) + "correct the name, or create the environment"})
 	}
@@ -67,15 +64,14 @@ func (v *validation) allowedSources(env *resource.Environment, file string) {
 
 // knownSources are the environments that may be promoted from, as far as they exist.
 func (v *validation) knownSources(env *resource.Environment) []string {
-	known, err := environment.Names(v.Repository.Work, v.project)
+	known, err := environment.Names(v.tree, v.project)
 	if err != nil {
 		return env.AllowedSources
 	}
 	return slices.DeleteFunc(slices.Clone(env.AllowedSources), func(name string) bool { return !slices.Contains(known, name) })
 }
 
-// authoredUnits reads the Units of another environment as far as they can be read: their faults are told when that
-// environment is validated.
+// authoredUnits returns the readable Units of another environment and ignores the rest.
 func (v *validation) authoredUnits(environment string) map[string]*resource.AuthoredUnit {
-	return authored.Units(v.Repository.Work, authored.UnitsOf(v.project.EnvironmentsPath, environment))
+	return authored.Units(v.tree, authored.UnitsOf(v.project.EnvironmentsPath, environment))
 }

@@ -1,25 +1,26 @@
 package validation
 
 import (
+	"context"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// refs checks the branches of an environment: well formed, each for one purpose, and none that people work on, as far as the
-// clone and the documents tell.
-func (v *validation) refs(env *resource.Environment, file string) error {
+// refs checks that an environment's branches are well formed, have one purpose each and are not source branches.
+func (v *validation) refs(ctx context.Context, repository *environment.Repository, env *resource.Environment) error {
 	refs, err := v.project.Refs(env, resource.RefOverrides{})
 	if err != nil {
-		return &document.Error{File: file, Pointer: "/spec/refs", Message: err.Error()}
+		return &document.Error{File: env.File, Pointer: "/spec/refs", Message: err.Error()}
 	}
 	if v.configured == nil {
-		names, err := environment.Names(v.Repository.Work, v.project)
+		names, err := environment.Names(v.tree, v.project)
 		if err != nil {
 			return err
 		}
-		v.configured = append(environment.ConfiguredRefs(v.Repository.Work, v.project, names),
-			environment.NeighbourRefs(v.Repository.Work)...)
+		v.configured = append(environment.ConfiguredRefs(v.tree, v.project, names),
+			environment.NeighbourRefs(v.tree)...)
 	}
 	own := []environment.RoleRef{{Environment: env.Name, Role: resource.DesiredRole, Ref: refs.Desired},
 		{Environment: env.Name, Role: resource.ObservedRole, Ref: refs.Observed}}
@@ -33,5 +34,5 @@ func (v *validation) refs(env *resource.Environment, file string) error {
 	if ref, fixed := environment.FixedCandidate(v.project, env, ""); fixed {
 		own = append(own, environment.RoleRef{Environment: env.Name, Role: resource.CandidateRole, Ref: ref})
 	}
-	return environment.Placed(v.Repository.CheckRefs(v.ctx, own, v.configured), v.project, env)
+	return environment.Placed(repository.CheckRefs(ctx, own, v.configured), v.project, env)
 }

@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,31 +13,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// A sourceCheck looks at the inputs of Units as apply would select them, in the worktree. Where Git LFS gives the worktree other
-// content than the commit has, the commit counts. The zero value is ready; the trees are listed when the first Unit has a source.
-type sourceCheck struct {
-	worktree, committed *source.Index
-	err                 error
-	listed              bool
+// inputTrees are the trees from which inputs are selected.
+type inputTrees struct {
+	files *source.Index
+	// committed is HEAD if the worktree uses Git LFS, which hides pointer files; otherwise nil.
+	committed *source.Index
 }
 
 // sources refuses inputs that no apply can have: files that Git LFS or a submodule keeps elsewhere, names that are not UTF-8,
 // links that leave the repository. A path that does not exist may be right in another commit, so it is warned of.
 func (v *validation) sources(u *resource.AuthoredUnit) error {
 	s := u.Source()
-	if s == nil {
+	if s == nil || s.Revision != "" { // a pinned source is not in this tree
 		return nil
 	}
-	if !v.sourceCheck.listed {
-		v.sourceCheck.list(v)
-	}
-	if v.sourceCheck.err != nil {
-		return v.sourceCheck.err
+	trees, err := v.inputs()
+	if err != nil {
+		return err
 	}
 	var fault *source.InputError
-	err := v.sourceCheck.check(s)
+	err = trees.check(s)
 	if err == nil {
-		v.unhashed(u, s)
+		v.unhashed(trees.files, u, s)
 	}
 	if !errors.As(err, &fault) {
 		return err
@@ -61,7 +59,7 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, fault *source.Input
 	if fault.Index == source.NoIndex {
 		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", fault.Pattern), "correct the path"
 		var near []string
-		entries, err := fs.ReadDir(v.Repository.Work, path.Dir(path.Clean(fault.Pattern)))
+		entries, err := fs.ReadDir(v.tree, path.Dir(path.Clean(fault.Pattern)))
 		for _, e := range entries {
 			if e.IsDir() && err == nil {
 				near = append(near, path.Join(path.Dir(path.Clean(fault.Pattern)), e.Name()))
@@ -76,25 +74,25 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, fault *source.Input
 		Message: what + ", and no apply takes the Unit without", Fix: fix}
 }
 
-func (c *sourceCheck) list(v *validation) {
-	c.listed = true
-	tree, err := v.Sources(v.ctx)
+func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
+	var trees inputTrees
+	worktree, err := c.Sources(ctx)
 	if err != nil {
-		c.err = err
-		return
+		return trees, err
 	}
-	if c.worktree, c.err = source.NewIndex(tree); c.err != nil || !c.worktree.UsesLFS() {
-		return
+	if trees.files, err = source.NewIndex(worktree); err != nil || !trees.files.UsesLFS() {
+		return trees, err
 	}
-	if head, known := v.Repository.Store.Known(v.ctx, "HEAD"); known {
-		c.committed, c.err = source.NewIndex(source.OfCommit(head))
+	if head, known := c.Repository.Store.Known(ctx, "HEAD"); known {
+		trees.committed, err = source.NewIndex(source.OfCommit(head))
 	}
+	return trees, err
 }
 
-func (c *sourceCheck) check(s *resource.AuthoredSource) error {
-	selected, err := c.worktree.Select(s.Path, s.Inputs, s.HasInputs)
+func (c inputTrees) check(s *resource.AuthoredSource) error {
+	selected, err := c.files.Select(s.Path, s.Inputs, s.HasInputs)
 	if err == nil {
-		err = c.worktree.CheckPointers(selected)
+		err = c.files.CheckPointers(selected)
 	}
 	if err != nil || c.committed == nil {
 		return err

@@ -3,9 +3,8 @@ package validation
 import (
 	"errors"
 	"fmt"
-	"io/fs"
+	"maps"
 	"net/url"
-	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -17,45 +16,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// stacks checks the Stacks of an environment: each against its contract, its file name, and the template that it names
-// (chapter H 13, 9). They do not count as documents in the VALID line, as the recorded runs have it. It returns their Units, and puts
-// into dependsOn what each depends on.
-func (v *validation) stacks(environment string, dependsOn map[string][]string) (map[string]*resource.AuthoredUnit, error) {
-	owned := map[string]*resource.AuthoredUnit{}
-	return owned, v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, data []byte) error {
-		s, err := resource.DecodeAuthoredStack(file, data)
+// stacks checks the Stacks of an environment and returns their Units by qualified name. Stacks and templates do not count as
+// documents in the VALID line (docs/spec/h-inspection.md, section 13).
+func (v *validation) stacks(environment string) map[string]stackUnit {
+	owned := map[string]stackUnit{}
+	v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
+		s, err := resource.AuthoredStackFromNode(file, n)
 		if err != nil {
 			return err
 		}
-		made, fault := v.expand(s)
-		if err := v.faultOnce(s.Name, fault); err != nil {
-			return err
-		}
-		for name, u := range made {
-			owned[name], dependsOn[name] = u.unit, u.dependsOn
-		}
-		_, surprises, err := document.DecodeAuthored(file, data)
-		if err != nil {
-			return err
-		}
-		for _, surprise := range surprises {
-			v.warn(surprise)
-		}
+		units, err := v.expand(environment, s)
+		v.failOnce(s.Name, err)
+		maps.Copy(owned, units)
 		return checkStem(file, s.Name)
 	})
+	return owned
 }
 
 // stackTemplates checks the StackTemplates of a directory.
-func (v *validation) stackTemplates(dir string) error {
-	return v.eachDocument(dir, func(file string, data []byte) error {
-		template, err := resource.DecodeAuthoredStackTemplate(file, data)
+func (v *validation) stackTemplates(dir string) {
+	v.eachDocument(dir, func(file string, n *document.Node) error {
+		template, err := resource.AuthoredStackTemplateFromNode(file, n)
 		if err != nil {
 			return err
-		}
-		if _, surprises, err := document.DecodeAuthored(file, data); err == nil {
-			for _, s := range surprises {
-				v.warn(s)
-			}
 		}
 		if err := checkTemplate(template); err != nil {
 			return err
@@ -64,57 +47,14 @@ func (v *validation) stackTemplates(dir string) error {
 	})
 }
 
-// list finds the documents of a collection, and warns of what else is there. Faults are noted.
-func (v *validation) list(dir string) ([]string, error) {
-	listing, err := authored.List(v.Repository.Work, dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if text := Skipped(dir, listing.Skipped); text != "" {
-		v.problems = append(v.problems, report.Problem{Severity: report.Warning, Position: report.Position{File: dir}, Message: text})
-	}
-	return listing.Documents, v.fault(err)
+// templateDirs returns the environment's own template directory and the Project's.
+func (v *validation) templateDirs(environment string) []string {
+	return authored.TemplatesOf(v.project.EnvironmentsPath, environment, v.project.StackTemplatesPath)
 }
 
-// twice is the fault of two files for one document.
-func twice(a, b string) error {
-	if path.Dir(a) == path.Dir(b) {
-		return &resource.DuplicateRepresentationError{Paths: []string{a, b}}
-	}
-	return &document.Error{File: b, Message: "is named as " + a + " is, and names are of the environment, not of a directory", Fix: "rename one of them"}
-}
-
-// eachDocument checks the documents of a collection; two files for one document are a fault.
-func (v *validation) eachDocument(dir string, check func(file string, data []byte) error) error {
-	files, err := v.list(dir)
-	if err != nil {
-		return err
-	}
-	known := map[string]string{}
-	for _, file := range files {
-		stem, _ := authored.Stem(file)
-		other := known[stem]
-		known[stem] = file
-		var fault error
-		if other != "" {
-			fault = twice(other, file)
-		} else if data, err := v.Repository.Work.ReadFile(file); err != nil {
-			fault = err
-		} else {
-			fault = check(file, data)
-		}
-		if err := v.fault(fault); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// expand makes the Units of a Stack from its template as far as the project has it, and checks each as a Unit that somebody wrote, at
-// its place in the template (chapter E 14, 5). It returns them by their qualified names.
-func (v *validation) expand(s *resource.AuthoredStack) (map[string]stackUnit, error) {
+// expand checks each Unit of a Stack at its position in the template, and returns the Units by qualified name.
+func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[string]stackUnit, error) {
 	name := s.Spec.Get("template")
-	environment := path.Base(path.Dir(path.Dir(s.File)))
 	file, template := v.template(environment, name.Str())
 	if template == nil {
 		if file == "" {
@@ -146,9 +86,10 @@ func (v *validation) expand(s *resource.AuthoredStack) (map[string]stackUnit, er
 		}
 		made.unit, err = resource.AuthoredUnitFromNode(file, stack.Concrete(s.Name, u, units))
 		if err == nil {
+			made.unit.Spec = stack.QualifyFallbacks(made.unit.Spec, s.Name, units)
 			made.unit.At = stack.UnitTemplate(u.Name)
 			out[s.Name+"/"+u.Name] = made
-			err = errors.Join(CheckDriver(v.Drivers, file, made.unit), v.survey(file, made.unit), v.sources(made.unit))
+			err = v.deployable(made.unit)
 		}
 		faults = append(faults, desired.Below(stack.UnitTemplate(u.Name), err))
 	}
@@ -167,7 +108,7 @@ func (v *validation) warnStack(s *resource.AuthoredStack, pointer string, at *do
 	if at != nil {
 		position.Line, position.Column = int(at.Line), int(at.Column)
 	}
-	v.problems = append(v.problems, report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
+	v.add(report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
 }
 
 // checkTemplate checks what a StackTemplate says in itself. What it takes from elsewhere is read by plan and apply.
@@ -185,19 +126,18 @@ func checkTemplate(t *resource.AuthoredStackTemplate) error {
 	return content.CheckUses()
 }
 
-// template reads the StackTemplate that Stacks of an environment mean by a name: the file, "" when there is none, and nil when it cannot be read, which is
-// reported where templates are.
+// template finds a StackTemplate by name. The file is "" if there is none. The template is nil if it is invalid, which
+// stackTemplates reports.
 func (v *validation) template(environment, name string) (string, *resource.AuthoredStackTemplate) {
-	file, err := authored.FindTemplate(v.Repository.Work,
-		authored.TemplatesOf(v.project.EnvironmentsPath, environment, v.project.StackTemplatesPath), name)
+	file, err := authored.FindTemplate(v.tree, v.templateDirs(environment), name)
 	if err != nil || file == "" {
 		return file, nil
 	}
-	data, err := v.Repository.Work.ReadFile(file)
+	n, err := v.read(file)
 	if err != nil {
 		return file, nil
 	}
-	template, err := resource.DecodeAuthoredStackTemplate(file, data)
+	template, err := resource.AuthoredStackTemplateFromNode(file, n)
 	if err != nil {
 		return file, nil
 	}

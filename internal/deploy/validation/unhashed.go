@@ -27,19 +27,19 @@ func readByTerraform(name string) bool {
 }
 
 // unhashed warns of files that a Terraform run reads and that the Unit's inputs leave out: a change of them would run nothing.
-func (v *validation) unhashed(u *resource.AuthoredUnit, s *resource.AuthoredSource) {
+func (v *validation) unhashed(files *source.Index, u *resource.AuthoredUnit, s *resource.AuthoredSource) {
 	if u.Kind != "Terraform" || !s.HasInputs {
 		return
 	}
-	selected, err := v.sourceCheck.worktree.Select(s.Path, s.Inputs, true)
+	selected, err := files.Select(s.Path, s.Inputs, true)
 	if err != nil {
-		return // told already
+		return // reported by sources
 	}
 	covered := map[string]bool{}
 	for _, in := range selected {
 		covered[path.Clean(in.Path)] = true
 	}
-	present, err := v.sourceCheck.worktree.Glob(s.Path, "*")
+	present, err := files.Glob(s.Path, "*")
 	if err != nil {
 		return
 	}

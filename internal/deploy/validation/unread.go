@@ -13,21 +13,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// unread warns of files that look like documents and lie where none is read: beside environment.yaml, in a folder "unit". People look at
-// such a file and wonder why nothing happens.
-func (v *validation) unread(environments []string) {
-	if len(environments) == 0 {
-		v.noEnvironment()
-		return
-	}
+// unread warns about documents below dir that no run reads, such as a Unit next to environment.yaml.
+func (v *validation) unread(dir string, environments []string) {
 	read := map[string]bool{}
 	for _, name := range environments {
 		read[authored.UnitsOf(v.project.EnvironmentsPath, name)] = true
 		read[authored.StacksOf(v.project.EnvironmentsPath, name)] = true
+		read[v.templateDirs(name)[0]] = true
 	}
 	read[path.Clean(v.project.StackTemplatesPath)] = true
-	v.eachLikely(v.project.EnvironmentsPath, read, func(file, kind string) {
-		if !v.isRead(file, kind, environments) {
+	v.eachLikely(dir, read, func(file, kind string) {
+		if v.decoded[file] == nil && !v.isRead(file, kind, environments) {
 			v.warn(&document.Error{File: file, Line: 1, Column: 1,
 				Message: "looks like a document of kind " + kind + ", and is not read here", Fix: v.placeOf(file, kind, environments)})
 		}
@@ -49,11 +45,11 @@ func (v *validation) noEnvironment() {
 
 // eachLikely calls found for the files below a directory that seem to hold documents; those in skipped are left out.
 func (v *validation) eachLikely(dir string, skipped map[string]bool, found func(file, kind string)) {
-	_ = fs.WalkDir(v.Repository.Work, path.Clean(dir), func(file string, entry fs.DirEntry, err error) error {
+	_ = fs.WalkDir(v.tree, path.Clean(dir), func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return nil //nolint:nilerr // what cannot be read is told by those who need it
-		case entry.IsDir() && (skipped[file] || file != "." && strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules"):
+		case entry.IsDir() && (skipped[file] || isToolDirectory(entry.Name())):
 			return fs.SkipDir
 		case entry.IsDir() || !entry.Type().IsRegular() || !looksRead(file):
 			return nil
@@ -65,7 +61,12 @@ func (v *validation) eachLikely(dir string, skipped map[string]bool, found func(
 	}) // the function returns no other error
 }
 
-// looksRead tells whether a file has the name of a document, or of one that was saved with a wrong suffix.
+// isToolDirectory reports whether a directory holds downloads or caches, which are large and are not the user's documents.
+func isToolDirectory(name string) bool {
+	return slices.Contains([]string{".git", ".terraform", ".terragrunt-cache", ".venv", "node_modules"}, name)
+}
+
+// looksRead reports whether a file has the name of a document, or of one that was saved with a wrong suffix.
 func looksRead(file string) bool {
 	return authored.IsDocument(file) || strings.EqualFold(path.Ext(file), ".txt")
 }
@@ -110,13 +111,13 @@ const headLength = 2000
 
 // kindOfFile is the kind of a document that the file seems to hold.
 func (v *validation) kindOfFile(file string) (kind string, is bool) {
-	f, err := v.Repository.Work.Open(file)
+	f, err := v.tree.Open(file)
 	if err != nil {
 		return "", false
 	}
 	defer func() { _ = f.Close() }() // it was only read from
 	head, err := io.ReadAll(io.LimitReader(f, headLength))
-	if err != nil || !bytes.Contains(head, []byte(resource.CoreAPI)) && !bytes.Contains(head, []byte(resource.UnitAPI)) {
+	if err != nil || !authored.ResemblesDocument(head) {
 		return "", false
 	}
 	for line := range bytes.Lines(head) {

@@ -1,340 +1,191 @@
-// Package validation checks authored documents of a checkout: each against its contract, its schema and its driver, and all against
-// each other: references, cycles, claims, branches (chapter A, section 9).
+// Package validation checks authored documents: each against its format and its driver, and all against each other for references,
+// cycles, shared state and branches (docs/spec/a-documents.md, section 9).
 //
-// It looks at the checkout as it is, asks no remote and runs nothing. What it finds are problems with their places; what to do about
-// them, and how they are shown, is for others.
+// The validate command and deployments use the same checks, through Validator.Validate and Findings. The package contacts no
+// remote, runs no tool and prints nothing.
 package validation
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Request selects what to check; the zero value is the Project and every Environment.
+// A Request selects the documents to check. The zero value selects the Project and every Environment.
 type Request struct {
 	// Files are paths relative to the repository root.
 	Files        []string
 	Environments []string
-	FailFast     bool
+	// FailFast reports nothing after the first error.
+	FailFast bool
 }
 
 // A Validator checks the documents of one checkout.
 type Validator struct {
-	// Repository holds the documents, and what the clone knows of branches.
+	// Repository holds the documents and the branches that the clone knows.
 	Repository *environment.Repository
 	// Root is the absolute directory of the checkout.
-	Root string
-	// Drivers are those that Units may be of.
+	Root    string
 	Drivers driver.Registry
-	// Sources lists the checkout as a source tree. It is called at most once, when the first Unit has a source.
+	// Sources lists the checkout as a source tree. It is called at most once, for the first Unit with a source.
 	Sources func(ctx context.Context) (source.Tree, error)
 }
 
-// A Result is what a validation found.
+// A Result holds the findings of a validation.
 type Result struct {
-	// Problems are in the order in which they were found; those of severity Error are the faults.
+	// Problems are the errors and warnings in the order of discovery. Faults counts the errors.
 	Problems []report.Problem
 	Faults   int
-	// Documents and Environments count what is valid and what was looked at.
+	// Documents counts the valid documents, Environments the checked environments.
 	Documents, Environments int
 }
 
-// Validate checks documents (chapter A, section 9). It asks no remote.
-func (v Validator) Validate(ctx context.Context, r Request) Result {
-	run := &validation{Validator: v, ctx: ctx, valid: map[string]bool{}, told: map[string]bool{}, request: r}
-	run.check()
-	return Result{Problems: run.problems, Faults: run.errors, Documents: len(run.valid), Environments: run.environments}
+// Validate checks the selected documents.
+func (c Validator) Validate(ctx context.Context, r Request) Result {
+	v := newValidation(c.Repository.Work, c.Drivers, r)
+	v.modules = ownership.Worktree{FS: v.tree, Dir: c.Root}
+	v.inputs = sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) })
+	v.checkout(ctx, c.Repository)
+	v.result.Documents = len(v.valid)
+	return v.result
 }
 
+// A validation collects the findings about one tree.
 type validation struct {
-	Validator
-	ctx          context.Context //nolint:containedctx // lives as long as its one call
-	request      Request
-	project      environment.Project
-	valid        map[string]bool       // files
-	configured   []environment.RoleRef // of all environments, nil before they are read
-	environments int
-	// units are the Units of each environment that was validated as a whole; surveyedUnits tells that one was surveyed.
-	units         map[string]map[string]*resource.AuthoredUnit
-	surveyedUnits bool
-	problems      []report.Problem
-	sourceCheck   sourceCheck
-	told          map[string]bool // the faults that were noted, by place and message
-	errors        int
+	request Request
+	drivers driver.Registry
+	project environment.Project
+	// tree, modules and inputs are the same files as documents, for static analysis and for selecting inputs.
+	tree    *authored.Tree
+	modules driver.Tree
+	inputs  func() (inputTrees, error)
+	// skipSchemas leaves documents to the decoders, which apply the same rules much faster.
+	skipSchemas bool
+
+	// decoded caches documents by file. linted and valid are sets of files.
+	decoded       map[string]*document.Node
+	linted, valid map[string]bool
+	// configured are the branches of all environments, nil until they are read.
+	configured []environment.RoleRef
+	// units are the direct Units of each environment that was checked as a whole.
+	units map[string]map[string]*resource.AuthoredUnit
+	// analyzed reports whether any Unit went through static analysis.
+	analyzed bool
+	// reported holds the positions and messages of errors.
+	reported map[string]bool
+	result   Result
 }
 
-var errStop = errors.New("stop at the first fault")
-
-// fault notes an error; with FailFast it ends the validation.
-func (v *validation) fault(err error) error {
-	if err == nil {
-		return nil
-	}
-	for _, p := range report.Problems(err) {
-		if err := v.note(p); err != nil {
-			return err
-		}
-	}
-	return nil
+func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
+	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
+		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{},
+		units: map[string]map[string]*resource.AuthoredUnit{}}
 }
 
-// faultOnce notes the faults of a Stack's Units that were not noted before: one of a template comes from every Stack of it.
-func (v *validation) faultOnce(stack string, err error) error {
-	if err == nil {
-		return nil
+// checkout runs the checks of the validate command.
+func (v *validation) checkout(ctx context.Context, repository *environment.Repository) {
+	var err error
+	if v.project, err = environment.LoadProject(v.tree); err == nil {
+		err = resource.CheckSchema(v.project.File, v.project.Document, resource.NoProfile)
 	}
-	for _, p := range report.Problems(err) {
-		same := fmt.Sprint(p.Position, strings.ReplaceAll(p.Message, stack+"/", ""))
-		if stack != "" && v.told[same] || v.told[fmt.Sprint(p.Position, p.Message)] {
-			continue
-		}
-		v.told[same] = true
-		if err := v.note(p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (v *validation) note(p report.Problem) error {
-	p.Severity = report.Error
-	v.problems = append(v.problems, p)
-	v.told[fmt.Sprint(p.Position, p.Message)] = true
-	v.errors++
-	if v.request.FailFast {
-		return errStop
-	}
-	return nil
-}
-
-// warn notes what is right but may not be what its author meant.
-func (v *validation) warn(e *document.Error) {
-	for _, p := range report.Problems(e) {
-		p.Severity = report.Warning
-		v.problems = append(v.problems, p)
-	}
-}
-
-func (v *validation) check() {
-	p, err := environment.LoadProject(v.Repository.Work)
-	whole := len(v.request.Files) == 0 && len(v.request.Environments) == 0
 	if err != nil {
-		_ = v.fault(err) // nothing else can be found without the Project
+		v.fail(err)
 		return
 	}
-	v.project = p
-	if err := resource.CheckSchema(p.File, p.Document, resource.NoProfile); err != nil {
-		_ = v.fault(err)
-		return
-	}
-	if whole {
-		v.valid[p.File] = true
-		if v.stackTemplates(p.StackTemplatesPath) != nil {
-			return
-		}
-	}
+	v.lint(v.project.File, v.project.Document)
 	for _, file := range v.request.Files {
-		if v.file(path.Clean(file)) != nil {
-			return
-		}
+		v.record(path.Clean(file), v.file(path.Clean(file)))
 	}
-	names := v.request.Environments
-	if whole {
-		if names, err = environment.Names(v.Repository.Work, p); err != nil {
-			_ = v.fault(err)
-			return
-		}
-		v.unread(names)
+	names := slices.Compact(slices.Sorted(slices.Values(v.request.Environments)))
+	for _, name := range names {
+		v.unread(path.Join(v.project.EnvironmentsPath, name), names)
 	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		v.environments++
-		if v.environment(name) != nil {
-			return
-		}
+	if len(v.request.Files) == 0 && len(names) == 0 {
+		names = v.wholeProject()
 	}
-	_ = v.claims() // the last thing that is looked at
-}
-
-// file checks one named file: a Project, an Environment or a Unit.
-func (v *validation) file(file string) error {
-	data, err := v.Repository.Work.ReadFile(file)
-	var fault *document.Error
-	if err != nil && !errors.As(err, &fault) {
-		err = &document.Error{File: file, Message: "cannot be read",
-			Fix: "name a file of the repository, relative to the working directory"}
-	}
-	if err != nil {
-		return v.fault(err)
-	}
-	n, err := document.Decode(file, data)
-	if err != nil {
-		return v.fault(err)
-	}
-	switch kind := n.Get("kind").Str(); {
-	case kind == "Project":
-		_, err = resource.DecodeProject(file, data)
-	case kind == "Environment":
-		_, err = resource.DecodeEnvironment(file, data, path.Base(path.Dir(file)))
-	case n.Get("apiVersion").Str() == resource.UnitAPI:
-		if _, err = v.unit(file, data); err == nil {
-			err = v.carriedOut(file, data)
-		}
-	case kind == "Stack":
-		var s *resource.AuthoredStack
-		if s, err = resource.DecodeAuthoredStack(file, data); err == nil {
-			_, err = v.expand(s)
-		}
-	case kind == "StackTemplate":
-		var t *resource.AuthoredStackTemplate
-		if t, err = resource.DecodeAuthoredStackTemplate(file, data); err == nil {
-			err = checkTemplate(t)
-		}
-	default:
-		err = &document.Error{File: file, Pointer: "/kind",
-			Message: fmt.Sprintf("documents of kind %q are not validated on their own", kind),
-			Fix:     "name Project, Environment, Unit, Stack or StackTemplate files"}
-	}
-	if err != nil {
-		return v.fault(err)
-	}
-	v.valid[file] = true
-	return nil
-}
-
-func (v *validation) unit(file string, data []byte) (*resource.AuthoredUnit, error) {
-	n, surprises, err := document.DecodeAuthored(file, data)
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range append(surprises, resource.Ignored(file, n)...) {
-		v.warn(s)
-	}
-	u, err := resource.AuthoredUnitFromNode(file, n)
-	if err != nil {
-		return nil, err
-	}
-	if err := resource.CheckSchema(file, n, resource.Authored); err != nil {
-		return nil, err
-	}
-	if name, ok := authored.Stem(file); ok && name != u.Name {
-		line, column := n.Locate("/metadata/name")
-		return nil, &document.Error{File: file, Line: line, Column: column, Pointer: "/metadata/name",
-			Message: fmt.Sprintf("the name is %q, but the file is named %q", u.Name, name), Fix: "make them equal"}
-	}
-	return u, errors.Join(u.CheckDirect(), CheckDriver(v.Drivers, file, u), v.survey(file, u), v.sources(u))
-}
-
-// environment checks an Environment and its Units, one by one and against each other.
-func (v *validation) environment(name string) error {
-	env, file, err := environment.Load(v.Repository.Work, v.project, name)
-	if err != nil {
-		return v.fault(err)
-	}
-	if err := resource.CheckSchema(file, env.Document, resource.NoProfile); err != nil {
-		return v.fault(err)
-	}
-	v.valid[file] = true
-	for _, f := range resource.Ignored(file, env.Document) {
-		v.warn(f)
-	}
-	if err := v.fault(v.refs(env, file)); err != nil {
-		return err
-	}
-	v.allowedSources(env, file)
-	units := map[string]*resource.AuthoredUnit{}
-	files := map[string]string{}
-	dir := authored.UnitsOf(v.project.EnvironmentsPath, name)
-	listed, err := v.list(dir)
-	if err != nil {
-		return err
-	}
-	broken := map[string]bool{}
-	for _, file := range listed {
-		stem, _ := authored.Stem(file)
-		if other := files[stem]; other != "" {
-			if err := v.fault(twice(other, file)); err != nil {
-				return err
-			}
-			continue
-		}
-		files[stem] = file
-		var u *resource.AuthoredUnit
-		data, err := v.Repository.Work.ReadFile(file)
+	for _, name := range names {
+		v.result.Environments++
+		env, file, err := environment.Load(v.tree, v.project, name)
 		if err == nil {
-			u, err = v.unit(file, data)
+			err = resource.CheckSchema(file, env.Document, resource.NoProfile)
 		}
-		if err != nil {
-			broken[stem] = true
-			if err := v.fault(err); err != nil {
-				return err
-			}
-			continue
+		if v.record(file, err); err == nil {
+			v.fail(v.refs(ctx, repository, env))
+			v.environment(env)
 		}
-		units[u.Name] = u
-		if err := v.carriedOut(file, data); err != nil {
-			if err := v.fault(err); err != nil {
-				return err
-			}
-			continue
-		}
+	}
+	v.fail(v.claims())
+}
+
+// wholeProject checks the files that belong to no environment, and returns the names of all environments.
+func (v *validation) wholeProject() []string {
+	v.valid[v.project.File] = true
+	v.stackTemplates(v.project.StackTemplatesPath)
+	names, err := environment.Names(v.tree, v.project)
+	switch {
+	case err != nil:
+		v.fail(err)
+	case len(names) == 0:
+		v.noEnvironment()
+	default:
+		v.unread(v.project.EnvironmentsPath, names)
+	}
+	return names
+}
+
+// record reports the errors of a file, or counts it as valid.
+func (v *validation) record(file string, err error) {
+	if v.fail(err); err == nil {
 		v.valid[file] = true
 	}
-	if v.units == nil {
-		v.units = map[string]map[string]*resource.AuthoredUnit{}
-	}
-	v.units[name] = units
-	if err := v.stackTemplates(authored.TemplatesOf(v.project.EnvironmentsPath, name, "")[0]); err != nil {
-		return err
-	}
-	dependsOn := map[string][]string{}
-	owned, err := v.stacks(name, dependsOn)
-	if err != nil {
-		return err
-	}
-	return v.references(env, units, owned, dependsOn, broken)
 }
 
-// references checks each Unit against the others: producers that never have evidence, artifacts that nobody makes, values
-// that cannot be where they are read. owned are the Units of Stacks by their qualified names, with what each depends on; broken are
-// the names of documents whose own faults were told.
-func (v *validation) references(env *resource.Environment, direct, owned map[string]*resource.AuthoredUnit,
-	dependsOn map[string][]string, broken map[string]bool) error {
-	units := maps.Clone(direct)
-	maps.Copy(units, owned)
-	known := func(name string) (string, *document.Node, bool) {
-		if u := units[name]; u != nil {
-			return u.Kind, u.Spec, true
-		}
-		return "", nil, false
+// fail reports the errors in err, which may be nil.
+func (v *validation) fail(err error) {
+	for _, p := range report.Problems(err) {
+		v.add(p)
 	}
-	for _, name := range slices.Sorted(maps.Keys(units)) {
-		if err := v.faultOnce(resource.StackOf(name),
-			desired.Below(units[name].At, desired.CheckReferences(units[name], known, true))); err != nil {
-			return err
+}
+
+// failOnce is fail without repeats: every Stack of a template has the template's errors.
+func (v *validation) failOnce(stack string, err error) {
+	for _, p := range report.Problems(err) {
+		unqualified := fmt.Sprint(p.Position, strings.ReplaceAll(p.Message, stack+"/", ""))
+		if stack != "" && v.reported[unqualified] || v.reported[fmt.Sprint(p.Position, p.Message)] {
+			continue
 		}
-		for _, fault := range desired.CheckEnvironmentReferences(units[name], env) {
-			if err := v.faultOnce(resource.StackOf(name), desired.Below(units[name].At, fault)); err != nil {
-				return err
-			}
-		}
+		v.reported[unqualified] = true
+		v.add(p)
 	}
-	if err := v.promotions(env, direct); err != nil {
-		return err
+}
+
+// warn reports input that is valid but probably unintended.
+func (v *validation) warn(findings ...*document.Error) {
+	for _, p := range report.Problems(document.Errors(findings)) {
+		p.Severity = report.Warning
+		v.add(p)
 	}
-	return v.cycles(units, dependsOn, broken)
+}
+
+func (v *validation) add(p report.Problem) {
+	if v.request.FailFast && v.result.Faults > 0 {
+		return
+	}
+	v.result.Problems = append(v.result.Problems, p)
+	if p.Severity == report.Error {
+		v.reported[fmt.Sprint(p.Position, p.Message)] = true
+		v.result.Faults++
+	}
 }

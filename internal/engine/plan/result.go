@@ -37,7 +37,7 @@ func (p *planning) results() ([]report.UnitResult, error) {
 		p.complete(&results[i])
 	}
 	if p.request.WholeEnvironment() {
-		inspect.MarkUnauthored(results, p.next, p.scope.Environment, func(name string) bool { return p.applier.Documents.Given[name] })
+		inspect.MarkUnauthored(results, p.next, p.scope.Environment, p.applier.Documents.Authors)
 	}
 	return results, nil
 }

@@ -54,7 +54,9 @@ func follow(t *testing.T, root *os.Root) *authored.Tree {
 func TestListNamesEveryFile(t *testing.T) {
 	t.Parallel()
 	got, err := authored.List(tree(t, map[string]string{
-		"u/web.yaml": "", "u/b.YML": "", "u/c.Json": "", "u/sub/d.yaml": "", "u/sub-e.yaml": "", "u/.hidden.yaml": "", "u/Web.yaml": "",
+		"u/web.yaml": "", "u/b.YML": "", "u/c.Json": "", "u/sub/d.yaml": "", "u/sub-e.yaml": "", "u/Web.yaml": "",
+		"u/.hidden.yaml": "apiVersion: unit.gitopsctr.io/v1", "u/.yamllint.yml": "rules: {}", "u/._web.yaml": "\x00\x05",
+		"u/.#web.yaml": "→ user@host.1", "u/.vscode/settings.json": "{}",
 		"u/old.yaml.bak": "", "u/notes": "", "u/README.md": "", "u/.gitkeep": "", "u/x.yaml/inside.yaml": "",
 		"u/link.yaml": "→ ../shared/one", "shared/one": "", "u/more": "→ ../shared/dir", "shared/dir/two.yaml": "", "u/plain": "→ notes",
 	}), "u")

@@ -35,6 +35,9 @@ func FindTemplate(t *Tree, dirs []string, name string) (string, error) {
 		if file, err := Find(t, path.Join(dir, name)); file != "" || err != nil {
 			return file, err
 		}
+		if nested, err := ByName(t, dir); nested[name] != "" || err != nil {
+			return nested[name], err
+		}
 	}
 	return "", nil
 }
@@ -46,6 +49,17 @@ func Documents(t *Tree, dir string) ([]string, error) {
 		return nil, nil
 	}
 	return listing.Documents, err
+}
+
+// ByName returns the files of a collection by document name, which is the file name without its suffix.
+func ByName(t *Tree, dir string) (map[string]string, error) {
+	files, err := Documents(t, dir)
+	named := make(map[string]string, len(files))
+	for _, file := range files {
+		name, _ := Stem(file)
+		named[name] = file
+	}
+	return named, err
 }
 
 // Each reads the documents of a collection, in order, until visit returns an error. unread is why a file could not be read, nil

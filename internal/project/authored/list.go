@@ -56,7 +56,7 @@ func List(t *Tree, at string) (Listing, error) {
 		}
 		return Listing{Documents: []string{at}}, nil
 	}
-	l := lister{tree: t}
+	l := lister{tree: t, root: at}
 	l.directory(at, nil)
 	slices.SortFunc(l.Documents, source.ComparePaths)
 	slices.SortFunc(l.Skipped, source.ComparePaths)
@@ -69,6 +69,7 @@ const maxLinkedDirectories = 1000
 type lister struct {
 	Listing
 	tree   *Tree
+	root   string
 	linked int
 	faults []error
 }
@@ -111,7 +112,7 @@ func (l *lister) submodule(dir string) {
 func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	isDocument := IsDocument(entry.Name())
 	switch mode := entry.Type(); {
-	case entry.Name() == ".git":
+	case entry.Name() == ".git", l.isToolFile(file, entry):
 	case !utf8.ValidString(entry.Name()) && (entry.IsDir() || isDocument):
 		l.fault(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
 	case entry.IsDir():

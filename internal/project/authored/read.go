@@ -38,7 +38,7 @@ func read[T any](f selected, in io.Reader, admit func(file string, n *document.N
 	if err != nil {
 		return nil, f.placed(err)
 	}
-	n, err := document.Decode(f.shown, data)
+	n, err := document.DecodeAuthored(f.shown, data)
 	if err != nil {
 		return nil, err
 	}

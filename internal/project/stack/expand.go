@@ -51,6 +51,10 @@ func (e Expansion) Expand() ([]Unit, error) {
 					fmt.Sprintf("add %s to spec.units of the Stack", d))
 			}
 		}
+		if exceeded := document.CheckAuthoredLimits("", shareParameters(f.Value.Get("spec"), e.Parameters)); exceeded != nil {
+			faults.add(f.Value, at, fmt.Sprintf("with the parameters of %s: %s", e.File, exceeded.Message), exceeded.Fix)
+			continue
+		}
 		u.Spec = replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) {
 			e.undeclared(&faults, f.Key, n, name)
 		})
@@ -140,26 +144,37 @@ func leftParameter(n *document.Node) *document.Node {
 // Concrete returns the authored document of one Unit of a Stack: the declared spec, in which references to the Stack's own
 // Units have the qualified name (chapter E, 6.2). Names of others stay, and so does what fallbacks and parameter values say.
 func Concrete(stack string, unit Unit, all []Unit) *document.Node {
-	own := map[string]bool{}
-	for _, u := range all {
-		own[u.Name] = true
-	}
 	return document.NewMap(
 		document.NewField("apiVersion", document.NewString(unit.APIVersion)),
 		document.NewField("kind", document.NewString(unit.Kind)),
 		document.NewField("metadata", document.NewMap(document.NewField("name", document.NewString(unit.Name)))),
-		document.NewField("spec", qualify(unit.Spec, stack, own)))
+		document.NewField("spec", qualify(unit.Spec, stack, all)))
+}
+
+// QualifyFallbacks also qualifies the references inside the dryFallback values of a concrete spec, and returns spec itself if there
+// are none. The result is for resolving only: input hashes cover the form that Concrete returns.
+func QualifyFallbacks(spec *document.Node, stack string, all []Unit) *document.Node {
+	for _, kind := range qualifiedKinds {
+		target := spec.Get(string(kind))
+		if fallback := target.Get("dryFallback"); fallback != nil {
+			if qualified := QualifyFallbacks(qualify(fallback, stack, all), stack, all); qualified != fallback {
+				return spec.With(string(kind), target.With("dryFallback", qualified))
+			}
+			return spec
+		}
+	}
+	return spec.Mapped(func(child *document.Node) *document.Node { return QualifyFallbacks(child, stack, all) })
 }
 
 var qualifiedKinds = []expression.Kind{expression.FromReceipt, expression.FromArtifact, expression.FromPromotion}
 
-func qualify(n *document.Node, stack string, own map[string]bool) *document.Node {
+func qualify(n *document.Node, stack string, own []Unit) *document.Node {
 	if n == nil {
 		return nil
 	}
 	for _, kind := range qualifiedKinds {
 		if target := n.Get(string(kind)); target != nil {
-			if unit := target.Get("unit"); unit != nil && own[unit.Str()] {
+			if unit := target.Get("unit"); unit != nil && slices.ContainsFunc(own, func(u Unit) bool { return u.Name == unit.Str() }) {
 				renamed := *unit
 				renamed.Text = stack + "/" + unit.Text
 				return n.With(string(kind), target.With("unit", &renamed))

@@ -104,6 +104,14 @@ func (t *Template) CheckUses() error {
 	return faults.err()
 }
 
+// shareParameters substitutes values without copying them, so that an expansion can be measured before it is built.
+func shareParameters(n, values *document.Node) *document.Node {
+	if name := parameterName(n); name != "" {
+		return values.Get(name)
+	}
+	return n.Mapped(func(child *document.Node) *document.Node { return shareParameters(child, values) })
+}
+
 // replaceParameters puts the values in the places of the fromParameter expressions, at any depth and in fallbacks too. What a
 // value holds is not looked into. The copy has the expression's position: a fault of what came of it lies in the template.
 func replaceParameters(n *document.Node, values *document.Node, missing func(at *document.Node, name string)) *document.Node {

@@ -65,6 +65,16 @@ func (d *Declaration) SourceRevision() string {
 	return ""
 }
 
+// hashed returns the form of the Unit that its input hash covers. In a Stack, names inside fallbacks are unqualified there.
+func (d *Declaration) hashed() *resource.AuthoredUnit {
+	if d.Owner == nil || d.Node == nil {
+		return d.Unit
+	}
+	unit := *d.Unit
+	unit.Spec = d.Node.Get("spec")
+	return &unit
+}
+
 // position is where pointer, from the document's root, lies in the file; 0 when unknown.
 func (d *Declaration) position(pointer string) (line, column int32) {
 	if below, ok := strings.CutPrefix(pointer, "/spec"); ok && d.Unit != nil {

@@ -67,6 +67,7 @@ func (e *expansion) expand(within func(revision, of string) (bool, error)) {
 			made.err = Below(stack.UnitTemplate(u.Name), made.err)
 			continue
 		}
+		made.unit.Spec = stack.QualifyFallbacks(made.unit.Spec, e.metadata.Name, e.units)
 		made.unit.At = stack.UnitTemplate(u.Name)
 		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})

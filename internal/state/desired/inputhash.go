@@ -62,7 +62,7 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 	if known, ok := b.InputHashes.get(key); ok {
 		return known, nil
 	}
-	normal, err := in.doc.Unit.Normal(expression.Normal)
+	normal, err := in.doc.hashed().Normal(expression.Normal)
 	if err != nil {
 		return "", in.locate(err)
 	}

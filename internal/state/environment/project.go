@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -59,7 +60,7 @@ func Load(tree *authored.Tree, p Project, name string) (*resource.Environment, s
 	return env, file, err
 }
 
-// Names are the directories below the Project's environmentsPath. A link that cannot be followed is one: what is wrong
+// Names are the visible directories below the Project's environmentsPath. A link that cannot be followed is one: what is wrong
 // with it is told when it is read.
 func Names(tree *authored.Tree, p Project) ([]string, error) {
 	entries, err := tree.ReadDir(p.EnvironmentsPath)
@@ -68,7 +69,7 @@ func Names(tree *authored.Tree, p Project) ([]string, error) {
 	}
 	var names []string
 	for _, entry := range entries {
-		if entry.IsDir() || entry.Type()&fs.ModeSymlink != 0 {
+		if (entry.IsDir() || entry.Type()&fs.ModeSymlink != 0) && !strings.HasPrefix(entry.Name(), ".") {
 			names = append(names, entry.Name())
 		}
 	}

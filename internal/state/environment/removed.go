@@ -36,7 +36,7 @@ func (r *Repository) Missing(ctx context.Context, name string, err error) error 
 }
 
 // Abandoned are the faults, as Missing tells them, of environments that nobody asked for: they have Units on a desired branch with
-// the Project's name for one, and the source had their document once. Offline, and where the clone's history does not tell, there are none.
+// the Project's name for one, and the source had their document once. Offline there are none.
 func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
 	p, err := LoadProject(r.Work)
 	if err != nil || r.Offline {
@@ -71,7 +71,7 @@ func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
 }
 
 // removed is the fault of an environment that has Units and no document, nil when nothing is known to be deployed. had tells that the
-// document is in the clone's history.
+// document is in the clone's history or in a commit that a Unit is pinned to.
 //
 //nolint:revive // the fault is the answer
 func (r *Repository) removed(ctx context.Context, name string, missing *missingEnvironmentError) (fault error, had bool) {
@@ -111,7 +111,7 @@ func (r *Repository) removed(ctx context.Context, name string, missing *missingE
 	}
 	return &document.Error{File: cmp.Or(file, missing.fault.File), Fix: fix, Message: fmt.Sprintf(
 		"environment %q has no document any more, but its Units are still deployed: %s (%s)", name,
-		report.Some(state.Names(), listed), refs.Desired)}, at != nil
+		report.Some(state.Names(), listed), refs.Desired)}, restore != ""
 }
 
 // maxPins is how many source commits are looked at for a document.

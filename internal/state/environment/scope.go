@@ -88,9 +88,12 @@ func (s *Scope) ProposalRef(operation, id string) (string, error) {
 	return ref, nil
 }
 
-// CheckGate refuses a candidate ref for an environment without a gate, and one that is a deployment ref, before any work
-// is done (chapter F, "Do better" 4).
+// CheckGate refuses a misplaced gate, a candidate ref without a gate, and a candidate ref that is a deployment ref.
+// Operations that publish call it before any work.
 func (s *Scope) CheckGate(operation string) error {
+	if err := s.Configuration.CheckGatePlacement(); err != nil {
+		return err
+	}
 	if s.Configuration.ChangeGate != resource.PullRequestGate {
 		if s.CandidateRef != "" {
 			return fmt.Errorf("--candidate-ref is given, but environment %s has no change gate, so nothing is proposed there; leave it out, or set spec.changeGate: pullRequest", s.Environment)

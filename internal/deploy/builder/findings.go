@@ -1,0 +1,58 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// review checks the documents after their first build and reports the findings as warnings. It returns buildErr, or the reason to
+// refuse documents that did build. A build without documents and the replay of a candidate are not reviewed.
+func (a *Intake) review(ctx context.Context, view *environment.View, buildErr error) error {
+	if a.reviewed || a.Documents.origin == nil || a.Proposed != nil {
+		return buildErr
+	}
+	if err := a.Documents.openTree(); err != nil {
+		return errors.Join(buildErr, err)
+	}
+	if buildErr == nil {
+		buildErr = a.checkQuoting(ctx, view.State)
+	}
+	findings := validation.Findings(validation.Deployment{Scope: a.Scope, Drivers: a.Drivers,
+		Tree: a.Documents.origin, Sources: a.Documents.tree, Documents: a.Documents.decoded})
+	if buildErr != nil {
+		a.warn(withoutErrors(findings, report.Problems(buildErr)))
+		return buildErr
+	}
+	a.reviewed = true
+	a.warn(findings)
+	a.warn(a.unprovenSources(ctx, view))
+	if a.Request.Authored {
+		a.warn(validation.UnauthoredTemplates(a.Documents.origin, view))
+		a.warn(report.Problems(errors.Join(a.Environments.Abandoned(ctx)...)))
+	}
+	return nil
+}
+
+// withoutErrors keeps the warnings that add something to the errors of a failed build.
+func withoutErrors(findings, reported []report.Problem) []report.Problem {
+	positions := map[report.Position]bool{}
+	for _, p := range reported {
+		positions[p.Position] = true
+	}
+	return slices.DeleteFunc(findings, func(p report.Problem) bool { return p.Severity == report.Error || positions[p.Position] })
+}
+
+// warn emits each finding once per process. An error of validate that did not stop the build does not fail the run either.
+func (r *Reader) warn(findings []report.Problem) {
+	for _, p := range findings {
+		p.Severity = report.Warning
+		if _, repeated := r.warned.LoadOrStore(p, true); !repeated {
+			r.Emit(p)
+		}
+	}
+}

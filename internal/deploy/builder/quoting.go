@@ -1,0 +1,50 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// checkQuoting refuses unquoted values that YAML changes where the Unit's source expects a string: 1.30 would be deployed as "1.3".
+// A value that is already desired remains a warning, so that environments which depend on it keep converging.
+func (a *Intake) checkQuoting(ctx context.Context, state *observed.State) error {
+	var errs []error
+	for i := range a.Documents.Declarations {
+		d := &a.Documents.Declarations[i]
+		typer, ok := a.Drivers[d.Kind()].(driver.StringTyper)
+		if !ok || d.Unit == nil || d.Unit.Source() == nil {
+			continue
+		}
+		for _, scalar := range document.LossyScalars(d.Unit.Spec) {
+			if hasValue(state.Unit(d.Name()), scalar) {
+				continue
+			}
+			tree, err := a.sourceOf(ctx, d)
+			if err != nil {
+				return err
+			}
+			if typer.DeclaresString(a.subject(d, tree), scalar.Pointer) {
+				errs = append(errs, &document.Error{File: d.File, Line: scalar.Value.Line, Column: scalar.Value.Column,
+					Pointer: d.Unit.At + "/spec" + scalar.Pointer,
+					Message: fmt.Sprintf("%s declares a string, but YAML does not read unquoted %s as one, so %s would get a different value",
+						d.Unit.Source().Path, scalar.Literal, d.Name()),
+					Fix: fmt.Sprintf("write '%s'", scalar.Literal)})
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// hasValue reports whether a desired Unit, which may be nil, already has the scalar's value in the same place.
+func hasValue(u *observed.Unit, scalar document.LossyScalar) bool {
+	if u == nil {
+		return false
+	}
+	current, err := u.Spec.At(scalar.Pointer)
+	return err == nil && document.Equal(current, scalar.Value)
+}

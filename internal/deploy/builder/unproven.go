@@ -1,0 +1,55 @@
+package builder
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// unprovenSources warns when an apply moves a promoted Unit to source that its upstream environment has not run. A bare converge
+// does that, because it applies HEAD. A promotion has its own check.
+func (a *Intake) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
+	if file, _, err := promotion.File(view.Desired); err != nil || file == "" || a.Promoting != nil {
+		return nil
+	}
+	var upstream *promotion.Upstream // fetched only if a source changes
+	var warnings []report.Problem
+	for i := range a.Documents.Declarations {
+		d := &a.Documents.Declarations[i]
+		current, revision := view.State.Unit(d.Name()), cmp.Or(d.SourceRevision(), a.Documents.Revision)
+		if current == nil || current.Source() == nil || d.Unit == nil || d.Unit.Source() == nil || revision == "" {
+			continue
+		}
+		sameAt := func(other string) bool {
+			differs, err := a.sourceDiffers(ctx, d, other, revision)
+			return err == nil && !differs // a commit that is gone proves nothing
+		}
+		dir := d.Unit.Source().Path
+		if current.Source().Path == dir && sameAt(current.Source().Revision) {
+			continue
+		}
+		if upstream == nil {
+			var err error
+			if upstream, err = a.promotions().Upstream(ctx, view.Desired); err != nil {
+				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
+			}
+		}
+		promoted := len(upstream.Ran(current.Kind, current.Source().Path)) > 0 || desired.ReadsPromotion(*d)
+		if !promoted || slices.ContainsFunc(upstream.Ran(d.Kind(), dir), sameAt) {
+			continue
+		}
+		line, column := d.Unit.Spec.Locate("/source")
+		warnings = append(warnings, report.Problem{Unit: d.Name(),
+			Position: report.Position{File: d.File, Line: int(line), Column: int(column)},
+			Message: fmt.Sprintf("was promoted from %[1]s, but these documents move it to %[2]s at %[3]s, which %[1]s has not run",
+				upstream.Environment, dir, report.Abbreviate(revision)),
+			Fix: `to deploy only promoted changes, converge with --authored=false (authored: "false" in the Action)`})
+	}
+	return warnings
+}

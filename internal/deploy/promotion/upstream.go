@@ -1,0 +1,84 @@
+package promotion
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Upstream lists the source revisions that the source environment of a recorded promotion is known to have run: those of the promoted
+// state, and those of its Units that are clean now.
+type Upstream struct {
+	Environment string
+	revisions   map[sourceKey][]string
+}
+
+type sourceKey struct{ kind, dir string }
+
+// Ran returns the revisions at which a Unit of the kind ran the directory.
+func (u *Upstream) Ran(kind, dir string) []string {
+	return u.revisions[sourceKey{kind, path.Clean(dir)}]
+}
+
+// Upstream reads the upstream environment of a desired commit, which must record a promotion.
+func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstream, error) {
+	file, _, err := File(target)
+	if err != nil {
+		return nil, err
+	}
+	data, err := target.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	recorded, err := resource.DecodePromotion(file, data)
+	if err != nil {
+		return nil, err
+	}
+	promoted, err := r.Open(ctx, recorded)
+	if err != nil {
+		return nil, err
+	}
+	upstream := &Upstream{Environment: recorded.Environment, revisions: map[sourceKey][]string{}}
+	if promoted.Lapsed == "" {
+		if err := upstream.add(observed.Plane{Revision: promoted.DesiredRevision, Tree: promoted.Tree}, promoted.Observed); err != nil {
+			return nil, err
+		}
+	}
+	heads, err := r.Store.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
+	if err != nil {
+		return nil, err
+	}
+	head := func(ref string) observed.Plane {
+		if heads[ref] == nil {
+			return observed.Plane{Ref: ref, Tree: gitstate.EmptySnapshot()}
+		}
+		return observed.Plane{Ref: ref, Revision: heads[ref].Revision(), Tree: heads[ref]}
+	}
+	return upstream, upstream.add(head(recorded.DesiredRef), head(recorded.ObservedRef))
+}
+
+func (u *Upstream) add(desired, receipts observed.Plane) error {
+	state, err := observed.Load(desired, receipts, observed.NewCache())
+	if err != nil {
+		return err
+	}
+	for _, name := range state.Names() {
+		status, err := state.Status(name)
+		if err != nil {
+			return err
+		}
+		unit := state.Unit(name)
+		source := unit.Source()
+		if source == nil || status.Condition != observed.Clean && status.Condition != observed.Materialized {
+			continue
+		}
+		if key := (sourceKey{unit.Kind, path.Clean(source.Path)}); !slices.Contains(u.revisions[key], source.Revision) {
+			u.revisions[key] = append(u.revisions[key], source.Revision)
+		}
+	}
+	return nil
+}

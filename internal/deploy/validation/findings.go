@@ -1,0 +1,86 @@
+package validation
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Deployment is the input of a plan, apply, converge or promote.
+type Deployment struct {
+	Scope   *environment.Scope
+	Drivers driver.Registry
+	// Tree and Sources are the commit or worktree that is deployed.
+	Tree    *authored.Tree
+	Sources *source.Index
+	// Documents were read already. They may come from outside the environment's directories, or from standard input.
+	Documents []Document
+}
+
+// A Document is a decoded document and the name of its file.
+type Document struct {
+	File string
+	Node *document.Node
+}
+
+// Findings returns the findings of validate for a deployment's environment, templates and documents. It omits the checks of branches
+// and shared state, which a deployment makes against the remote.
+func Findings(d Deployment) []report.Problem {
+	names := []string{d.Scope.Environment}
+	v := newValidation(d.Tree, d.Drivers, Request{Environments: names})
+	v.project, v.modules, v.skipSchemas = d.Scope.Project, d.Sources.FileSystem(), true
+	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
+	for _, given := range d.Documents {
+		v.decoded[given.File] = given.Node
+	}
+	v.stackTemplates(v.project.StackTemplatesPath)
+	v.unread(path.Join(v.project.EnvironmentsPath, d.Scope.Environment), names)
+	v.environment(d.Scope.Configuration)
+	for _, given := range slices.DeleteFunc(slices.Clone(d.Documents), func(given Document) bool { return v.linted[given.File] }) {
+		if given.Node.Get("metadata").Has("uid") {
+			continue // a desired document
+		}
+		v.lint(given.File, given.Node)
+		if u, err := resource.AuthoredUnitFromNode(given.File, given.Node); err == nil {
+			v.fail(v.deployable(u))
+		}
+	}
+	return v.result.Problems
+}
+
+// UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. Units and Stacks
+// without a document are marked in a run's results, and members of a partition are deleted with it.
+func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.Problem {
+	roots, err := view.State.Roots()
+	if err != nil {
+		return report.Problems(err)
+	}
+	used := map[string]bool{}
+	for _, root := range roots {
+		used[root.Spec.Path("templateRef", "name").Str()] = true
+	}
+	dirs := authored.TemplatesOf(view.Project.EnvironmentsPath, view.Environment, view.Project.StackTemplatesPath)
+	var warnings []report.Problem
+	for _, key := range slices.Sorted(maps.Keys(roots)) {
+		root := roots[key]
+		if root.Kind != "StackTemplate" || used[root.Name] || root.Metadata.Deletion != nil || root.Metadata.Partition() != "" {
+			continue
+		}
+		if file, err := authored.FindTemplate(tree, dirs, root.Name); file == "" && err == nil {
+			warnings = append(warnings, report.Problem{Severity: report.Warning,
+				Message: fmt.Sprintf("StackTemplate %s is not authored any more, and stays until it is deleted", root.Name),
+				Fix: fmt.Sprintf("run gitopsctr delete stacktemplate --environment %s --name %s --uid %s",
+					view.Environment, root.Name, root.Metadata.UID)})
+		}
+	}
+	return warnings
+}
