@@ -16,8 +16,6 @@ import (
 	"time"
 
 	"github.com/google/go-github/v88/github"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 )
 
 // Options open a Repository.
@@ -72,11 +70,7 @@ func Open(o Options) (*Repository, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the forge: %w", err)
 	}
-	r := &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep, maxWait: cmp.Or(o.MaxWait, time.Minute)}
-	if r.sleep == nil {
-		r.sleep = pause.For
-	}
-	return r, nil
+	return &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep, maxWait: cmp.Or(o.MaxWait, time.Minute)}, nil
 }
 
 // authorized adds the token to requests for one host, and to no others.

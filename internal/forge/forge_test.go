@@ -281,3 +281,18 @@ func TestRemedies(t *testing.T) {
 		})
 	}
 }
+
+func TestSecondaryRateLimitWaitsOneMinute(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusForbidden, http.StatusTooManyRequests} {
+		s := forgetest.New(t)
+		s.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/comments", Status: status, Message: "You have exceeded a secondary rate limit"})
+		r, pauses := open(t, s.URL)
+		if _, err := r.CreateComment(t.Context(), 7, "text"); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff([]time.Duration{time.Minute}, *pauses); diff != "" {
+			t.Errorf("HTTP %d: pauses (-want +got):\n%s", status, diff)
+		}
+	}
+}

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/go-github/v88/github"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 )
 
 // The kinds of refusals that callers decide on; an *Error is one of them, or of none.
@@ -60,12 +62,14 @@ const (
 	once  safety = false
 )
 
-const tries = 4
+// secondaryLimitWait is the minimum that GitHub asks for after a secondary rate limit without Retry-After.
+const secondaryLimitWait = time.Minute
 
-// do makes a request, and makes it again after a rate limit or a passing failure of the forge. A request that creates
-// something is not repeated when it may have been done; its caller looks and decides.
+// do sends a request and retries it after a rate limit or an outage. A request that creates something is not repeated
+// if it may have succeeded; the caller checks and decides.
 func (r *Repository) do(ctx context.Context, op string, repeat safety, request func() (*github.Response, error)) error {
-	for try := 1; ; try++ {
+	policy := retry.Policy{Attempts: 4, Delay: time.Second, MaxDelay: 8 * time.Second, Sleep: r.sleep}
+	return policy.Do(ctx, func() error {
 		resp, err := request()
 		if err == nil {
 			return nil
@@ -73,55 +77,38 @@ func (r *Repository) do(ctx context.Context, op string, repeat safety, request f
 		if ctx.Err() != nil {
 			return fmt.Errorf("%s: %w", op, context.Cause(ctx))
 		}
-		wait, retry := r.pause(resp, err, repeat, try)
-		if !retry || try == tries {
-			return refusal(op, resp, err)
-		}
-		if deadline, ok := ctx.Deadline(); wait > r.maxWait || ok && time.Until(deadline) < wait {
-			e := refusal(op, resp, err)
-			if e.kind == nil { // a passing failure, and no time left for it
-				return e
+		e := refusal(op, resp, err)
+		switch {
+		case errors.Is(e, ErrLimited):
+			wait := max(rateLimitWait(resp, err), time.Second)
+			if wait <= r.maxWait && retry.CanWait(ctx, wait) {
+				return retry.After(e, wait)
 			}
-			e.kind, e.Wait = ErrLimited, wait
-			e.Message = fmt.Sprintf("the forge asks to wait %s: %s", wait.Round(time.Second), e.Message)
-			return e
+			e.Wait, e.Message = wait, fmt.Sprintf("the forge asks to wait %s: %s", wait.Round(time.Second), e.Message)
+		case repeat == again && e.Unknown() && e.Status != http.StatusNotImplemented && retry.CanWait(ctx, policy.Delay):
+			return retry.Transient(e)
 		}
-		if err := r.sleep(ctx, wait); err != nil {
-			return fmt.Errorf("%s: %w", op, err)
-		}
-	}
+		return e
+	})
 }
 
-// pause says how long to wait before the next try, and whether there may be one.
-func (r *Repository) pause(resp *github.Response, err error, repeat safety, try int) (time.Duration, bool) {
-	backoff := time.Duration(try*try) * time.Second
-	var secondary *github.AbuseRateLimitError
-	var primary *github.RateLimitError
-	switch {
-	case errors.As(err, &secondary):
-		if secondary.RetryAfter != nil {
-			return max(*secondary.RetryAfter, time.Second), true
+// rateLimitWait returns how long to wait after a rate-limited request.
+func rateLimitWait(resp *github.Response, err error) time.Duration {
+	if resp != nil && resp.Response != nil {
+		if wait, ok := retry.ParseAfter(resp.Header, time.Now()); ok {
+			return wait
 		}
-		return max(backoff, 10*time.Second), true
-	case errors.As(err, &primary):
-		return max(time.Until(primary.Rate.Reset.Time), time.Second), true
-	case resp == nil || resp.Response == nil: // no answer at all
-		return backoff, bool(repeat)
-	case limited(resp):
-		seconds, err := strconv.Atoi(resp.Header.Get("Retry-After"))
-		if err != nil {
-			return backoff, true
-		}
-		return max(time.Duration(seconds)*time.Second, time.Second), true
-	case resp.StatusCode >= http.StatusInternalServerError && resp.StatusCode != http.StatusNotImplemented:
-		return backoff, bool(repeat)
 	}
-	return 0, false
+	if primary, ok := errors.AsType[*github.RateLimitError](err); ok {
+		return time.Until(primary.Rate.Reset.Time)
+	}
+	return secondaryLimitWait
 }
 
-// limited tells that the forge asks to slow down, also where go-github does not see it.
-func limited(resp *github.Response) bool {
-	return resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && resp.Header.Get("Retry-After") != ""
+// limited recognizes the rate limits that go-github does not.
+func limited(resp *github.Response, message string) bool {
+	return resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden &&
+		(resp.Header.Get("Retry-After") != "" || strings.Contains(strings.ToLower(message), "secondary rate limit"))
 }
 
 // refusal turns what go-github says into an Error, whose text has no address and no token.
@@ -151,7 +138,7 @@ func refusal(op string, resp *github.Response, err error) *Error {
 	case errors.As(err, &primary):
 		e.Message, e.kind = "rate limit", ErrLimited
 	}
-	if e.kind == nil && e.Status != 0 && limited(resp) {
+	if e.kind == nil && e.Status != 0 && limited(resp, e.Message) {
 		e.kind = ErrLimited
 	}
 	if e.kind != nil {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -35,26 +36,23 @@ func (s *session) checkSite(ctx context.Context) error {
 
 // checkPage reads a page until it is there and, unless want is nil, has the text that it should have.
 func (s *session) checkPage(ctx context.Context, address string, want []byte) error {
-	for look := 1; ; look++ {
+	policy := retry.Policy{Attempts: siteLooks, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
+		s.say("CHECK   %s: %v; looking again", address, err)
+	}}
+	err := policy.Do(ctx, func() error {
 		got, err := s.get(ctx, address)
 		if err == nil && want != nil && !bytes.Equal(lines(got), lines(want)) {
 			err = fmt.Errorf("it serves another text than the %s of the bundle", indexName)
 		}
-		if err == nil {
-			return nil
-		}
-		if look == siteLooks || ctx.Err() != nil {
-			return &driver.Error{
-				Op: "check " + address, Detail: s.access.Hide(err.Error()), Err: err,
-				Fix: "see that the url belongs to the distribution, and that its origin is the bucket; what was published before is still in the bucket",
-			}
-		}
-		s.say("CHECK   %s: %v; looking again", address, err)
-		select {
-		case <-ctx.Done():
-		case <-time.After(s.pause(5 * time.Second)):
+		return retry.Transient(err)
+	})
+	if err != nil {
+		return &driver.Error{
+			Op: "check " + address, Detail: s.access.Hide(err.Error()), Err: err,
+			Fix: "see that the url belongs to the distribution, and that its origin is the bucket; what was published before is still in the bucket",
 		}
 	}
+	return nil
 }
 
 func (s *session) get(ctx context.Context, address string) ([]byte, error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -45,7 +46,11 @@ func (s *session) runChecks(ctx context.Context, outputs observed) error {
 
 // runCheck tries until the check passes, the tries are used up, or ctx ends.
 func (s *session) runCheck(ctx context.Context, label string, address *url.URL, sensitive bool) error {
-	for try := 1; ; try++ {
+	policy := retry.Policy{Attempts: checkTries, Delay: checkPause, Sleep: s.driver.options.Sleep}
+	policy.Notify = func(try int, err error, wait time.Duration) {
+		s.say("%s: %v, try %d of %d, again in %s", label, err, try, checkTries, wait)
+	}
+	err := policy.Do(ctx, func() error {
 		status, err := s.get(ctx, address)
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -64,14 +69,12 @@ func (s *session) runCheck(ctx context.Context, label string, address *url.URL, 
 			s.say("%s: %s, passed", label, said)
 			return nil
 		}
-		if try == checkTries {
-			return fmt.Errorf("failed %d times, last with %s", checkTries, said)
-		}
-		s.say("%s: %s, try %d of %d, again in %s", label, said, try, checkTries, checkPause)
-		if err := s.driver.options.Sleep(ctx, checkPause); err != nil {
-			return err
-		}
+		return retry.Transient(errors.New(said))
+	})
+	if err != nil && ctx.Err() == nil {
+		return fmt.Errorf("failed %d times, last with %w", checkTries, err)
 	}
+	return err
 }
 
 func (s *session) get(ctx context.Context, address *url.URL) (status int, err error) {

@@ -63,7 +63,7 @@ func New(o Options) *Client {
 	if o.LookupTime == 0 {
 		o.LookupTime = lookupTime
 	}
-	o.Transport = patient{o.Transport}
+	o.Transport = retryTransport{o.Transport}
 	return &Client{options: o}
 }
 
