@@ -87,7 +87,7 @@ func (o *objects) walkHistory(
 func (s *Store) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
 	return s.remote.fetch(ctx, func(a advertised) request {
 		return request{wants: a.instead(missing), depth: depth, commitsOnly: true}
-	}, s.objects.receive)
+	}, s.objects.receiveToDisk)
 }
 
 // Ancestors visits a commit and its ancestors, the newest first, until visit returns false. Their files are not read; what the

@@ -2,6 +2,8 @@ package gitstate
 
 import (
 	"context"
+	"errors"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -52,8 +54,7 @@ func (s *Store) KnownNames(remoteName string) (branches, tags []string) {
 	if s.workspace == nil {
 		return nil, nil
 	}
-	dir := dotgit.NewRepositoryFilesystem(osfs.New(s.workspace.gitDir), osfs.New(s.workspace.commonDir))
-	refs, err := filesystem.NewStorage(dir, nil).IterReferences()
+	refs, err := s.workspace.refs().IterReferences()
 	if err != nil {
 		return nil, nil
 	}
@@ -79,8 +80,12 @@ func (s *Store) symbolic(name string) string {
 	if s.workspace == nil {
 		return ""
 	}
-	dir := dotgit.NewRepositoryFilesystem(osfs.New(s.workspace.gitDir), osfs.New(s.workspace.commonDir))
-	ref, err := filesystem.NewStorage(dir, nil).Reference(plumbing.ReferenceName(name))
+	// Only Git reads every ref format. It exits with 1 for a ref that is not symbolic.
+	out, err := s.workspace.git(context.Background(), nil, "symbolic-ref", "--quiet", name)
+	if exit, ok := errors.AsType[*exec.ExitError](err); err == nil || ok && exit.ExitCode() == 1 {
+		return strings.TrimSpace(string(out))
+	}
+	ref, err := s.workspace.refs().Reference(plumbing.ReferenceName(name))
 	if err != nil || ref.Type() != plumbing.SymbolicReference {
 		return ""
 	}
@@ -100,4 +105,9 @@ func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
 	}
 	snapshot, err := s.objects.snapshot(id)
 	return snapshot, err == nil
+}
+
+// refs reads the clone's loose and packed refs without Git.
+func (w *workspace) refs() *filesystem.Storage {
+	return filesystem.NewStorage(dotgit.NewRepositoryFilesystem(osfs.New(w.gitDir), osfs.New(w.commonDir)), nil)
 }

@@ -63,7 +63,7 @@ func (s *Store) Elsewhere(ctx context.Context, address string) (*Elsewhere, erro
 				at = strings.TrimSpace(string(out))
 			}
 		}
-		if x.remote, err = newRemote(at, s.credentialsFor(at), s.workspace, s.remote.timeout, s.rand); err != nil {
+		if x.remote, err = newRemote(at, s.credentialsFor(at), s.workspace, s.remote.timeout, s.remote.maxWait); err != nil {
 			return nil, err
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/net/html"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 )
 
 // An exchange is one session with the remote as the wire shows it. It ends the session when nothing has come or gone for the
@@ -147,17 +149,16 @@ func (x *exchange) note(resp *http.Response, page bool, text string) {
 	defer x.mu.Unlock()
 	x.answer = answer{status: resp.StatusCode, after: retryAfter(resp.Header, time.Now()),
 		page: strings.Join(strings.Fields(text), " "), notGit: page}
+	limited := resp.StatusCode == http.StatusForbidden || resp.StatusCode == http.StatusTooManyRequests
+	if limited && x.answer.after == 0 && strings.Contains(strings.ToLower(x.answer.page), "secondary rate limit") {
+		x.answer.after = time.Minute // GitHub's documented minimum
+	}
 }
 
 // retryAfter is how long a server asks to wait (RFC 9110: seconds or a date; else GitHub's time of reset), 0 when it does not.
 func retryAfter(h http.Header, now time.Time) time.Duration {
-	if value := strings.TrimSpace(h.Get("Retry-After")); value != "" {
-		if seconds, err := strconv.Atoi(value); err == nil {
-			return max(time.Duration(seconds)*time.Second, 0)
-		}
-		if at, err := http.ParseTime(value); err == nil {
-			return max(at.Sub(now), 0)
-		}
+	if wait, ok := retry.ParseAfter(h, now); ok {
+		return wait
 	}
 	if h.Get("X-RateLimit-Remaining") == "0" {
 		if at, err := strconv.ParseInt(h.Get("X-RateLimit-Reset"), 10, 64); err == nil {

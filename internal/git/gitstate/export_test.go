@@ -5,8 +5,11 @@ import (
 	"time"
 )
 
-// DirtyWithoutGit is Dirty as it works where Git is not installed.
-func DirtyWithoutGit(ctx context.Context, s *Store) (bool, error) { return s.dirtyWithoutGit(ctx) }
+// ResolveWithoutGit is Resolve on a machine without Git.
+func ResolveWithoutGit(s *Store, revision string) (string, error) {
+	id, err := s.workspace.resolveWithoutGit(s.objects, revision)
+	return id.String(), err
+}
 
 // ListFilesWithoutGit is the list of WorktreeFiles as it is made where Git is not installed.
 func ListFilesWithoutGit(ctx context.Context, s *Store) ([]string, error) {

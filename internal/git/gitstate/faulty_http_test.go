@@ -47,7 +47,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 		"silent":                         {answer: silent, read: gitstate.Timeout, publish: gitstate.Timeout, says: []string{"was silent for 300ms"}},
 		"429 once":                       {answer: status(429, "Retry-After", "1"), times: 1},
 		"403 with a rate limit once":     {answer: status(403, "Retry-After", "1"), times: 1},
-		"403 that says rate limit":       {answer: status(403), read: gitstate.Limited, publish: gitstate.Limited, says: []string{"secondary rate limit", "limits how often"}},
+		"403 that says rate limit":       {answer: status(403), read: gitstate.Limited, publish: gitstate.Limited, says: []string{"secondary rate limit", "limits how often", "asks to wait 1m0s"}},
 		"429 for an hour":                {answer: status(429, "Retry-After", "3600"), read: gitstate.Limited, publish: gitstate.Limited, says: []string{"asks to wait 1h0m0s"}},
 		"413":                            {answer: status(413), read: gitstate.Quota, publish: gitstate.Quota, says: []string{"takes no request as large", "client_max_body_size"}},
 		"a login page":                   {answer: page, read: gitstate.NotGit, publish: gitstate.NotGit, says: []string{`"Sign in to go on"`, "instead of Git's protocol", "login page"}},

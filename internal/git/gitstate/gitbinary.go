@@ -67,5 +67,5 @@ func gitEnvironment(inherited []string, safe string) []string {
 		count++
 	}
 	return append(env, fmt.Sprintf("GIT_CONFIG_COUNT=%d", count), "GIT_OPTIONAL_LOCKS=0", "GIT_ALLOW_PROTOCOL=none",
-		"GIT_TERMINAL_PROMPT=0", "LC_ALL=C")
+		"GIT_NO_LAZY_FETCH=1", "GIT_TERMINAL_PROMPT=0", "LC_ALL=C")
 }

@@ -17,7 +17,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"sync"
 	"time"
@@ -61,8 +60,6 @@ type Options struct {
 	Identity             Identity
 	// Now tells the time of commits, in the time zone that they record; default time.Now.
 	Now func() time.Time
-	// Rand returns numbers in [0, 1) for jitter, and is safe for concurrent use; default math/rand/v2.
-	Rand func() float64
 	// Timeout is for how long nothing may come or go in a network operation; default 1 minute. What arrives steadily is not cut.
 	Timeout time.Duration
 	Retry   Retry
@@ -75,7 +72,6 @@ type Store struct {
 	remote    *remote
 	identity  Identity
 	now       func() time.Time
-	rand      func() float64
 	retry     Retry
 	tempDir   string // to remove on Close
 	// pushElsewhere is set where Git would push to another repository than the one that is read.
@@ -98,16 +94,13 @@ type Store struct {
 // network. Close must be called in the end.
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	s := &Store{
-		identity: o.Identity, now: o.Now, rand: o.Rand, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
+		identity: o.Identity, now: o.Now, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
 		heads: map[string]plumbing.Hash{}, shared: map[string]bool{},
 		companies: map[string]Company{}, credentials: o.Credentials, elsewhereCredentials: o.ElsewhereCredentials,
 		elsewheres: map[string]*Elsewhere{},
 	}
 	if s.now == nil {
 		s.now = time.Now
-	}
-	if s.rand == nil {
-		s.rand = rand.Float64
 	}
 	if s.identity.Name == "" {
 		s.identity.Name = DefaultIdentity.Name
@@ -139,7 +132,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 			return nil, err
 		}
 	}
-	if s.remote, err = newRemote(url, o.Credentials, s.workspace, o.Timeout, s.rand); err != nil {
+	if s.remote, err = newRemote(url, o.Credentials, s.workspace, o.Timeout, min(maxReadWait, s.retry.Window)); err != nil {
 		return nil, err
 	}
 	if s.workspace != nil && o.RemoteURL == "" {

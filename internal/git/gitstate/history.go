@@ -10,8 +10,8 @@ import (
 )
 
 // firstHistoryStep is how many commits are fetched with their files when a history is followed beyond what is known;
-// each further fetch doubles it.
-const firstHistoryStep = 16
+// each further fetch quadruples it.
+const firstHistoryStep = 32
 
 // History visits a commit and its ancestors, newest first, until visit returns false. Commits are fetched with their
 // files as they are needed.
@@ -20,14 +20,15 @@ func (s *Store) History(ctx context.Context, revision string, visit func(*Snapsh
 	if err != nil {
 		return err
 	}
-	step := firstHistoryStep
+	step, loaded := firstHistoryStep, 0
 	load := func(id plumbing.Hash) (*object.Commit, error) {
 		if !s.objects.hasSnapshot(id) {
-			if err := s.fetchHistory(ctx, id, step); err != nil {
+			if err := s.fetchHistory(ctx, from, id, loaded, step); err != nil {
 				return nil, fmt.Errorf("history of %s: %w", revision, err)
 			}
-			step *= 2
+			step *= 4
 		}
+		loaded++
 		return s.objects.commit(id)
 	}
 	return newestFirst(ctx, from, load, func(c *object.Commit) (bool, error) {
@@ -85,14 +86,18 @@ func newest(commits []*object.Commit) int {
 	return best
 }
 
-// fetchHistory downloads a commit and some of its ancestors with their files.
-func (s *Store) fetchHistory(ctx context.Context, id plumbing.Hash, depth int) error {
+// fetchHistory downloads depth commits with their files, starting at id. If the server only serves the tips of refs, the
+// download starts at head instead, which is at most distance commits above id.
+func (s *Store) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
 	err := s.remote.fetch(ctx, func(a advertised) request {
-		if !a.gives(id) {
-			return request{wants: a.tips()}
+		switch {
+		case a.gives(id):
+			return request{wants: []plumbing.Hash{id}, depth: depth}
+		case a.gives(head):
+			return request{wants: []plumbing.Hash{head}, depth: distance + depth}
 		}
-		return request{wants: []plumbing.Hash{id}, depth: depth}
-	}, s.objects.receive)
+		return request{wants: a.tips()}
+	}, s.objects.receiveToDisk)
 	if err != nil {
 		return err
 	}
@@ -109,13 +114,11 @@ func (o *objects) markWhole(id plumbing.Hash, depth int) {
 	for generation := []plumbing.Hash{id}; depth > 0 && len(generation) > 0; depth-- {
 		var parents []plumbing.Hash
 		for _, at := range generation {
-			if !o.hasFetched(at) {
-				continue
-			}
 			c, err := o.commit(at)
 			if err != nil {
 				continue
 			}
+			o.mark(o.whole, at, true)
 			for _, p := range c.ParentHashes {
 				if !seen[p] {
 					seen[p] = true

@@ -84,8 +84,8 @@ func TestHistoryOfPartialClone(t *testing.T) {
 		_, err := c.ReadFile("n")
 		return true, err
 	})
-	if err != nil || visits != 60 || downloads.Load() != 3 {
-		t.Errorf("%d visits, %d downloads, %v; want 60 and 3 (of 16, 32 and 64 commits)", visits, downloads.Load(), err)
+	if err != nil || visits != 60 || downloads.Load() != 2 {
+		t.Errorf("%d visits, %d downloads, %v; want 60 and 2 (of 32 and 128 commits)", visits, downloads.Load(), err)
 	}
 }
 

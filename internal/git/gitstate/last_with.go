@@ -1,6 +1,10 @@
 package gitstate
 
-import "github.com/go-git/go-git/v5/plumbing"
+import (
+	"context"
+
+	"github.com/go-git/go-git/v5/plumbing"
+)
 
 // lookedBack bounds how many commits LastWith looks at.
 const lookedBack = 10_000
@@ -11,7 +15,7 @@ func (s *Store) LastWith(names ...string) (at *Snapshot, file string) {
 	if s.workspace == nil {
 		return nil, ""
 	}
-	id, err := s.workspace.resolve(s.objects, "HEAD")
+	id, err := s.workspace.resolve(context.Background(), s.objects, "HEAD")
 	for range lookedBack {
 		if err != nil || !s.objects.hasSnapshot(id) {
 			break

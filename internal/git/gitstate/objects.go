@@ -1,26 +1,21 @@
 package gitstate
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"sync"
+	"weak"
 
 	"github.com/go-git/go-billy/v5/osfs"
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/cache"
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/storer"
 	"github.com/go-git/go-git/v5/storage/filesystem"
 	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
 )
-
-// memoryPackLimit is the size in bytes up to which a received pack is unpacked in memory instead of kept on disk.
-const memoryPackLimit = 16 << 20
 
 // objects is the layered object store: memory, then the private repository, then the clone's object directories.
 //
@@ -29,9 +24,10 @@ const memoryPackLimit = 16 << 20
 type objects struct {
 	mu     sync.RWMutex
 	memory map[plumbing.Hash]plumbing.EncodedObject
-	// received are the objects that came from the remote, as far as they are in memory.
-	received received
-	trees    map[plumbing.Hash]*tree
+	// built are the trees that this run created; they are stored nowhere else.
+	built map[plumbing.Hash]*tree
+	// parsed caches stored trees only while a snapshot uses them, so that a walk through history does not keep them all.
+	parsed map[plumbing.Hash]weak.Pointer[tree]
 	// created are the commits that this store made and that the remote is not known to have.
 	created map[plumbing.Hash]bool
 	// brought are the commits that were taken from other repositories than the remote.
@@ -45,9 +41,7 @@ type objects struct {
 	private *filesystem.Storage
 	packed  bool                        // private has packs; while it has none it need not be searched
 	clone   []*filesystem.ObjectStorage // the clone's own objects, and its alternates'
-
-	// packs are those of clone, for the content of files.
-	packs clonePacks
+	git     *catFile                    // nil without a clone
 }
 
 var _ storer.EncodedObjectStorer = (*objects)(nil)
@@ -60,12 +54,13 @@ func openObjects(dir string, w *workspace) (*objects, error) {
 	}
 	o := &objects{
 		memory:  map[plumbing.Hash]plumbing.EncodedObject{},
-		trees:   map[plumbing.Hash]*tree{},
+		built:   map[plumbing.Hash]*tree{},
+		parsed:  map[plumbing.Hash]weak.Pointer[tree]{},
 		created: map[plumbing.Hash]bool{},
 		brought: map[plumbing.Hash]bool{},
 		whole:   map[plumbing.Hash]bool{},
 	}
-	shared := cache.NewObjectLRUDefault()
+	shared := cache.NewObjectLRU(32 * cache.MiByte)
 	o.private = filesystem.NewStorageWithOptions(osfs.New(dir), shared, filesystem.Options{KeepDescriptors: true})
 	if err := o.private.Init(); err != nil {
 		return nil, fmt.Errorf("private Git repository: %w", err)
@@ -77,7 +72,8 @@ func openObjects(dir string, w *workspace) (*objects, error) {
 	if w == nil {
 		return o, nil
 	}
-	o.partial, o.packs.dirs = w.partial, w.objectDirs
+	o.partial = w.partial
+	o.git = &catFile{gitDir: dir, objectDir: filepath.Join(w.commonDir, "objects"), environ: w.environ}
 	for _, d := range w.objectDirs {
 		git := dotgit.New(osfs.New(filepath.Dir(d)))
 		layer := filesystem.NewObjectStorageWithOptions(git, shared, filesystem.Options{KeepDescriptors: true})
@@ -89,61 +85,14 @@ func openObjects(dir string, w *workspace) (*objects, error) {
 func (o *objects) close() error {
 	o.diskMu.Lock()
 	defer o.diskMu.Unlock()
-	err := errors.Join(o.private.Close(), o.packs.close())
+	if o.git != nil {
+		o.git.close()
+	}
+	err := o.private.Close()
 	for _, l := range o.clone {
 		err = errors.Join(err, l.Close())
 	}
 	return err
-}
-
-// receive stores all objects of a packfile, or none: a commit without its files would be taken for one that is there.
-func (o *objects) receive(pack io.Reader) error {
-	var start bytes.Buffer
-	_, err := io.CopyN(&start, pack, memoryPackLimit)
-	switch {
-	case errors.Is(err, io.EOF):
-		if start.Len() == 0 {
-			return errors.New("the remote sent no objects")
-		}
-		unpacked, err := unpack(start.Bytes(), o.base)
-		if err == nil {
-			o.mu.Lock()
-			defer o.mu.Unlock()
-			o.received.add(unpacked)
-			return nil
-		} else if errors.Is(err, errCutPack) {
-			return err
-		}
-		staged := &staging{objects: o, received: map[plumbing.Hash]plumbing.EncodedObject{}}
-		parser, err := packfile.NewParserWithStorage(packfile.NewScanner(bytes.NewReader(start.Bytes())), staged)
-		if err == nil {
-			_, err = parser.Parse()
-		}
-		if err != nil {
-			return fmt.Errorf("%w: %w", errCutPack, err)
-		}
-		staged.keep()
-		return nil
-	case err != nil:
-		return fmt.Errorf("%w: %w", errCutPack, err)
-	}
-	o.diskMu.Lock()
-	defer o.diskMu.Unlock()
-	o.packed = true
-	if err := packfile.WritePackfileToObjectStorage(o.private, io.MultiReader(&start, pack)); err != nil {
-		return fmt.Errorf("%w: %w", errCutPack, err)
-	}
-	return nil
-}
-
-// base reads an object that others in a pack are differences to.
-func (o *objects) base(id plumbing.Hash) (plumbing.ObjectType, []byte, error) {
-	obj, err := o.EncodedObject(plumbing.AnyObject, id)
-	if err != nil {
-		return 0, nil, err
-	}
-	data, err := o.content(obj.Type(), id)
-	return obj.Type(), data, err
 }
 
 // create stores an object made by this run.
@@ -174,37 +123,34 @@ func (o *objects) blob(id plumbing.Hash) ([]byte, error) {
 	return data, nil
 }
 
-// content reads an object's content into memory that the caller may change.
+// content returns a copy of an object's content.
 func (o *objects) content(t plumbing.ObjectType, id plumbing.Hash) ([]byte, error) {
-	o.mu.RLock()
-	_, made := o.memory[id]
-	_, isTree := o.trees[id]
-	at, received := o.received.index[id]
-	if received && at.kind == t {
-		data := slices.Clone(o.received.content(at))
-		o.mu.RUnlock()
-		return data, nil
-	}
-	o.mu.RUnlock()
-	if !made && !isTree && !received {
-		if data, found := o.packs.content(t, id); found {
-			return data, nil
-		}
-	}
 	obj, err := o.EncodedObject(t, id)
 	if err != nil {
 		return nil, err
 	}
+	if _, inMemory := obj.(*plumbing.MemoryObject); inMemory {
+		return readObject(obj)
+	}
+	o.diskMu.Lock() // go-git reads large objects lazily, from a pack that may be gone by now
+	defer o.diskMu.Unlock()
+	data, err := readObject(obj)
+	if err != nil {
+		if obj, err = o.readWithGit(id, err); err == nil {
+			return readObject(obj)
+		}
+	}
+	return data, err
+}
+
+func readObject(obj plumbing.EncodedObject) ([]byte, error) {
 	r, err := obj.Reader()
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = r.Close() }()
 	data := make([]byte, obj.Size())
-	if _, err := io.ReadFull(r, data); err != nil {
-		return nil, err
-	}
-	return data, nil
+	_, err = io.ReadFull(r, data)
+	return data, errors.Join(err, r.Close())
 }
 
 // commit reads a commit; plumbing.ErrObjectNotFound when the store does not have it.
@@ -213,13 +159,20 @@ func (o *objects) commit(id plumbing.Hash) (*object.Commit, error) { return obje
 func (o *objects) cachedTree(id plumbing.Hash) *tree {
 	o.mu.RLock()
 	defer o.mu.RUnlock()
-	return o.trees[id]
+	if t := o.built[id]; t != nil {
+		return t
+	}
+	return o.parsed[id].Value()
 }
 
 func (o *objects) cacheTree(t *tree) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.trees[t.id] = t
+	if t.made {
+		o.built[t.id] = t
+	} else {
+		o.parsed[t.id] = weak.Make(t)
+	}
 }
 
 func (o *objects) mark(set map[plumbing.Hash]bool, id plumbing.Hash, value bool) {
@@ -242,12 +195,9 @@ func (o *objects) marked(set map[plumbing.Hash]bool, id plumbing.Hash) bool {
 func (o *objects) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbing.EncodedObject, error) {
 	o.mu.RLock()
 	obj, ok := o.memory[id]
-	made := o.trees[id]
-	if !ok {
-		obj, ok = o.received.object(id)
-	}
+	made := o.built[id]
 	o.mu.RUnlock()
-	if !ok && made != nil && made.made {
+	if !ok && made != nil {
 		return treeObject(made), nil
 	}
 	if !ok {
@@ -280,10 +230,20 @@ func (o *objects) onDisk(id plumbing.Hash) (plumbing.EncodedObject, error) {
 			return obj, nil
 		}
 		if !errors.Is(err, plumbing.ErrObjectNotFound) {
-			return nil, err
+			return o.readWithGit(id, err)
 		}
 	}
-	return nil, plumbing.ErrObjectNotFound
+	return o.readWithGit(id, plumbing.ErrObjectNotFound)
+}
+
+// readWithGit asks Git for an object that go-git could not read. If Git cannot answer, go-git's error stands.
+func (o *objects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
+	if o.git != nil {
+		if obj, err := o.git.read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
+			return obj, err
+		}
+	}
+	return nil, goGitErr
 }
 
 func (o *objects) diskLayers() []*filesystem.ObjectStorage {

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -76,8 +77,14 @@ func TestForeignCloneRunsNothing(t *testing.T) {
 	if got := s.RemoteURL(); got != "https://127.0.0.1:1/a.git" {
 		t.Errorf("the remote is %q", got)
 	}
-	if dirty, err := s.Dirty(t.Context()); err != nil || !dirty {
-		t.Errorf("dirty = %v, %v, want true", dirty, err)
+	if _, known := s.Modified(t.Context(), []string{"."}); known {
+		t.Error("git status ran in an untrusted clone")
+	}
+	if _, err := s.Resolve(t.Context(), "HEAD^{/one}"); err != nil {
+		t.Error(err)
+	}
+	if id, err := s.Resolve(t.Context(), strings.Repeat("1", 40)+"~1"); err == nil {
+		t.Errorf("a missing commit resolves to %s", id)
 	}
 	work, err := s.WorktreeFiles(t.Context())
 	if err != nil {

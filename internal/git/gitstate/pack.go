@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/filemode"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 )
 
@@ -69,7 +70,7 @@ func (c *collector) history(id plumbing.Hash) error {
 func (c *collector) before(parents []plumbing.Hash) *tree {
 	for _, id := range parents {
 		if commit, err := c.objects.commit(id); err == nil {
-			if t := c.objects.cachedTree(commit.TreeHash); t != nil {
+			if t, err := c.objects.tree(commit.TreeHash); err == nil {
 				return t
 			}
 		}
@@ -91,6 +92,7 @@ func (c *collector) add(before, t *tree) {
 		switch {
 		case now.dir != nil:
 			c.add(old.dir, now.dir)
+		case now.mode == filemode.Submodule: // its commit belongs to another repository
 		case now.name != "" && !c.known[now.id]:
 			c.known[now.id] = true
 			c.send = append(c.send, now.id)

@@ -89,8 +89,8 @@ func (s *Store) publish(ctx context.Context, updates, company []RefUpdate, other
 	if errors.Is(err, errMoved) {
 		refusal.Kind, refusal.Fix = Moved, pushRemedies[Moved]
 	}
-	if refusal.Kind == Auth || refusal.Kind == NotFound || refusal.Kind == Locked {
-		return "", refusal // nothing was sent
+	if refusal.Kind == Auth || refusal.Kind == NotFound || refusal.Kind == Locked || refusal.Kind == Limited {
+		return "", refusal // nothing was accepted
 	}
 	revision, moved, checkErr := s.landed(ctx, updates, errors.Is(err, errNoReport))
 	moved = moved || checkErr == nil && s.remote.elsewhere(company)

@@ -25,20 +25,20 @@ type remote struct {
 	auth     *authenticator
 	redactor *redactor
 	timeout  time.Duration
-	web      *web           // nil for remotes that are no http URLs
-	rand     func() float64 // for jitter
+	web      *web          // nil for remotes that are no http URLs
+	maxWait  time.Duration // the longest Retry-After that a read honours
 
 	mu            sync.Mutex
 	defaultBranch string // as the last session told
 	refs          map[string]plumbing.Hash
 }
 
-func newRemote(rawURL string, c Credentials, w *workspace, timeout time.Duration, rand func() float64) (*remote, error) {
+func newRemote(rawURL string, c Credentials, w *workspace, timeout, maxWait time.Duration) (*remote, error) {
 	a, err := parseAddress(rawURL)
 	if err != nil {
 		return nil, err
 	}
-	r := &remote{url: rawURL, shown: a.shown, redactor: &redactor{}, timeout: timeout, rand: rand}
+	r := &remote{url: rawURL, shown: a.shown, redactor: &redactor{}, timeout: timeout, maxWait: maxWait}
 	for _, s := range a.secrets {
 		r.redactor.add(s.user, s.text)
 	}

@@ -1,34 +1,26 @@
 package gitstate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
-	"github.com/go-git/go-billy/v5/osfs"
-	"github.com/go-git/go-git/v5"
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/storer"
-	"github.com/go-git/go-git/v5/storage/filesystem"
-	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
-	"github.com/go-git/go-git/v5/storage/memory"
 )
 
-// Resolve finds the full id of the commit that a Git revision expression names in the clone: HEAD, a branch, a tag, an
-// abbreviated id, and any of these with ~ and ^. The full id of a commit that is not in the clone is looked up on the
-// remote.
+// Resolve returns the full ID of the commit that "git rev-parse" finds for a revision in the clone. A full ID that the
+// clone lacks is fetched from the remote.
 func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 	if plumbing.IsHash(revision) {
 		id := plumbing.NewHash(revision)
-		if _, err := s.objects.commit(id); err == nil {
-			return id.String(), nil
-		}
-		if s.workspace != nil {
-			if peeled, err := s.workspace.resolve(s.objects, revision); err == nil { // an annotated tag
-				return peeled.String(), nil
-			}
+		if commit, err := s.objects.peel(id); err == nil {
+			return commit.String(), nil
 		}
 		if err := s.fetchCommit(ctx, id); err != nil {
 			return "", err
@@ -38,7 +30,7 @@ func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 	if s.workspace == nil {
 		return "", fmt.Errorf("revision %q is not a full commit id, and there is no clone to look it up in", revision)
 	}
-	id, err := s.workspace.resolve(s.objects, revision)
+	id, err := s.workspace.resolve(ctx, s.objects, revision)
 	switch {
 	case errors.Is(err, errAmbiguous):
 		return "", fmt.Errorf("revision %q: %w; use more digits", revision, err)
@@ -84,37 +76,82 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 }
 
 var (
-	errAmbiguous = errors.New("several commits begin with these digits")
-	abbreviation = regexp.MustCompile(`^[0-9a-fA-F]{4,39}$`)
+	errAmbiguous   = errors.New("several commits begin with these digits")
+	abbreviation   = regexp.MustCompile(`^[0-9a-fA-F]{4,39}$`)
+	simpleRevision = regexp.MustCompile(`^([^~^]+)((?:[~^][0-9]*)*)$`)
+	parentStep     = regexp.MustCompile(`[~^][0-9]*`)
 )
 
-// resolve finds the commit that a revision expression names, peeling tags. It reads the clone's refs and all layers of
-// objects. As in Git, and not as in go-git, refs go before abbreviated ids.
-func (w *workspace) resolve(o *objects, revision string) (plumbing.Hash, error) {
-	if strings.HasPrefix(revision, "-") || strings.Contains(revision, ":") { // go-git would ignore what follows a colon
+// resolve returns the commit that a revision names for "git rev-parse", peeling tags.
+func (w *workspace) resolve(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
+	if strings.HasPrefix(revision, "-") {
 		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
 	}
-	dir := dotgit.NewRepositoryFilesystem(osfs.New(w.gitDir), osfs.New(w.commonDir))
-	storage := &readOnlyStorage{objects: o, ReferenceStorer: filesystem.NewStorage(dir, nil)}
-	repository, err := git.Open(storage, nil)
+	out, err := w.git(ctx, nil, "rev-parse", "--verify", "--quiet", revision)
+	if id := strings.TrimSpace(string(out)); err == nil && plumbing.IsHash(id) {
+		return o.peel(plumbing.NewHash(id))
+	}
+	return w.resolveWithoutGit(o, revision) // Git may be missing, and does not see the history that we fetched
+}
+
+// resolveWithoutGit accepts a ref or commit ID followed by ~N and ^N, and refuses all other syntax. go-git's own
+// resolver is not used because it ignores suffixes that it does not implement, such as @{upstream}.
+func (w *workspace) resolveWithoutGit(o *objects, revision string) (plumbing.Hash, error) {
+	parts := simpleRevision.FindStringSubmatch(revision)
+	if parts == nil || checkBranch(parts[1]) != nil {
+		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
+	}
+	id, err := w.resolveName(o, parts[1])
 	if err != nil {
 		return plumbing.ZeroHash, err
 	}
-	for _, rule := range plumbing.RefRevParseRules {
-		ref, err := storer.ResolveReference(storage, plumbing.ReferenceName(fmt.Sprintf(rule, revision)))
-		if err == nil {
-			revision = ref.Hash().String()
-			break
+	for _, step := range parentStep.FindAllString(parts[2], -1) {
+		n, err := strconv.Atoi(cmp.Or(step[1:], "1"))
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		generations, parent := n, 1
+		if step[0] == '^' {
+			generations, parent = min(n, 1), n
+		}
+		for range generations {
+			c, err := o.commit(id)
+			if err != nil || parent > len(c.ParentHashes) {
+				return plumbing.ZeroHash, cmp.Or(err, plumbing.ErrObjectNotFound)
+			}
+			id = c.ParentHashes[parent-1]
 		}
 	}
-	if abbreviation.MatchString(revision) {
-		return o.expand(revision)
+	return o.peel(id)
+}
+
+// resolveName follows Git's precedence: full ID, ref, abbreviated ID.
+func (w *workspace) resolveName(o *objects, name string) (plumbing.Hash, error) {
+	if plumbing.IsHash(name) {
+		return o.peel(plumbing.NewHash(name))
 	}
-	id, err := repository.ResolveRevision(plumbing.Revision(revision))
-	if err != nil {
-		return plumbing.ZeroHash, err
+	if name == "@" {
+		name = "HEAD"
 	}
-	return *id, nil
+	for _, rule := range plumbing.RefRevParseRules {
+		ref, err := storer.ResolveReference(w.refs(), plumbing.ReferenceName(fmt.Sprintf(rule, name)))
+		if err == nil && !ref.Hash().IsZero() {
+			return o.peel(ref.Hash())
+		}
+	}
+	if abbreviation.MatchString(name) {
+		return o.expand(name)
+	}
+	return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
+}
+
+// peel follows annotated tags, and fails unless they end at a commit.
+func (o *objects) peel(id plumbing.Hash) (plumbing.Hash, error) {
+	if tag, err := object.GetTag(o, id); err == nil {
+		return o.peel(tag.Target)
+	}
+	_, err := o.commit(id)
+	return id, err
 }
 
 // expand finds the one commit whose id begins with some digits.
@@ -170,15 +207,4 @@ func (o *objects) expandIn(from plumbing.Hash, digits string) (plumbing.Hash, er
 		return plumbing.ZeroHash, plumbing.ErrObjectNotFound
 	}
 	return found, nil
-}
-
-// readOnlyStorage gives go-git's revision parser the clone's refs and our objects. It has an empty configuration, so
-// that extensions which go-git does not know do not stop it from reading refs.
-type readOnlyStorage struct {
-	*objects
-	storer.ReferenceStorer
-	memory.ConfigStorage
-	memory.IndexStorage
-	memory.ShallowStorage
-	memory.ModuleStorage
 }

@@ -226,7 +226,7 @@ func (s *Store) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 			return request{wants: []plumbing.Hash{id}, depth: 1}
 		}
 		return request{wants: a.tips()}
-	}, s.objects.receive)
+	}, s.objects.receiveToDisk)
 	if err == nil {
 		if _, err = s.objects.commit(id); err == nil {
 			s.objects.mark(s.objects.whole, id, true)

@@ -174,7 +174,7 @@ func (o *objects) loadTree(id plumbing.Hash, depth int) (*tree, error) {
 		return nil, fmt.Errorf("tree %s: %w", id, err)
 	}
 	t := &tree{id: id, plain: true}
-	var entries []entry
+	entries := make([]entry, 0, bytes.Count(raw, []byte{0})) // at least one NUL per entry
 	for len(raw) > 0 {
 		var e entry
 		if e, raw, err = decodeEntry(raw); err == nil {

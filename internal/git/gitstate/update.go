@@ -2,12 +2,9 @@ package gitstate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 )
 
 // A Change is one commit to make: its message and its edits to what comes before it.
@@ -221,109 +218,17 @@ func (u *update) finish(err error) {
 func (s *Store) publishTogether(ref string, updates []*update) {
 	ctx, cancel := joinContexts(updates)
 	defer cancel()
-	end := time.Now().Add(s.retry.Window)
-	var failed failures
-	for attempt := 1; ; attempt++ {
-		var err error
-		begun := time.Now()
-		updates, err = s.tryTogether(ctx, ref, updates, attempt)
-		if len(updates) == 0 {
-			return
+	attempt := 0
+	err := s.retry.publish(ctx, func() (err error) {
+		attempt++
+		if updates, err = s.tryTogether(ctx, ref, updates, attempt); len(updates) == 0 {
+			return nil
 		}
-		if kindOf(err) == Timeout && failed.silences < maxSilences { // one unanswered request is not the whole window
-			failed.silences++
-			end = end.Add(time.Since(begun))
-		}
-		if ctx.Err() == nil && time.Now().Add(afterOf(err)).Before(end) && s.again(ctx, err, &failed) {
-			continue
-		}
-		for _, u := range updates {
-			u.finish(err)
-		}
-		return
+		return err
+	})
+	for _, u := range updates {
+		u.finish(err)
 	}
-}
-
-// maxSilences is how many attempts that nobody answers extend the window by the time that they took.
-const maxSilences = 2
-
-// failures count the attempts that came to nothing.
-type failures struct {
-	races   int // somebody else was faster
-	outages int
-	// silences are the attempts that nobody answered, as far as they extend the window.
-	silences int
-	// lockedSince is when a lock file was found in the way that has been there ever since.
-	lockedSince time.Time
-}
-
-// again says whether to try again after err, and waits for the right time. A lost race is no sign that anything is wrong:
-// who backs off from it for long only loses against those who come later, so these delays stay short.
-func (s *Store) again(ctx context.Context, err error, failed *failures) bool {
-	var push *PushError
-	locked := errors.As(err, &push) && push.locked
-	switch {
-	case !locked:
-		failed.lockedSince = time.Time{}
-	case failed.lockedSince.IsZero():
-		failed.lockedSince = time.Now()
-	case time.Since(failed.lockedSince) >= staleAfter:
-		return false
-	}
-	switch kind := kindOf(err); {
-	case kind == Moved:
-		failed.races++
-		return failed.races < s.retry.Races && s.backOff(ctx, failed.races, maxRaceDelay)
-	case kind.transient():
-		failed.outages++
-		if after := afterOf(err); after > 0 && pause.For(ctx, after) != nil {
-			return false
-		}
-		return failed.outages < s.retry.Attempts && s.backOff(ctx, failed.outages, maxDelay)
-	}
-	return false
-}
-
-// kindOf is the kind of a failure of the remote, "" for any other error.
-func kindOf(err error) Kind {
-	var push *PushError
-	var fetch *FetchError
-	switch {
-	case errors.As(err, &push):
-		return push.Kind
-	case errors.As(err, &fetch):
-		return fetch.Kind
-	}
-	return ""
-}
-
-// afterOf is how long the server asks to wait, 0 when it does not.
-func afterOf(err error) time.Duration {
-	var push *PushError
-	var fetch *FetchError
-	switch {
-	case errors.As(err, &push):
-		return push.after
-	case errors.As(err, &fetch):
-		return fetch.after
-	}
-	return 0
-}
-
-// These bound the mean delay between attempts.
-const (
-	maxDelay     = 2 * time.Second
-	maxRaceDelay = 300 * time.Millisecond
-)
-
-// backOff waits before the next attempt: between half and one and a half times a delay that doubles each time up to a
-// limit. It is false when the context ended meanwhile.
-func (s *Store) backOff(ctx context.Context, attempt int, limit time.Duration) bool {
-	delay := s.retry.Delay
-	for i := 1; i < attempt && delay < limit; i++ {
-		delay *= 2
-	}
-	return sleep(ctx, min(delay, limit), s.rand())
 }
 
 // joinContexts returns a context that ends when all the updates' contexts have ended.

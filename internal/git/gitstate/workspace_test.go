@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -79,9 +78,6 @@ func TestCloneIsNeverWritten(t *testing.T) {
 	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
-	}
-	if dirty, err := s.Dirty(ctx); err != nil || !dirty {
-		t.Errorf("Dirty = %v, %v; want true", dirty, err)
 	}
 	if diff := cmp.Diff(before, fingerprint(t, clone)); diff != "" {
 		t.Errorf("the clone changed (-before +after):\n%s", diff)
@@ -280,49 +276,6 @@ func TestWorktreeFiles(t *testing.T) {
 	clone, want := messyClone(t)
 	s := open(t, gitstate.Options{Workspace: clone})
 	checkWorktree(t, s, want)
-	if dirty, err := s.Dirty(t.Context()); err != nil || !dirty {
-		t.Errorf("Dirty = %v, %v; want true", dirty, err)
-	}
-}
-
-func TestDirty(t *testing.T) {
-	t.Parallel()
-	remote, _ := sourceRemote(t, 1)
-	for name, change := range map[string]func(clone string){
-		"": func(string) {},
-		"ignored": func(clone string) {
-			gittest.Write(t, filepath.Join(clone, ".git/info/exclude"), "x\n")
-			gittest.Write(t, filepath.Join(clone, "x"), "")
-		},
-		"untracked": func(clone string) { gittest.Write(t, filepath.Join(clone, "x"), "") },
-		"changed":   func(clone string) { gittest.Write(t, filepath.Join(clone, "n"), "9\n") },
-		"mode":      func(clone string) { _ = os.Chmod(filepath.Join(clone, "n"), 0o755) },
-		"deleted":   func(clone string) { _ = os.Remove(filepath.Join(clone, "n")) },
-		"staged": func(clone string) {
-			gittest.Write(t, filepath.Join(clone, "n"), "9\n")
-			gittest.Run(t, clone, "add", "n")
-			gittest.Write(t, filepath.Join(clone, "n"), "0\n")
-		},
-	} {
-		clone := filepath.Join(t.TempDir(), "clone")
-		gittest.Run(t, ".", "clone", "--quiet", remote, clone)
-		change(clone)
-		s := open(t, gitstate.Options{Workspace: clone})
-		want := name != "" && name != "ignored"
-		if got, err := s.Dirty(t.Context()); err != nil || got != want {
-			t.Errorf("%q: Dirty = %v, %v; want %v", name, got, err, want)
-		}
-		if got, err := gitstate.DirtyWithoutGit(t.Context(), s); err != nil || got != want {
-			t.Errorf("%q: Dirty without Git = %v, %v; want %v", name, got, err, want)
-		}
-		var modified []string
-		if name == "changed" || name == "mode" || name == "deleted" {
-			modified = []string{"n"}
-		}
-		if got, known := s.Modified(t.Context(), []string{"."}); !known || !slices.Equal(got, modified) {
-			t.Errorf("%q: Modified = %v, %v; want %v", name, got, known, modified)
-		}
-	}
 }
 
 func TestWorktreeListWithoutGit(t *testing.T) {

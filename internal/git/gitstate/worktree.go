@@ -149,23 +149,6 @@ func (w *workspace) listFiles(ctx context.Context) ([]string, error) {
 	return slices.Compact(paths), nil
 }
 
-// Dirty says whether the working directory differs from HEAD, in the index or in files, untracked ones included.
-func (s *Store) Dirty(ctx context.Context) (bool, error) {
-	if s.workspace == nil {
-		return false, errNoWorkspace
-	}
-	if s.workspace.foreign { // git status runs the filters of the clone's configuration
-		return s.dirtyWithoutGit(ctx)
-	}
-	out, err := s.workspace.git(ctx, nil, "status", "--porcelain", "-z", "--untracked-files=normal")
-	if errors.Is(err, exec.ErrNotFound) {
-		return s.dirtyWithoutGit(ctx)
-	} else if err != nil {
-		return false, fmt.Errorf("compare the working directory with HEAD: %w", err)
-	}
-	return len(out) > 0, nil
-}
-
 // Modified returns the files at and below the named directories that Git takes for others in the working directory than in HEAD, sorted.
 // Git compares what the index knows of each, and reads few of them. known is false where it cannot be asked.
 //

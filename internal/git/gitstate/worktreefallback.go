@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/go-git/go-billy/v5/osfs"
-	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
 	"github.com/go-git/go-git/v5/plumbing/format/index"
 )
@@ -91,63 +90,4 @@ func (w *workspace) index() (*index.Index, error) {
 		return nil, fmt.Errorf("the clone's index cannot be read without Git; install it: %w", err)
 	}
 	return idx, nil
-}
-
-// dirtyWithoutGit compares the content and the mode of every file with HEAD's, and the index too.
-func (s *Store) dirtyWithoutGit(ctx context.Context) (bool, error) {
-	revision, err := s.Resolve(ctx, "HEAD")
-	if err != nil {
-		return false, err
-	}
-	head, err := s.SourceSnapshot(ctx, revision)
-	if err != nil {
-		return false, err
-	}
-	idx, err := s.workspace.index()
-	if err != nil {
-		return false, err
-	}
-	committed := head.Files("")
-	if len(committed) != len(idx.Entries) {
-		return true, nil
-	}
-	for _, e := range idx.Entries {
-		if id, ok := head.Blob(e.Name); !ok || id != e.Hash.String() {
-			return true, nil
-		}
-	}
-	work, err := s.WorktreeFiles(ctx)
-	if err != nil {
-		return false, err
-	}
-	defer func() { _ = work.Close() }()
-	present := work.Files("")
-	if len(present) != len(committed) {
-		return true, nil
-	}
-	for i, f := range present {
-		if f.Path != committed[i].Path || f.Mode != committed[i].Mode {
-			return true, nil
-		}
-		data, err := contentOf(work, f)
-		if err != nil {
-			return false, err
-		}
-		if data != nil && plumbing.ComputeHash(plumbing.BlobObject, data).String() != committed[i].Blob {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// contentOf reads what Git would store for a file; nil for submodules.
-func contentOf(w *Worktree, f File) ([]byte, error) {
-	switch {
-	case f.Mode&fs.ModeSymlink != 0:
-		target, err := w.dir.Readlink(f.Path)
-		return []byte(target), err
-	case f.Mode.IsRegular():
-		return w.ReadFile(f.Path)
-	}
-	return nil, nil
 }

@@ -1,0 +1,85 @@
+package gitstate
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/format/packfile"
+)
+
+// errCutPack is a download that ended before its time: half a pack looks like any other until its end does not come.
+var errCutPack = errors.New("the connection ended before all objects had come")
+
+// memoryPackLimit is the size in bytes of the largest pack that is unpacked into memory.
+const memoryPackLimit = 16 << 20
+
+// receive stores all objects of a pack or none, because a commit without its files would look complete.
+func (o *objects) receive(pack io.Reader) error {
+	var start bytes.Buffer
+	switch _, err := io.CopyN(&start, pack, memoryPackLimit); {
+	case err == nil:
+		return o.receiveToDisk(io.MultiReader(&start, pack))
+	case !errors.Is(err, io.EOF):
+		return fmt.Errorf("%w: %w", errCutPack, err)
+	}
+	staged := &staging{objects: o, received: map[plumbing.Hash]plumbing.EncodedObject{}}
+	parser, err := packfile.NewParserWithStorage(packfile.NewScanner(bytes.NewReader(start.Bytes())), staged)
+	if err == nil {
+		_, err = parser.Parse()
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errCutPack, err)
+	}
+	staged.keep()
+	return nil
+}
+
+// receiveToDisk keeps a pack compressed in the private repository. Use it for history: a few megabytes of deltas can
+// expand to gigabytes.
+func (o *objects) receiveToDisk(pack io.Reader) error {
+	o.diskMu.Lock()
+	defer o.diskMu.Unlock()
+	o.packed = true
+	if err := packfile.WritePackfileToObjectStorage(o.private, pack); err != nil {
+		return fmt.Errorf("%w: %w", errCutPack, err)
+	}
+	return nil
+}
+
+// A staging holds the objects of a pack while it is being read. It shows those of the store below them, which deltas may
+// build on.
+type staging struct {
+	*objects
+	received map[plumbing.Hash]plumbing.EncodedObject
+}
+
+// SetEncodedObject takes an object in; the pack parser calls it.
+func (s *staging) SetEncodedObject(obj plumbing.EncodedObject) (plumbing.Hash, error) {
+	id := obj.Hash()
+	s.received[id] = obj
+	return id, nil
+}
+
+// EncodedObject looks an object up among the received ones, then in the store.
+func (s *staging) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbing.EncodedObject, error) {
+	obj, ok := s.received[id]
+	if !ok {
+		return s.objects.EncodedObject(t, id)
+	}
+	if t != plumbing.AnyObject && obj.Type() != t {
+		return nil, plumbing.ErrObjectNotFound
+	}
+	return obj, nil
+}
+
+// keep moves the received objects to the store.
+func (s *staging) keep() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, obj := range s.received {
+		s.memory[id] = obj
+	}
+}
