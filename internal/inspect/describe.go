@@ -28,6 +28,8 @@ type Description struct {
 	Desired, Receipt *document.Node
 	// Events are the last changes of its desired document.
 	Events []Event
+	// EventsTruncated reports that older commits were not searched.
+	EventsTruncated bool
 }
 
 // lastEvents is how many changes a description tells.
@@ -84,7 +86,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 			_, d.Held = held(name)
 		}
 	}
-	d.Events, err = r.History(ctx, t, name, lastEvents)
+	d.Events, d.EventsTruncated, err = r.searchHistory(ctx, t, name, lastEvents, recentCommits)
 	return d, err
 }
 
@@ -131,6 +133,10 @@ func (d Description) Text(now time.Time) string {
 			b.WriteString("  " + text)
 		}
 	}
+	if d.EventsTruncated {
+		fmt.Fprintf(&b, "\nSearched the last %d commits. For older changes: gitopsctr history %s --environment %s\n",
+			recentCommits, d.Unit, d.Environment)
+	}
 	for _, part := range []struct {
 		title string
 		n     *document.Node
@@ -176,6 +182,7 @@ func (d Description) Node() *document.Node {
 		document.NewField("readsFrom", document.NewStrings(d.Producers)),
 		document.NewField("readBy", document.NewStrings(d.Consumers)),
 		document.NewField("changes", document.NewList(changes...)),
+		document.NewField("changesTruncated", document.NewBool(d.EventsTruncated)),
 		document.NewField("desired", orNone(d.Desired)),
 		document.NewField("receipt", orNone(d.Receipt)))
 }

@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -31,22 +32,33 @@ var sourceRevision = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 // History lists the commits of the desired ref of an environment, newest first; with a Unit only those that changed its document. limit
 // bounds how many there are.
 func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]Event, error) {
+	events, _, err := r.searchHistory(ctx, t, unit, limit, math.MaxInt)
+	return events, err
+}
+
+// recentCommits limits the search of commands that show history only in passing, so that their cost does not grow with
+// the age of the environment.
+const recentCommits = 500
+
+// searchHistory is History within the newest depth commits. truncated reports that older commits may hold more events.
+func (r *Reader) searchHistory(
+	ctx context.Context, t environment.Target, unit string, limit, depth int,
+) (events []Event, truncated bool, err error) {
 	s, err := r.Environments.Open(ctx, t)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	heads, err := r.Environments.Heads(ctx, s.Refs.Desired)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	head := heads[s.Refs.Desired]
 	if err := r.Environments.NotFetched(s.Refs.Desired, head); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	if head == nil {
-		return nil, s.NoDesired()
+		return nil, false, s.NoDesired()
 	}
-	var events []Event
 	var child *gitstate.Snapshot
 	tell := func(before *gitstate.Snapshot) bool {
 		e := r.event(child, before)
@@ -61,24 +73,26 @@ func (r *Reader) History(ctx context.Context, t environment.Target, unit string,
 		}
 		more := child == nil || tell(at)
 		child = at
-		return more, nil
+		depth--
+		truncated = more && depth < 0 && len(at.Parents()) > 0
+		return more && !truncated, nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
+		return nil, false, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
 	}
 	if len(events) < limit && len(child.Parents()) == 0 {
 		tell(gitstate.EmptySnapshot())
 	}
-	if unit != "" && len(events) == 0 {
-		return nil, r.neverResolved(s, head, unit)
+	if unit != "" && len(events) == 0 && !truncated {
+		return nil, false, r.neverResolved(s, head, unit)
 	}
-	return events, nil
+	return events, truncated, nil
 }
 
 // unknownUnit is the error that there is no such Unit, or no more: then it names the commit that it went with.
 func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name string) error {
 	unknown := view.UnknownUnit(name, view.State.Names())
-	events, err := r.History(ctx, view.Target, name, 1)
+	events, _, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
 	if err != nil || len(events) == 0 {
 		return unknown //nolint:nilerr // what the history lacks is no better an answer
 	}
@@ -107,11 +121,12 @@ func (r *Reader) event(at, before *gitstate.Snapshot) Event {
 		}
 	}
 	for _, d := range at.Since(before) {
-		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok && !slices.Contains(e.Units, name) {
+		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
 			e.Units = append(e.Units, name)
 		}
 	}
 	slices.Sort(e.Units)
+	e.Units = slices.Compact(e.Units)
 	return e
 }
 
