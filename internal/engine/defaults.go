@@ -70,7 +70,7 @@ func (e *Engine) DefaultRevision(ctx context.Context, r ApplyRequest) string {
 			if blob := head.BlobID(file); blob != "" && document.BlobID(now) == blob {
 				continue
 			}
-			if then, err := committed.ReadFile(file); err != nil || string(then) != string(now) {
+			if then, err := committed.ReadFile(file); err != nil || !authored.SameDocument(now, then) {
 				return ""
 			}
 		}

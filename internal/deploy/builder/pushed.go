@@ -1,7 +1,6 @@
 package builder
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -112,7 +111,7 @@ func (a *Intake) uncommitted(ctx context.Context) (files []string, revision stri
 			continue // it lies outside
 		}
 		if known {
-			if then, err := authored.Follow(head).ReadFile(file); err == nil && bytes.Equal(now, then) {
+			if then, err := authored.Follow(head).ReadFile(file); err == nil && authored.SameDocument(now, then) {
 				revision = head.Revision()
 				continue
 			}
@@ -220,7 +219,7 @@ func differsFrom(work fs.FS, head *gitstate.Snapshot, committed *authored.Tree, 
 		return false
 	}
 	then, err := committed.ReadFile(file) // through links
-	return err == nil && (nowErr != nil || !bytes.Equal(now, then))
+	return err == nil && (nowErr != nil || !authored.SameDocument(now, then))
 }
 
 // untracked are documents of the environment that the worktree has and its commit has not.
