@@ -51,6 +51,12 @@ type Materializer interface {
 	Materialize(ctx context.Context, r Rendering) (Payload, error)
 }
 
+// A BuildContextUser sends its checkout to a builder instead of working in it. The checkout then keeps symbolic links that
+// lead out of the repository, which the driver must not follow.
+type BuildContextUser interface {
+	UsesBuildContext()
+}
+
 // A StateLocator identifies where a Unit stores its state, such as a Terraform backend.
 type StateLocator interface {
 	// StateLocation returns a string that is equal for equal locations, derived only from the files in source.path.

@@ -48,12 +48,17 @@ func CheckAllowed(names []string) error {
 		switch {
 		case !variableName.MatchString(name):
 			return fmt.Errorf("%q is no name of an environment variable", name)
-		case matches([]string{"INPUT_*", "GITOPSCTR_*", "GITHUB_ENV", "GITHUB_PATH", "GITHUB_OUTPUT", "GITHUB_STATE",
-			"GITHUB_STEP_SUMMARY", "GITHUB_ARTIFACTS"}, name):
+		case reserved(name):
 			return fmt.Errorf("%s is never given to a driver, which could change later steps of the job with it; copy the value into a variable of another name", name)
 		}
 	}
 	return nil
+}
+
+// reserved reports whether a variable is withheld even from users who ask for it.
+func reserved(name string) bool {
+	return matches([]string{"INPUT_*", "GITOPSCTR_*", "GITHUB_ENV", "GITHUB_PATH", "GITHUB_OUTPUT", "GITHUB_STATE",
+		"GITHUB_STEP_SUMMARY", "GITHUB_ARTIFACTS"}, name)
 }
 
 var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)

@@ -20,8 +20,8 @@ type Unit struct {
 	Spec *document.Node
 	// DesiredRevision is the commit of the desired ref that holds this document.
 	DesiredRevision string
-	// SourceDir is an absolute, private directory with the tree of source.revision: the driver may write into it, but that of
-	// OciImages, whose Units share it. It is "" for a Unit without source.
+	// SourceDir is an absolute, private directory with the tree of source.revision: the driver may write into it.
+	// It is "" for a Unit without source.
 	SourceDir string
 	// Unlike names what SourceDir lacks of a checkout of git, or has otherwise, such as the files of submodules; nil without a source.
 	Unlike func() []string

@@ -54,6 +54,8 @@ type Config struct {
 	Git gitstate.Options
 	// Drivers are the installed drivers.
 	Drivers driver.Registry
+	// Env is the job's environment without the variables that are withheld from drivers.
+	Env []string
 	// Images tells what registries have; nil asks none.
 	Images runner.Images
 	// Sink receives the events.
@@ -164,7 +166,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	}
 	e.effects = runner.New(runner.Config{
 		Repository:   repository,
-		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers,
+		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})

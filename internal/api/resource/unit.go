@@ -82,10 +82,10 @@ func (u *Unit) Source() *Source { return sourceOf(u.Spec.Get("source")) }
 // ResolvedInputs returns the fingerprints of what references were resolved from: the five-key mapping, or a null node.
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
 
-// Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, sorted
-// (chapter B, section 9).
+// Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
+// spec.dependsOn, sorted.
 func (u *Unit) Producers() []string {
-	var names []string
+	names := u.Spec.Get("dependsOn").Strs()
 	inputs := u.ResolvedInputs()
 	if r := inputs.Get("receipts"); !r.IsNull() {
 		for _, f := range r.Fields() {
@@ -114,6 +114,8 @@ type Source struct {
 	InputHash     string
 	// Inputs are the authored globs; nil means the whole path, an empty list no files.
 	Inputs []string
+	// ExtraInputs are globs relative to the repository root.
+	ExtraInputs []string
 }
 
 // Node returns the written form, null for nil.
@@ -128,12 +130,16 @@ func (s *Source) Node() *document.Node {
 	if s.Inputs != nil {
 		inputs = document.NewStrings(s.Inputs)
 	}
-	return document.NewMap(
+	n := document.NewMap(
 		document.NewField("path", document.NewString(s.Path)),
 		document.NewField("revision", document.NewString(s.Revision)),
 		document.NewField("driverVersion", version),
 		document.NewField("inputHash", nullable(s.InputHash)),
 		document.NewField("inputs", inputs))
+	if len(s.ExtraInputs) > 0 {
+		n.Add(document.NewField("extraInputs", document.NewStrings(s.ExtraInputs)))
+	}
+	return n
 }
 
 func sourceOf(n *document.Node) *Source {
@@ -141,7 +147,7 @@ func sourceOf(n *document.Node) *Source {
 		return nil
 	}
 	s := &Source{Path: n.Get("path").Str(), Revision: n.Get("revision").Str(), InputHash: n.Get("inputHash").Str(),
-		Inputs: n.Get("inputs").Strs()}
+		Inputs: n.Get("inputs").Strs(), ExtraInputs: n.Get("extraInputs").Strs()}
 	s.DriverVersion, _ = n.Get("driverVersion").Int64()
 	return s
 }

@@ -35,6 +35,9 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 	if err := checkShape(file, "", unitDocuments[kind].authored, n); err != nil {
 		return nil, err
 	}
+	if err := checkSettings(file, n); err != nil {
+		return nil, err
+	}
 	return &AuthoredUnit{File: file, Kind: kind, Name: n.Path("metadata", "name").Str(), Spec: n.Get("spec")}, nil
 }
 
@@ -58,6 +61,8 @@ type AuthoredSource struct {
 	// Inputs are globs below Path. HasInputs tells an empty list (no files) from none (all files of Path).
 	Inputs    []string
 	HasInputs bool
+	// ExtraInputs are globs relative to the repository root.
+	ExtraInputs []string
 	// Revision is the commit that a StackTemplate pins, "" else.
 	Revision string
 }
@@ -71,6 +76,7 @@ func (u *AuthoredUnit) Source() *AuthoredSource {
 	inputs := n.Get("inputs")
 	return &AuthoredSource{
 		Path: n.Get("path").Str(), Revision: n.Get("revision").Str(), Inputs: inputs.Strs(), HasInputs: !inputs.IsNull(),
+		ExtraInputs: n.Get("extraInputs").Strs(),
 	}
 }
 

@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"regexp"
+	"strconv"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -101,4 +103,20 @@ func unitSpec(doc string, fields ...field) *shape {
 func prepareField() field {
 	return addedField("prepare", list(text(nonEmpty)),
 		"Shell commands that run in source.path before every operation, for example to build a zip file.")
+}
+
+// checkSettings checks the rules of an authored Unit's settings that a JSON Schema cannot express.
+func checkSettings(file string, unit *document.Node) error {
+	spec := unit.Get("spec")
+	for i, pattern := range spec.Path("retry", "errors").Strs() {
+		if _, err := regexp.Compile(pattern); err != nil {
+			return faultAt(file, unit, err.Error(), "use RE2 syntax", "spec", "retry", "errors", strconv.Itoa(i))
+		}
+	}
+	for _, v := range variablesOf(spec.Get("secretEnv")) {
+		if spec.Path("env", v.Name) != nil {
+			return faultAt(file, unit, v.Name+" is also set in spec.env", "remove one of them", "spec", "secretEnv", v.Name)
+		}
+	}
+	return nil
 }

@@ -72,6 +72,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),
 		},
 		Drivers: drivers(s, settings, token, temp, masker, policy),
+		Env:     toolEnvironment(s, settings.DriverEnv),
 		Images: attestation.Images{Policy: policy, Client: registry.New(registry.Options{
 			Env:    toolEnvironment(s, settings.DriverEnv),
 			Logins: registryLogins(s, token),

@@ -17,7 +17,7 @@ import (
 // LinkTargets are the targets of links outside of a Unit's source.
 func LinkTargets(tree *source.Index, src *resource.AuthoredSource) []driver.Part {
 	var parts []driver.Part
-	for _, target := range tree.LinksOut(src.Path, src.Inputs, src.HasInputs) {
+	for _, target := range tree.LinksOut(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...) {
 		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
 	}
 	return parts
@@ -53,7 +53,8 @@ func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, c
 	}
 	parts := s.drivers.Beside(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
 		Tree: tree.FileSystem()})
-	parts = append(parts, LinkTargets(tree, &resource.AuthoredSource{Path: now.Path, Inputs: now.Inputs, HasInputs: now.Inputs != nil})...)
+	parts = append(parts, LinkTargets(tree, &resource.AuthoredSource{Path: now.Path, Inputs: now.Inputs, HasInputs: now.Inputs != nil,
+		ExtraInputs: now.ExtraInputs})...)
 	changed, err := s.ChangedParts(ctx, parts, tree, before.Revision)
 	if err != nil {
 		return nil

@@ -52,7 +52,7 @@ func brought(ctx context.Context, c *desired.Candidate, specification string, sa
 			continue
 		}
 		authored := d.Declaration.Unit.Source()
-		source := resource.Source{Path: authored.Path, Revision: cmp.Or(authored.Revision, specification)}
+		source := resource.Source{Path: authored.Path, Revision: cmp.Or(authored.Revision, specification), ExtraInputs: authored.ExtraInputs}
 		if authored.HasInputs {
 			source.Inputs = append([]string{}, authored.Inputs...)
 		}

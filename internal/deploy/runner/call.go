@@ -30,10 +30,12 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action,
 		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
 	var said account
-	err := w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
-		u.Tool = func(name string) { result.Tool = name }
-		said, err = call(ctx, d, u)
-		return err
+	err := w.withLimits(ctx, t, func(ctx context.Context) error {
+		return w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
+			u.Tool = func(name string) { result.Tool = name }
+			said, err = call(ctx, d, u)
+			return err
+		})
 	})
 	result.Duration = e.Now().Sub(start)
 	result.Changes, result.PlanText, result.Warnings = said.changes, said.text, said.warnings
@@ -70,6 +72,9 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
 	u.Journal = w.journalFor(t)
+	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
+		return err
+	}
 	u.Payload, u.Published = t.Payload, t.Published
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if t.Receipt != nil {
@@ -86,11 +91,11 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		u.DeletionGeneration = t.Unit.Metadata.Deletion.Generation
 	}
 	if src != nil {
-		dir, cleanup, err := w.checkout(ctx, t.Unit.Kind, src)
+		dir, release, err := w.checkout(ctx, d, src)
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}
-		defer func() { _ = cleanup() }() // the run's directory is removed as a whole in the end
+		defer release()
 		u.SourceDir = dir
 		u.Beside = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
 		u.Unlike = func() []string {
@@ -99,6 +104,9 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 				return nil // it was read for the checkout
 			}
 			return index.Unlike()
+		}
+		if err := w.prepare(ctx, u, src); err != nil {
+			return err
 		}
 	}
 	if action == report.Apply || action == report.Destroy {

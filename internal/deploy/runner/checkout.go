@@ -2,28 +2,35 @@ package runner
 
 import (
 	"context"
+	"fmt"
+	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// checkout makes the Unit's private source tree: the whole tree of its revision, or for a Terraform Unit whose files never
-// look above themselves only what is at and below its path.
-func (w *Session) checkout(ctx context.Context, kind string, src *resource.Source) (dir string, cleanup func() error, err error) {
-	if kind == "Terraform" {
-		index, err := w.checkouts.Index(ctx, src.Revision)
-		if err != nil {
-			return "", nil, err
-		}
-		if alone, err := index.SelfContained(src.Path); err != nil || alone {
-			if err != nil {
-				return "", nil, err
-			}
-			return w.checkouts.PrivatePart(ctx, src.Revision, src.Path)
-		}
-	}
-	if kind == "OciImages" { // the builder gets a copy, so that nothing is written there
-		dir, err := w.checkouts.Context(ctx, src.Revision)
-		return dir, func() error { return nil }, err
+// checkout returns a private copy of the whole repository at the Unit's source revision.
+func (w *Session) checkout(ctx context.Context, d driver.Driver, src *resource.Source) (dir string, release func(), err error) {
+	if _, ok := d.(driver.BuildContextUser); ok {
+		return w.checkouts.BuildContext(ctx, src.Revision)
 	}
 	return w.checkouts.Private(ctx, src.Revision, src.Path)
+}
+
+// prepare runs the commands of spec.prepare in the Unit's checkout, under the same rules as a driver's tools.
+func (w *Session) prepare(ctx context.Context, u driver.Unit, src *resource.Source) error {
+	scripts := resource.SettingsOf(u.Spec).Prepare
+	for i, script := range scripts {
+		command := driver.Command{
+			Name: fmt.Sprintf("prepare command %d of %d", i+1, len(scripts)),
+			Path: "sh", Args: []string{"-e", "-c", script}, Install: "spec.prepare needs a POSIX shell in PATH",
+			Dir: filepath.Join(u.SourceDir, filepath.FromSlash(src.Path)), Env: u.Env.Apply(w.executor.Env),
+			Log: u.Log, Mask: w.executor.Masker, ReadOnly: true,
+		}
+		_, _ = fmt.Fprintln(u.Log, "RUN     "+command.Name)
+		if err := command.Run(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -19,8 +19,13 @@ func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document
 		return nil
 	}
 	prior := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
-	if prior == nil || prior.Kind != t.Unit.Kind || !document.Equal(prior.Spec.Get("build"), t.Unit.Spec.Get("build")) {
+	if prior == nil || prior.Kind != t.Unit.Kind {
 		return nil
+	}
+	for _, field := range []string{"build", "env", "secretEnv"} {
+		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
+			return nil
+		}
 	}
 	before := prior.Source()
 	if before == nil {
@@ -52,6 +57,9 @@ func (w *Session) beside(ctx context.Context, u *resource.Unit) (string, error) 
 	}
 	subject := driver.Subject{Environment: w.scope.Environment, Run: w.scope.Environment, Spec: u.Spec, Tree: index.FileSystem()}
 	parts := w.executor.Drivers.Beside(u.Kind, subject)
+	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
+		parts = append(parts, driver.Part{Path: src.Path})
+	}
 	if len(parts) == 0 {
 		return "", nil
 	}
@@ -73,7 +81,7 @@ func (w *Session) inputs(ctx context.Context, src *resource.Source) ([]inputFile
 	if err != nil {
 		return nil, err
 	}
-	selected, err := index.Select(src.Path, src.Inputs, src.Inputs != nil)
+	selected, err := index.Select(src.Path, src.Inputs, src.Inputs != nil, src.ExtraInputs...)
 	if err != nil {
 		return nil, err
 	}

@@ -30,6 +30,8 @@ type Config struct {
 	Temp string
 	// Drivers are the installed drivers.
 	Drivers driver.Registry
+	// Env is the job's environment without the variables that are withheld from drivers.
+	Env []string
 	// Images tells what registries have; nil asks none.
 	Images Images
 	// Masker hides secret values in what drivers say; nil hides nothing.

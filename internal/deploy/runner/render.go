@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -73,6 +74,10 @@ func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ drive
 	defer log.flush()
 	task := driver.Rendering{Environment: r.environment, QualifiedName: asked.Unit, Kind: asked.Kind, Spec: asked.Spec,
 		TempDir: temp, Log: e.Masker.Writer(log), Stranger: r.stranger}
+	if r.stranger == "" {
+		// A job that only publishes need not have the secrets for delivery, so missing ones are left out.
+		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(asked.Spec), e.Env, e.Masker)
+	}
 	if src := asked.Source; src != nil {
 		if r.checkouts == nil {
 			dir, err := e.tempDir("sources-")
@@ -81,11 +86,11 @@ func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ drive
 			}
 			r.checkouts = source.NewCheckouts(dir, r.trees)
 		}
-		dir, remove, err := r.checkouts.Private(ctx, src.Revision, src.Path)
+		dir, release, err := r.checkouts.Private(ctx, src.Revision, src.Path)
 		if err != nil {
 			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)
 		}
-		defer func() { _ = remove() }() // the run's directory is removed as a whole in the end
+		defer release()
 		task.SourceDir = dir
 	}
 	return e.Drivers.Materializer(asked.Kind).Materialize(ctx, task)

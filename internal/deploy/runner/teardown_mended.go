@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -23,8 +24,12 @@ func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitR
 	if t.Mended == nil || ctx.Err() != nil || effectUnknown(failure) {
 		return result, nil, failure
 	}
-	if same, err := w.sameSource(ctx, t.Unit.Source(), t.Mended.Source()); same || err != nil {
-		return result, nil, failure // without the mended source the first failure is what there is to tell
+	newer, err := w.sourceID(ctx, t.Mended.Unit)
+	if err != nil {
+		return result, nil, failure // there is no fallback source
+	}
+	if pinned, err := w.sourceID(ctx, t.Unit.Unit); err == nil && pinned == newer {
+		return result, nil, failure
 	}
 	if why := w.keptElsewhere(ctx, t); why != "" {
 		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
@@ -38,23 +43,22 @@ func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitR
 	return w.destroy(ctx, again)
 }
 
-// sameSource tells whether two sources are the same files, so that another try would end as the first one. Only sources that
-// read nothing beside themselves are compared.
-func (w *Session) sameSource(ctx context.Context, a, b *resource.Source) (bool, error) {
-	x, err := w.checkouts.Index(ctx, b.Revision)
+// sourceID identifies the content of a Unit's source directory and of its external inputs.
+func (w *Session) sourceID(ctx context.Context, u *resource.Unit) (string, error) {
+	src := u.Source()
+	index, err := w.checkouts.Index(ctx, src.Revision)
 	if err != nil {
-		return false, err
+		return "", err
 	}
-	after, err := x.Content(b.Path)
+	if _, exists := index.Real(src.Path); !exists {
+		return "", fs.ErrNotExist
+	}
+	extra, err := index.Select(src.Path, nil, true, src.ExtraInputs...)
 	if err != nil {
-		return false, err
+		return "", err
 	}
-	if y, err := w.checkouts.Index(ctx, a.Revision); err == nil { // the pinned source may be what is missing
-		if before, err := y.Content(a.Path); err == nil && before == after {
-			return x.SelfContained(b.Path)
-		}
-	}
-	return false, nil
+	external, err := w.beside(ctx, u)
+	return fmt.Sprint(index.ID(src.Path), external, extra), err
 }
 
 // keptElsewhere says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
@@ -80,17 +84,21 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 
 // filesAt are the files directly in a source's directory, by name.
 func (w *Session) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
-	snapshot, err := w.executor.store.SourceSnapshot(ctx, src.Revision)
+	index, err := w.checkouts.Index(ctx, src.Revision)
 	if err != nil {
 		return nil, err
 	}
-	dir := path.Clean(src.Path)
+	tree, dir := index.FileSystem(), path.Clean(src.Path)
+	entries, err := tree.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
 	files := map[string][]byte{}
-	for _, f := range snapshot.Files(dir) {
-		if path.Dir(f.Path) != dir {
+	for _, entry := range entries {
+		if !entry.Type().IsRegular() {
 			continue
 		}
-		if files[path.Base(f.Path)], err = snapshot.ReadFile(f.Path); err != nil {
+		if files[entry.Name()], err = tree.ReadFile(path.Join(dir, entry.Name())); err != nil {
 			return nil, err
 		}
 	}

@@ -77,6 +77,9 @@ func New(o Options) *Driver {
 // Kind returns "OciImages".
 func (*Driver) Kind() string { return "OciImages" }
 
+// UsesBuildContext implements driver.BuildContextUser.
+func (*Driver) UsesBuildContext() {}
+
 // Plan says what Reconcile would build and where it would publish it. A registry that cannot be asked counts as one that
 // lacks the image, and the text says so: whoever plans a proposed change often may not read the registry.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {

@@ -1,206 +1,198 @@
 package source
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
-	"path"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// FileTime is the time that everything in a checkout has, as seconds since 1970 (1980-01-02, UTC). With one time for all, what is
-// made of equal sources is equal, whatever commit, runner and cache it comes from. It is not the epoch itself, because
-// zip files begin with 1980, in every time zone: with an older file the zip libraries of several languages fail.
+// FileTime is the Unix modification time of everything in a checkout (1980-01-02, UTC). A fixed time makes builds
+// reproducible. It is not the epoch because zip archives cannot represent dates before 1980, in any time zone.
 const FileTime int64 = 315619200
 
-// Checkout writes the whole tree into a directory, which must exist and be empty: content, execute bits and symbolic
-// links. Modes are 0644 and 0755 whatever the umask, and all times are FileTime. A link that leads out of the tree is left out, and a submodule becomes an empty directory. Nothing is written
-// outside dir.
-func (x *Index) Checkout(ctx context.Context, dir string) error {
-	return x.checkout(ctx, dir, ".", x.root, false)
+// A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
+// does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat.
+//
+// Modes are 0644 and 0755 under any umask, and a submodule becomes an empty directory.
+type checkout struct {
+	dir string
+	// externalLinks keeps symbolic links that lead out of the tree. Otherwise they are omitted.
+	externalLinks bool
+
+	written map[string]writtenFile // by path in the tree
+	// resetAt is the file system's time at the end of the last reset. Its clock is coarse, so a file written in that same
+	// tick may have changed again without a new change time.
+	resetAt time.Time
 }
 
-// CheckoutAll is as Checkout, with the links that lead out of the tree: what git itself checks out. It is for a directory that is packed
-// and sent somewhere else, where such a link means another file. Whoever reads in it must not follow links out of it.
-func (x *Index) CheckoutAll(ctx context.Context, dir string) error {
-	return x.checkout(ctx, dir, ".", x.root, true)
+type writtenFile struct {
+	file File
+	info fs.FileInfo
 }
 
-// CheckoutUnit writes what a Unit works on: the whole tree, because a Unit may reach beside its source (terraform modules
-// in "../modules"), or without whole only what is at and below sourcePath. Unlike Checkout it refuses a link at or below
-// sourcePath that leads out of the tree, with an *InputError.
-func (x *Index) CheckoutUnit(ctx context.Context, dir, sourcePath string, whole bool) error {
-	at, err := x.unitSource(sourcePath)
+// reset makes the directory hold exactly the tree. It never writes outside the directory.
+func (c *checkout) reset(ctx context.Context, x *Index) error {
+	if info, err := os.Lstat(c.dir); err != nil || !info.IsDir() {
+		return errors.Join(fmt.Errorf("%s is not a directory", c.dir), err)
+	}
+	root, err := os.OpenRoot(c.dir)
 	if err != nil {
 		return err
-	}
-	// Behind a link the source is elsewhere, and the path to it would be missing.
-	if whole || at.file.Path != path.Clean(sourcePath) {
-		return x.checkout(ctx, dir, ".", x.root, false)
-	}
-	if !at.dir() {
-		return x.checkout(ctx, dir, path.Dir(at.file.Path), only(at), false)
-	}
-	return x.checkout(ctx, dir, at.file.Path, at, false)
-}
-
-// only returns a directory with a single entry.
-func only(e *entry) *entry {
-	return &entry{file: e.parent.file, children: []member{{path.Base(e.file.Path), e}}}
-}
-
-// unitSource finds sourcePath and checks that no link at or below it leads out of the tree.
-func (x *Index) unitSource(sourcePath string) (*entry, error) {
-	if err := CheckPath(sourcePath); err != nil {
-		return nil, err
-	}
-	at, err := x.lookup(sourcePath)
-	if err == nil && at == nil {
-		err = ErrMissing
-	}
-	if err == nil {
-		err = x.checkLinks(at)
-	}
-	if err != nil {
-		return nil, inputError(sourcePath, err)
-	}
-	return at, nil
-}
-
-func (x *Index) checkLinks(e *entry) error {
-	if _, err := x.follow(e); err != nil {
-		return err
-	}
-	for _, child := range e.children {
-		if err := x.checkLinks(child.entry); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (x *Index) checkout(ctx context.Context, dir, below string, e *entry, all bool) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return fmt.Errorf("check out the source: %w", err)
 	}
 	defer func() { _ = root.Close() }()
-	if below != "." {
-		if err := root.MkdirAll(below, 0o755); err != nil {
-			return fmt.Errorf("check out the source: %w", err)
-		}
+	if c.written == nil {
+		c.written = map[string]writtenFile{}
 	}
-	if err := x.writeBelow(ctx, root, below, e, all); err != nil {
+	if err := c.resetDir(ctx, x, root, ".", x.root); err != nil {
 		return err
 	}
-	for at := below; at != "."; {
-		if err := root.Chmod(at, 0o755); err != nil {
-			return fmt.Errorf("check out the source: %w", err)
-		}
-		at = path.Dir(at)
-		if err := setTimes(root, at); err != nil {
-			return fmt.Errorf("check out the source: %w", err)
-		}
-	}
-	return nil
-}
-
-// setTimes gives FileTime to what is at a path below a directory, which may be a link.
-func setTimes(dir *os.Root, name string) (err error) {
-	at, err := dir.Open(path.Dir(name))
+	info, err := root.Lstat(".")
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, at.Close()) }()
-	return stamp(at, path.Base(name))
-}
-
-// stamp gives FileTime to an entry of an open directory; "." is the directory itself. No link is followed.
-func stamp(dir *os.File, name string) error {
-	if err := platform.SetTimes(dir, name, time.Unix(FileTime, 0)); err != nil {
-		return &os.PathError{Op: "set the times of", Path: name, Err: err}
-	}
+	c.resetAt = platform.ChangeTime(info)
 	return nil
 }
 
-func (x *Index) writeBelow(ctx context.Context, parent *os.Root, name string, e *entry, all bool) error {
+// resetDir resets the existing directory name in parent.
+func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name string, e *entry) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	dir, err := parent.OpenRoot(name)
 	if err != nil {
-		return fmt.Errorf("check out %s: %w", e.file.Path, err)
+		return err
 	}
 	defer func() { _ = dir.Close() }()
-	opened, err := dir.Open(".")
-	if err != nil {
-		return fmt.Errorf("check out %s: %w", e.file.Path, err)
-	}
-	defer func() { _ = opened.Close() }()
-	for _, child := range e.children {
-		name := child.name
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if child.dir() {
-			if err := makeDir(dir, name); err != nil {
-				return fmt.Errorf("check out %s: %w", child.file.Path, err)
-			}
-			if err := x.writeBelow(ctx, dir, name, child.entry, all); err != nil {
-				return err
-			}
-			continue
-		}
-		if err := x.write(dir, opened, name, child.entry, all); err != nil {
-			return fmt.Errorf("check out %s: %w", child.file.Path, err)
-		}
-	}
-	if err := stamp(opened, "."); err != nil { // last: every entry that is made changes it
-		return fmt.Errorf("check out %s: %w", e.file.Path, err)
-	}
-	return nil
-}
-
-// makeDir makes a directory with the same mode under every umask.
-func makeDir(dir *os.Root, name string) error {
-	return errors.Join(dir.Mkdir(name, 0o755), dir.Chmod(name, 0o755))
-}
-
-// write makes one file that is not a directory, in dir, which opened is too; all keeps links that lead out of the tree. The name has no slash and must not exist, so that no link is followed.
-func (x *Index) write(dir *os.Root, opened *os.File, name string, e *entry, all bool) error {
-	switch e.file.Mode {
-	case ModeSubmodule:
-		return errors.Join(makeDir(dir, name), stamp(opened, name))
-	case ModeSymlink:
-		if _, err := x.follow(e); errors.Is(err, ErrLeavesTree) && !all {
-			return nil
-		} else if err != nil && !errors.Is(err, ErrLeavesTree) {
-			return err
-		}
-		text, err := x.linkText(e.file.Path)
-		if err != nil {
-			return err
-		}
-		if err := dir.Symlink(text, name); err != nil {
-			return err
-		}
-		return stamp(opened, name)
-	}
-	data, err := x.tree.ReadFile(e.file.Path)
+	handle, err := dir.Open(".")
 	if err != nil {
 		return err
 	}
+	defer func() { _ = handle.Close() }()
+	if err := removeUntracked(dir, handle, e); err != nil {
+		return err
+	}
+	for _, child := range e.children {
+		switch child.file.Mode {
+		case ModeDir, ModeSubmodule:
+			if err = ensureDir(dir, child.name); err == nil {
+				err = c.resetDir(ctx, x, dir, child.name, child.entry)
+			}
+		case ModeSymlink:
+			err = c.resetLink(x, dir, handle, child)
+		default:
+			err = c.resetFile(x, dir, handle, child)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", child.name, err)
+		}
+	}
+	return setFileTime(handle, ".") // last, because every new entry changes it
+}
+
+func removeUntracked(dir *os.Root, handle *os.File, e *entry) error {
+	names, err := handle.Readdirnames(0)
+	for _, name := range names {
+		if e.child(name) == nil {
+			err = errors.Join(err, dir.RemoveAll(name))
+		}
+	}
+	return err
+}
+
+func ensureDir(parent *os.Root, name string) error {
+	info, err := parent.Lstat(name)
+	if err == nil && info.Mode() == fs.ModeDir|0o755 {
+		return nil
+	}
+	if err != nil || !info.IsDir() {
+		if err := errors.Join(parent.RemoveAll(name), parent.Mkdir(name, 0o755)); err != nil {
+			return err
+		}
+	}
+	return parent.Chmod(name, 0o755)
+}
+
+func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link member) error {
+	_, err := x.follow(link.entry)
+	switch external := errors.Is(err, ErrLeavesTree); {
+	case external && !c.externalLinks:
+		return dir.RemoveAll(link.name)
+	case err != nil && !external:
+		return err
+	}
+	target, err := x.linkText(link.file.Path)
+	if err != nil {
+		return err
+	}
+	if current, err := dir.Readlink(link.name); err != nil || current != target {
+		if err := errors.Join(dir.RemoveAll(link.name), dir.Symlink(target, link.name)); err != nil {
+			return err
+		}
+	}
+	return setFileTime(handle, link.name)
+}
+
+func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m member) error {
+	last := c.written[m.file.Path]
+	info, err := dir.Lstat(m.name)
+	exists := err == nil
+	sameStatus := exists && last.file == m.file && equalStatus(last.info, info)
+	if sameStatus && m.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt) {
+		return nil
+	}
+	data, err := x.tree.ReadFile(m.file.Path)
+	if err != nil {
+		return err
+	}
+	if sameStatus {
+		if current, err := dir.ReadFile(m.name); err == nil && bytes.Equal(current, data) {
+			return nil
+		}
+	}
+	if exists {
+		if err := dir.RemoveAll(m.name); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(createFile(dir, m, data), setFileTime(handle, m.name)); err != nil {
+		return err
+	}
+	if info, err = dir.Lstat(m.name); err != nil {
+		return err
+	}
+	c.written[m.file.Path] = writtenFile{m.file, info}
+	return nil
+}
+
+func equalStatus(a, b fs.FileInfo) bool {
+	return os.SameFile(a, b) && a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()) &&
+		platform.ChangeTime(a).Equal(platform.ChangeTime(b))
+}
+
+func createFile(dir *os.Root, m member, data []byte) error {
 	perm := os.FileMode(0o644)
-	if e.file.Mode&0o111 != 0 {
+	if m.file.Mode&0o111 != 0 {
 		perm = 0o755
 	}
-	f, err := dir.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	f, err := dir.OpenFile(m.name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(data)
-	if err = errors.Join(err, f.Chmod(perm), f.Close()); err != nil { // the mode once more: the umask had a say in the first
-		return err
+	return errors.Join(err, f.Chmod(perm), f.Close()) // Chmod overrides the umask
+}
+
+// setFileTime gives FileTime to an entry of an open directory without following links.
+func setFileTime(dir *os.File, name string) error {
+	if err := platform.SetTimes(dir, name, time.Unix(FileTime, 0)); err != nil {
+		return &os.PathError{Op: "set the times of", Path: name, Err: err}
 	}
-	return stamp(opened, name)
+	return nil
 }

@@ -1,15 +1,11 @@
 package source
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -70,7 +66,7 @@ var wholeTree = map[string]string{
 func TestCheckoutWritesTheTreeWithoutLeavingLinks(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := index(t, repository()).Checkout(t.Context(), dir); err != nil {
+	if err := (&checkout{dir: dir}).reset(t.Context(), index(t, repository())); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(wholeTree, onDisk(t, dir)); diff != "" {
@@ -78,13 +74,13 @@ func TestCheckoutWritesTheTreeWithoutLeavingLinks(t *testing.T) {
 	}
 }
 
-// TestCheckoutAllIsWhatGitChecksOut: links lead where they led, and what cannot be as git has it is named.
-func TestCheckoutAllIsWhatGitChecksOut(t *testing.T) {
+// TestBuildContextIsWhatGitChecksOut: links lead where they led, and what cannot be as git has it is named.
+func TestBuildContextIsWhatGitChecksOut(t *testing.T) {
 	t.Parallel()
 	files := repository()
 	files["u/.gitattributes"] = file("# none\n*.bat text eol=crlf\n*.bin filter=lfs -text\n*.go text\n")
 	x, dir := index(t, files), t.TempDir()
-	if err := x.CheckoutAll(t.Context(), dir); err != nil {
+	if err := (&checkout{dir: dir, externalLinks: true}).reset(t.Context(), x); err != nil {
 		t.Fatal(err)
 	}
 	want := maps.Clone(wholeTree)
@@ -101,79 +97,45 @@ func TestCheckoutAllIsWhatGitChecksOut(t *testing.T) {
 	}
 }
 
-func TestCheckoutUnit(t *testing.T) {
-	t.Parallel()
-	x := index(t, repository())
-	for name, tc := range map[string]struct {
-		path  string
-		whole bool
-		want  map[string]string
-		err   error
-	}{
-		"whole":                {"u", true, wholeTree, nil},
-		"directory":            {"./modules/x/", false, map[string]string{"modules": "directory", "modules/x": "directory", "modules/x/x.tf": "false x"}, nil},
-		"file":                 {"u/main.tf", false, map[string]string{"u": "directory", "u/main.tf": "false m"}, nil},
-		"root file":            {"top", false, map[string]string{"top": "false "}, nil},
-		"behind a link: whole": {"lib/x", false, wholeTree, nil},
-		"leaving link below":   {"bad", true, map[string]string{}, ErrLeavesTree},
-		"leaving link itself":  {"bad/up", false, map[string]string{}, ErrLeavesTree},
-		"missing":              {"w", true, map[string]string{}, ErrMissing},
-		"unsafe":               {"../w", true, map[string]string{}, ErrUnsafePath},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			dir := t.TempDir()
-			if err := x.CheckoutUnit(t.Context(), dir, tc.path, tc.whole); !errors.Is(err, tc.err) {
-				t.Fatalf("want error %v, got %v", tc.err, err)
-			}
-			if diff := cmp.Diff(tc.want, onDisk(t, dir)); diff != "" {
-				t.Errorf("(-want +got):\n%s", diff)
-			}
-		})
-	}
-}
-
 // TestCheckoutLooksTheSameEverywhere holds for what an engine puts into an image: times, modes and links.
 func TestCheckoutLooksTheSameEverywhere(t *testing.T) {
 	for _, umask := range []int{0o022, 0o077, 0} {
-		for _, whole := range []bool{true, false} {
-			x, err := NewIndex(newTree(repository()))
+		x, err := NewIndex(newTree(repository()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir := t.TempDir()
+		before := syscall.Umask(umask) // of the process: no other test may run beside this one
+		err = (&checkout{dir: dir}).reset(t.Context(), x)
+		syscall.Umask(before)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 			if err != nil {
-				t.Fatal(err)
+				return err
 			}
-			dir := t.TempDir()
-			before := syscall.Umask(umask) // of the process: no other test may run beside this one
-			err = x.CheckoutUnit(t.Context(), dir, "modules/x", whole)
-			syscall.Umask(before)
+			info, err := e.Info()
 			if err != nil {
-				t.Fatal(err)
+				return err
 			}
-			err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-				if err != nil {
-					return err
-				}
-				info, err := e.Info()
-				if err != nil {
-					return err
-				}
-				if got := info.ModTime().Unix(); got != FileTime {
-					t.Errorf("umask %o, whole %t: want time %d of %s, got %d", umask, whole, FileTime, path, got)
-				}
-				want := fs.FileMode(0o644)
-				switch {
-				case path == dir || e.Type()&fs.ModeSymlink != 0:
-					return nil
-				case e.IsDir() || e.Name() == "run.sh":
-					want = 0o755
-				}
-				if got := info.Mode().Perm(); got != want {
-					t.Errorf("umask %o, whole %t: want mode %o of %s, got %o", umask, whole, want, path, got)
-				}
+			if got := info.ModTime().Unix(); got != FileTime {
+				t.Errorf("umask %o: want time %d of %s, got %d", umask, FileTime, path, got)
+			}
+			want := fs.FileMode(0o644)
+			switch {
+			case path == dir || e.Type()&fs.ModeSymlink != 0:
 				return nil
-			})
-			if err != nil {
-				t.Fatal(err)
+			case e.IsDir() || e.Name() == "run.sh":
+				want = 0o755
 			}
+			if got := info.Mode().Perm(); got != want {
+				t.Errorf("umask %o: want mode %o of %s, got %o", umask, want, path, got)
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
 }
@@ -184,110 +146,19 @@ func TestCheckoutNeverWritesThroughWhatIsThere(t *testing.T) {
 	if err := os.Symlink(outside, filepath.Join(dir, "u")); err != nil {
 		t.Fatal(err)
 	}
-	err := index(t, map[string]memoryFile{"u/main.tf": file("m")}).Checkout(t.Context(), dir)
-	if !errors.Is(err, fs.ErrExist) {
-		t.Errorf("want %v, got %v", fs.ErrExist, err)
+	err := (&checkout{dir: dir}).reset(t.Context(), index(t, map[string]memoryFile{"u/main.tf": file("m")}))
+	if got := onDisk(t, dir)["u/main.tf"]; err != nil || got != "false m" {
+		t.Errorf("want the link replaced, got %q, %v", got, err)
 	}
 	if diff := cmp.Diff(map[string]string{}, onDisk(t, outside)); diff != "" {
 		t.Errorf("written outside (-want +got):\n%s", diff)
 	}
 }
 
-func TestCheckoutsReadARevisionOnceAndKeepUnitsApart(t *testing.T) {
-	t.Parallel()
-	base := t.TempDir()
-	var opened atomic.Int64
-	c := NewCheckouts(base, func(_ context.Context, revision string) (*Index, error) {
-		opened.Add(1)
-		if revision != "r1" {
-			return nil, fs.ErrNotExist
-		}
-		return NewIndex(newTree(repository()))
-	})
-	var wg sync.WaitGroup
-	for range 6 {
-		wg.Go(func() {
-			dir, cleanup, err := c.Private(t.Context(), "r1", "u")
-			if err != nil {
-				t.Error(err)
-				return
-			}
-			if diff := cmp.Diff(wholeTree, onDisk(t, dir)); diff != "" {
-				t.Errorf("private (-want +got):\n%s", diff)
-			}
-			if err := os.WriteFile(filepath.Join(dir, "u/main.tf"), []byte("spoiled"), 0o644); err != nil {
-				t.Error(err)
-			}
-			if err := cleanup(); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	wg.Wait()
-	part, cleanup, err := c.PrivatePart(t.Context(), "r1", "modules/x")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := map[string]string{"modules": "directory", "modules/x": "directory", "modules/x/x.tf": "false x"}
-	if diff := cmp.Diff(want, onDisk(t, part)); diff != "" {
-		t.Errorf("part (-want +got):\n%s", diff)
-	}
-	if err := cleanup(); err != nil {
-		t.Error(err)
-	}
-	shared, err := c.Get(t.Context(), "r1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(wholeTree, onDisk(t, shared)); diff != "" {
-		t.Errorf("shared (-want +got):\n%s", diff)
-	}
-	if want, got := int64(1), opened.Load(); want != got {
-		t.Errorf("opened: want %d, got %d", want, got)
-	}
-	first, err := c.Context(t.Context(), "r1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if second, err := c.Context(t.Context(), "r1"); err != nil || second != first || onDisk(t, first)["bad/abs"] != "link /etc/passwd" {
-		t.Errorf("want one context for all who send it to a builder, got %s and %s, %v", first, second, err)
-	}
-	if _, _, err := c.Private(t.Context(), "r1", "bad"); !errors.Is(err, ErrLeavesTree) {
-		t.Errorf("want %v, got %v", ErrLeavesTree, err)
-	}
-	if _, err := c.Get(t.Context(), "r2"); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("want %v, got %v", fs.ErrNotExist, err)
-	}
-	if left, err := os.ReadDir(base); err != nil || len(left) != 2 {
-		t.Errorf("want only the two shared trees left, got %v, %v", left, err)
-	}
-}
-
-func TestCheckoutsTryAgainAfterCancellation(t *testing.T) {
-	t.Parallel()
-	base := t.TempDir()
-	c := NewCheckouts(base, func(context.Context, string) (*Index, error) { return NewIndex(newTree(repository())) })
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := c.Get(ctx, "r"); !errors.Is(err, context.Canceled) {
-		t.Fatalf("want %v, got %v", context.Canceled, err)
-	}
-	if left, err := os.ReadDir(base); err != nil || len(left) != 0 {
-		t.Errorf("want nothing left, got %v, %v", left, err)
-	}
-	dir, err := c.Get(t.Context(), "r")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(wholeTree, onDisk(t, dir)); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
 func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := index(t, vectorTree()).Checkout(t.Context(), dir); err != nil {
+	if err := (&checkout{dir: dir}).reset(t.Context(), index(t, vectorTree())); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Mkdir(filepath.Join(dir, ".git"), 0o755); err != nil {
@@ -326,24 +197,6 @@ func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"s/sub/deep", "s/sub/deep/c.tf"}, below); diff != "" {
 		t.Errorf("below (-want +got):\n%s", diff)
-	}
-}
-
-func BenchmarkPrivate(b *testing.B) {
-	entries := map[string]memoryFile{}
-	for i := range 2000 {
-		entries[fmt.Sprintf("units/u%d/m%d/main.tf", i/20, i%20)] = file(fmt.Sprintf("resource %d {}\n", i))
-	}
-	x := index(b, entries)
-	c := NewCheckouts(b.TempDir(), func(context.Context, string) (*Index, error) { return x, nil })
-	for b.Loop() {
-		_, cleanup, err := c.Private(b.Context(), "r", "units/u1")
-		if err != nil {
-			b.Fatal(err)
-		}
-		if err := cleanup(); err != nil {
-			b.Fatal(err)
-		}
 	}
 }
 

@@ -8,128 +8,41 @@ import (
 	"sync"
 )
 
-// Checkouts keeps what is checked out in one run below a directory. Each revision is read once. A Unit gets a private
-// tree of its own, which shares no file with others, so that a tool that writes into its source spoils nobody else's;
-// whoever only reads shares one tree per revision. It may be used concurrently.
+// Checkouts is a pool of directories that each hold the whole tree of a revision. A directory has one user at a time and
+// is reset before the next, so a run writes the repository once per worker and Units never see each other's writes.
+// It is safe for concurrent use.
 type Checkouts struct {
 	dir  string
 	open func(ctx context.Context, revision string) (*Index, error)
 
 	mu        sync.Mutex
-	revisions map[string]*checkedOut
+	revisions map[string]*lazyIndex
+	idle      []*checkout
 }
 
-// A checkedOut is one revision of a Checkouts.
-type checkedOut struct {
-	mu    sync.Mutex // held while the revision is read or written
-	index *Index     // nil until read
-	dir   string     // the shared tree, "" until complete
-	// context is the shared tree for builders, "" until complete.
-	context string
+type lazyIndex struct {
+	mu    sync.Mutex
+	index *Index
 }
 
-// NewCheckouts uses an existing directory, which the caller removes when the run has ended. open finds the tree of a
-// revision; it is called until it succeeds once for each.
+// NewCheckouts uses an existing directory, which the caller removes after the run. open reads the tree of a revision; it
+// is not called again for a revision once it has succeeded.
 func NewCheckouts(dir string, open func(ctx context.Context, revision string) (*Index, error)) *Checkouts {
-	return &Checkouts{dir: dir, open: open, revisions: map[string]*checkedOut{}}
+	return &Checkouts{dir: dir, open: open, revisions: map[string]*lazyIndex{}}
 }
 
 // Index returns the index of a revision.
 func (c *Checkouts) Index(ctx context.Context, revision string) (*Index, error) {
-	r := c.revision(revision)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return c.read(ctx, revision, r)
-}
-
-// Get returns a directory with the whole tree of a revision, for reading only, as Index.Checkout writes it.
-func (c *Checkouts) Get(ctx context.Context, revision string) (string, error) {
-	r := c.revision(revision)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.dir != "" {
-		return r.dir, nil
-	}
-	index, err := c.read(ctx, revision, r)
-	if err != nil {
-		return "", err
-	}
-	dir, err := c.write(func(dir string) error { return index.Checkout(ctx, dir) })
-	if err == nil {
-		r.dir = dir
-	}
-	return dir, err
-}
-
-// Private returns a new writable directory for a Unit with the whole tree of a revision, and what removes it. A symbolic
-// link at or below sourcePath that leads out of the tree is an *InputError.
-func (c *Checkouts) Private(ctx context.Context, revision, sourcePath string) (dir string, remove func() error, err error) {
-	return c.private(ctx, revision, sourcePath, true)
-}
-
-// Context returns a directory with what git itself would check out of a revision (see Index.CheckoutAll), for reading only: all Units
-// that send it to a builder share it.
-func (c *Checkouts) Context(ctx context.Context, revision string) (string, error) {
-	r := c.revision(revision)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.context != "" {
-		return r.context, nil
-	}
-	index, err := c.read(ctx, revision, r)
-	if err != nil {
-		return "", err
-	}
-	dir, err := c.write(func(dir string) error { return index.CheckoutAll(ctx, dir) })
-	if err == nil {
-		r.context = dir
-	}
-	return dir, err
-}
-
-// write makes a new directory with what a function writes into it, or nothing.
-func (c *Checkouts) write(fill func(dir string) error) (string, error) {
-	dir, err := os.MkdirTemp(c.dir, "source-")
-	if err != nil {
-		return "", fmt.Errorf("make a directory for the source: %w", err)
-	}
-	if err := fill(dir); err != nil {
-		return "", errors.Join(err, os.RemoveAll(dir))
-	}
-	return dir, nil
-}
-
-// PrivatePart is as Private, with only what is at and below sourcePath, for Units that need no more (see
-// Index.SelfContained). Paths are the same in both.
-func (c *Checkouts) PrivatePart(ctx context.Context, revision, sourcePath string) (dir string, remove func() error, err error) {
-	return c.private(ctx, revision, sourcePath, false)
-}
-
-func (c *Checkouts) private(ctx context.Context, revision, sourcePath string, whole bool) (dir string, remove func() error, err error) {
-	index, err := c.Index(ctx, revision)
-	if err != nil {
-		return "", nil, err
-	}
-	dir, err = c.write(func(dir string) error { return index.CheckoutUnit(ctx, dir, sourcePath, whole) })
-	if err != nil {
-		return "", nil, err
-	}
-	return dir, func() error { return os.RemoveAll(dir) }, nil
-}
-
-func (c *Checkouts) revision(revision string) *checkedOut {
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	r := c.revisions[revision]
 	if r == nil {
-		r = &checkedOut{}
+		r = &lazyIndex{}
 		c.revisions[revision] = r
 	}
-	return r
-}
+	c.mu.Unlock()
 
-// read returns the revision's index. The caller holds r.mu.
-func (c *Checkouts) read(ctx context.Context, revision string, r *checkedOut) (*Index, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if r.index == nil {
 		index, err := c.open(ctx, revision)
 		if err != nil {
@@ -138,4 +51,64 @@ func (c *Checkouts) read(ctx context.Context, revision string, r *checkedOut) (*
 		r.index = index
 	}
 	return r.index, nil
+}
+
+// Private returns a writable checkout of a revision, which is the caller's alone until release. Symbolic links that lead
+// out of the tree are omitted; at or below sourcePath they are an *InputError.
+func (c *Checkouts) Private(ctx context.Context, revision, sourcePath string) (dir string, release func(), err error) {
+	index, err := c.Index(ctx, revision)
+	if err == nil {
+		err = index.checkSource(sourcePath)
+	}
+	if err != nil {
+		return "", nil, err
+	}
+	return c.acquire(ctx, index, false)
+}
+
+// BuildContext is like Private, but keeps links that lead out of the tree, as Git does. It is for a directory that is sent
+// to a builder, where such links have other targets. The caller must not follow them.
+func (c *Checkouts) BuildContext(ctx context.Context, revision string) (dir string, release func(), err error) {
+	index, err := c.Index(ctx, revision)
+	if err != nil {
+		return "", nil, err
+	}
+	return c.acquire(ctx, index, true)
+}
+
+func (c *Checkouts) acquire(ctx context.Context, index *Index, externalLinks bool) (string, func(), error) {
+	if used := c.takeIdle(); used != nil {
+		used.externalLinks = externalLinks
+		if used.reset(ctx, index) == nil {
+			return used.dir, func() { c.release(used) }, nil
+		}
+		// The last user may have left files that we cannot remove. That must not fail the next one.
+		_ = os.RemoveAll(used.dir)
+	}
+	dir, err := os.MkdirTemp(c.dir, "source-")
+	if err != nil {
+		return "", nil, fmt.Errorf("create a directory for the source: %w", err)
+	}
+	fresh := &checkout{dir: dir, externalLinks: externalLinks}
+	if err := fresh.reset(ctx, index); err != nil {
+		return "", nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	return dir, func() { c.release(fresh) }, nil
+}
+
+func (c *Checkouts) takeIdle() *checkout {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.idle) == 0 {
+		return nil
+	}
+	last := c.idle[len(c.idle)-1]
+	c.idle = c.idle[:len(c.idle)-1]
+	return last
+}
+
+func (c *Checkouts) release(used *checkout) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.idle = append(c.idle, used)
 }

@@ -7,9 +7,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
-	"slices"
 	"strconv"
 	"time"
 )
@@ -173,32 +171,6 @@ func (x *Index) linkID(e *entry) string {
 		return ""
 	}
 	return "link " + e.file.Blob + " to " + below
-}
-
-// LinksOut are the real paths, sorted, outside of sourcePath that symbolic links among a Unit's inputs lead to: what is there
-// is not in the input hash, in which a link counts with its text (chapter B, 3.3). A faulty selection leads nowhere.
-func (x *Index) LinksOut(sourcePath string, inputs []string, hasInputs bool) []string {
-	if !x.hasLinks {
-		return nil
-	}
-	at, err := x.lookup(sourcePath)
-	if err != nil || at == nil {
-		return nil
-	}
-	selected, err := x.Select(sourcePath, inputs, hasInputs)
-	if err != nil {
-		return nil
-	}
-	found := map[string]bool{}
-	for _, in := range selected {
-		if !in.File.Symlink() {
-			continue
-		}
-		if target, err := x.lookup(in.File.Path); err == nil && target != nil && !target.below(at) {
-			found[target.file.Path] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(found))
 }
 
 type entryInfo struct {

@@ -75,7 +75,7 @@ func (x *Index) CheckPointers(inputs []Input) error {
 }
 
 func pointerError(in Input) error {
-	return &InputError{Index: in.Index, Pattern: in.Pattern, File: in.File.Path, Err: ErrLFS}
+	return &InputError{Index: in.Index, Extra: in.Extra, Pattern: in.Pattern, File: in.File.Path, Err: ErrLFS}
 }
 
 // lfsRemedy says how to get rid of a pointer.

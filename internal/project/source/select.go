@@ -34,6 +34,8 @@ const NoIndex = -1
 type InputError struct {
 	// Index is the position in source.inputs, or NoIndex for source.path.
 	Index int
+	// Extra makes Index a position in source.extraInputs.
+	Extra bool
 	// Pattern is the path or pattern as authored.
 	Pattern string
 	// File is the path in the source tree that is at fault, "" when none is.
@@ -74,6 +76,9 @@ func (e *InputError) Unwrap() error { return e.Err }
 
 // Pointer is the JSON Pointer of the faulty value from the Unit's spec: "/source/path" or "/source/inputs/2".
 func (e *InputError) Pointer() string {
+	if e.Extra {
+		return fmt.Sprintf("/source/extraInputs/%d", e.Index)
+	}
 	if e.Index < 0 {
 		return "/source/path"
 	}
@@ -95,14 +100,37 @@ type Input struct {
 	Path string
 	// File is where the content is; its path differs from Path also where Path goes through a symbolic link.
 	File File
-	// Index and Pattern are those of an InputError about the file: of the first pattern that selects it.
+	// Index, Extra and Pattern are those of an InputError about the file: of the first pattern that selects it.
 	Index   int
+	Extra   bool
 	Pattern string
 }
 
 // Select returns the inputs of a Unit, sorted by path (chapter B, 3.2). sourcePath and inputs are as authored; without
 // hasInputs, everything that sourcePath selects belongs to the Unit. Errors about a path are an *InputError.
-func (x *Index) Select(sourcePath string, inputs []string, hasInputs bool) ([]Input, error) {
+//
+// extraInputs start at the root of the tree. Their paths get a leading slash, so they cannot collide with the others.
+func (x *Index) Select(sourcePath string, inputs []string, hasInputs bool, extraInputs ...string) ([]Input, error) {
+	selected, err := x.selectBelow(sourcePath, inputs, hasInputs)
+	if err != nil || len(extraInputs) == 0 {
+		return selected, err
+	}
+	extra, err := x.selectBelow(".", extraInputs, true)
+	if err != nil {
+		if invalid, ok := errors.AsType[*InputError](err); ok {
+			invalid.Extra = true
+		}
+		return nil, err
+	}
+	for _, in := range extra {
+		in.Path, in.Extra = "/"+in.Path, true
+		selected = append(selected, in)
+	}
+	slices.SortFunc(selected, func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
+	return selected, nil
+}
+
+func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) ([]Input, error) {
 	if err := CheckPath(sourcePath); err != nil {
 		return nil, err
 	}

@@ -80,7 +80,8 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 		return err
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
-	in.source = &resource.Source{Path: authored.Path, Revision: revision, DriverVersion: int64(kind.DriverVersion), InputHash: hash}
+	in.source = &resource.Source{Path: authored.Path, Revision: revision, DriverVersion: int64(kind.DriverVersion), InputHash: hash,
+		ExtraInputs: authored.ExtraInputs}
 	if authored.HasInputs {
 		in.source.Inputs = append([]string{}, authored.Inputs...) // an empty list is not nil
 	}

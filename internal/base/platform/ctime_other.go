@@ -1,0 +1,11 @@
+//go:build !linux && !darwin
+
+package platform
+
+import (
+	"io/fs"
+	"time"
+)
+
+// ChangeTime returns the zero time: the status change time is not available on this platform.
+func ChangeTime(fs.FileInfo) time.Time { return time.Time{} }

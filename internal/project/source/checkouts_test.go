@@ -1,0 +1,161 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func pool(t testing.TB, revisions map[string]*Index) *Checkouts {
+	t.Helper()
+	return NewCheckouts(t.TempDir(), func(_ context.Context, revision string) (*Index, error) {
+		if revisions[revision] == nil {
+			return nil, fs.ErrNotExist
+		}
+		return revisions[revision], nil
+	})
+}
+
+// use checks out a revision, calls work in it and releases it.
+func use(t testing.TB, c *Checkouts, revision string, work func(dir string) error) {
+	t.Helper()
+	dir, release, err := c.Private(t.Context(), revision, "u")
+	if err == nil {
+		defer release()
+		err = work(dir)
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func holds(t *testing.T, want map[string]string) func(string) error {
+	return func(dir string) error {
+		if diff := cmp.Diff(want, onDisk(t, dir)); diff != "" {
+			return fmt.Errorf("checkout (-want +got):\n%s", diff)
+		}
+		return nil
+	}
+}
+
+func TestNextUnitSeesNoWrites(t *testing.T) {
+	t.Parallel()
+	write := func(name string) error { return os.WriteFile(name, []byte("?"), 0o600) }
+	for name, change := range map[string]func(dir string) error{
+		"new file":          func(d string) error { return write(d + "/modules/x/new.tf") },
+		"file in submodule": func(d string) error { return write(d + "/vendor/new") },
+		"file for a link":   func(d string) error { return write(d + "/bad/abs") },
+		"removed directory": func(d string) error { return os.RemoveAll(d + "/modules") },
+		"removed checkout":  os.RemoveAll,
+		"mode":              func(d string) error { return os.Chmod(d+"/u/run.sh", 0o600) },
+		"same size and time": func(d string) error {
+			return errors.Join(write(d+"/u/main.tf"), os.Chtimes(d+"/u/main.tf", time.Time{}, time.Unix(FileTime, 0)))
+		},
+		"swapped directories": func(d string) error {
+			return errors.Join(os.Rename(d+"/bad", d+"/t"), os.Rename(d+"/modules/x", d+"/bad"), os.Rename(d+"/t", d+"/modules/x"))
+		},
+		"link for a directory": func(d string) error { return errors.Join(os.RemoveAll(d+"/bad"), os.Symlink("modules/x", d+"/bad")) },
+		"directory for a file": func(d string) error { return errors.Join(os.Remove(d+"/top"), os.MkdirAll(d+"/top/a", 0o700)) },
+		"retargeted link":      func(d string) error { return errors.Join(os.Remove(d+"/lib"), os.Symlink("u", d+"/lib")) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := pool(t, map[string]*Index{"r": index(t, repository())})
+			use(t, c, "r", change)
+			use(t, c, "r", holds(t, wholeTree))
+		})
+	}
+}
+
+func TestCheckoutIsReusedAcrossRevisions(t *testing.T) {
+	t.Parallel()
+	c := pool(t, map[string]*Index{
+		"old": index(t, repository()),
+		"new": index(t, map[string]memoryFile{"u/main.tf": file("n"), "modules": file("f"), "top": file("")}),
+	})
+	_, release, err := c.BuildContext(t.Context(), "old")
+	if err != nil {
+		t.Fatal(err)
+	}
+	release()
+	use(t, c, "old", holds(t, wholeTree))
+	use(t, c, "new", holds(t, map[string]string{"u": "directory", "u/main.tf": "false n", "modules": "false f", "top": "false "}))
+	use(t, c, "old", holds(t, wholeTree))
+	if dirs, err := os.ReadDir(c.dir); err != nil || len(dirs) != 1 {
+		t.Errorf("want one directory, got %v, %v", dirs, err)
+	}
+}
+
+func TestConcurrentUnitsShareTheIndexOnly(t *testing.T) {
+	t.Parallel()
+	var opened atomic.Int64
+	c := NewCheckouts(t.TempDir(), func(context.Context, string) (*Index, error) {
+		opened.Add(1)
+		return NewIndex(newTree(repository()))
+	})
+	var wg sync.WaitGroup
+	for range 6 {
+		wg.Go(func() {
+			use(t, c, "r", func(dir string) error {
+				return errors.Join(holds(t, wholeTree)(dir), os.WriteFile(filepath.Join(dir, "u/main.tf"), []byte("changed"), 0o600))
+			})
+		})
+	}
+	wg.Wait()
+	if got := opened.Load(); got != 1 {
+		t.Errorf("want the revision read once, got %d", got)
+	}
+}
+
+func TestFailedCheckoutLeavesNothing(t *testing.T) {
+	t.Parallel()
+	c := pool(t, map[string]*Index{"r": index(t, repository())})
+	for path, want := range map[string]error{"bad": ErrLeavesTree, "bad/up": ErrLeavesTree, "w": ErrMissing, "../w": ErrUnsafePath} {
+		if _, _, err := c.Private(t.Context(), "r", path); !errors.Is(err, want) {
+			t.Errorf("%s: want %v, got %v", path, want, err)
+		}
+	}
+	if _, _, err := c.Private(t.Context(), "unknown", "u"); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("want %v, got %v", fs.ErrNotExist, err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, _, err := c.Private(ctx, "r", "u"); !errors.Is(err, context.Canceled) {
+		t.Errorf("want %v, got %v", context.Canceled, err)
+	}
+	if left, err := os.ReadDir(c.dir); err != nil || len(left) != 0 {
+		t.Errorf("want nothing left, got %v, %v", left, err)
+	}
+	use(t, c, "r", holds(t, wholeTree))
+}
+
+// BenchmarkCheckout compares a worker's first checkout of 5,000 files with its later ones.
+func BenchmarkCheckout(b *testing.B) {
+	entries := map[string]memoryFile{}
+	for i := range 5000 {
+		entries[fmt.Sprintf("u/m%d/%d.tf", i/10, i%10)] = file(fmt.Sprintf("resource %d {}\n", i))
+	}
+	revisions := map[string]*Index{"r": index(b, entries)}
+	work := func(dir string) error { return os.WriteFile(filepath.Join(dir, "u/m1/new"), nil, 0o600) }
+	b.Run("first", func(b *testing.B) {
+		for b.Loop() {
+			use(b, pool(b, revisions), "r", work)
+		}
+	})
+	b.Run("reused", func(b *testing.B) {
+		c := pool(b, revisions)
+		use(b, c, "r", work)
+		for b.Loop() {
+			use(b, c, "r", work)
+		}
+	})
+}

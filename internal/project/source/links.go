@@ -1,0 +1,88 @@
+package source
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+)
+
+// LinksOut returns the sorted paths of content that a Unit's inputs reach only through symbolic links. The input hash
+// covers a link's text, not its target (docs/spec/b-apply-references.md, section 3.3), so callers compare these paths
+// separately. The arguments are those of Select; an invalid selection has no links.
+func (x *Index) LinksOut(sourcePath string, inputs []string, hasInputs bool, extraInputs ...string) []string {
+	if !x.hasLinks {
+		return nil
+	}
+	at, err := x.lookup(sourcePath)
+	if err != nil || at == nil {
+		return nil
+	}
+	selected, err := x.Select(sourcePath, inputs, hasInputs, extraInputs...)
+	if err != nil {
+		return nil
+	}
+	hashed := make(map[string]bool, len(selected))
+	for _, in := range selected {
+		hashed[in.File.Path] = true
+	}
+	found := map[string]bool{}
+	if !hasInputs && x.IsLink(sourcePath) {
+		found[path.Clean(sourcePath)] = true
+	}
+	for _, in := range selected {
+		if !in.File.Symlink() {
+			continue
+		}
+		target, err := x.lookup(in.File.Path)
+		if err == nil && target != nil && (!target.below(at) || !target.dir() && !hashed[target.file.Path]) {
+			found[target.file.Path] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(found))
+}
+
+// IsLink reports whether the last component of a path is a symbolic link.
+func (x *Index) IsLink(name string) bool {
+	name = path.Clean(name)
+	parent, err := x.lookup(path.Dir(name))
+	if err != nil || parent == nil {
+		return false
+	}
+	e := parent.child(path.Base(name))
+	return e != nil && e.file.Symlink()
+}
+
+// checkSource checks that sourcePath exists and that no link at or below it leads out of the tree.
+func (x *Index) checkSource(sourcePath string) error {
+	if err := CheckPath(sourcePath); err != nil {
+		return err
+	}
+	at, err := x.lookup(sourcePath)
+	if err == nil && at == nil {
+		err = ErrMissing
+	}
+	if err == nil {
+		err = x.checkLinks(at)
+	}
+	if err != nil {
+		return inputError(sourcePath, err)
+	}
+	return nil
+}
+
+func (x *Index) checkLinks(e *entry) error {
+	if _, err := x.follow(e); err != nil {
+		return err
+	}
+	for _, child := range e.children {
+		if err := x.checkLinks(child.entry); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *entry) below(dir *entry) bool {
+	return e == dir || dir.parent == nil || strings.HasPrefix(e.file.Path, dir.file.Path+"/")
+}
