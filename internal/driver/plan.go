@@ -29,6 +29,10 @@ type Changes struct {
 	OutputNames []string
 	// Resources lists each changed resource once; of a very large plan the first of each action.
 	Resources []ResourceChange
+	// External lists the resources that were updated or destroyed outside Git. They are not counted as changes.
+	External []ResourceChange
+	// Unrefreshed reports that the plan did not read the live infrastructure, so the apply may do more.
+	Unrefreshed bool
 }
 
 // Any tells whether the plan changes anything.

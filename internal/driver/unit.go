@@ -57,7 +57,10 @@ type Unit struct {
 	// input hash does not cover it. nil is a Unit without source.
 	Beside func(ctx context.Context) (string, error)
 	// Rebuild tells that what the Unit builds is to be built anew, bases included, although it is there already.
+	// For Terraform it allows starting from an empty state although the Unit has a Receipt.
 	Rebuild bool
+	// Replace lists the addresses of resources to replace even if they have not changed.
+	Replace []string
 	// Repository is the web address of the source's repository, "" when the remote has none.
 	Repository string
 	// Claim is told what the Unit manages once the driver knows that for certain, and before it does anything; its error says

@@ -46,8 +46,11 @@ init)
   exit ;;
 esac
 read -r name < .name
+[ "$1" != apply ] || [ ! -e .destroy ] || set -- destroy
 case "$1" in
+state) echo '{"lineage":"shop","serial":2}' ;;
 plan)
+  case "$*" in *" -destroy"*) : > .destroy ;; esac
   for a in "$@"; do case $a in -out=*) out=${a#-out=} ;; -var-file=*) read -r vars < "${a#-var-file=}" ;; esac; done
   echo "$vars" > "$out" ;;
 show)

@@ -107,7 +107,8 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 	if st.backend == "http" {
 		somewhere = len(shown) > 0
 	}
-	if st.workspace != "" && st.backend != "local" {
+	// A workspace that the cloud block names is the same state whether or not it is selected as well.
+	if st.workspace != "" && st.backend != "local" && st.workspace != st.settings["workspaces.name"] {
 		add("workspace", st.workspace)
 		if p.prefix != "" {
 			add("workspaces below", cmp.Or(st.settings[p.prefix], "env:"))
@@ -134,9 +135,7 @@ func (st *state) value(s setting) string {
 		value = cmp.Or(value, st.settings[name])
 	}
 	if value == "" && s.env != "" {
-		if value, _ = driver.Lookup(st.env, s.env); value != "" {
-			st.ambient = append(st.ambient, value)
-		}
+		value = st.lookup(s.env)
 	}
 	value = cmp.Or(value, s.fallback)
 	if s.normal != nil && value != "" {

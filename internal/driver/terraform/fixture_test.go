@@ -71,6 +71,9 @@ func (f *fixture) write(files map[string]string) {
 		f.t.Fatal(err)
 	}
 	for name, text := range files {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(f.Module, name)), 0o755); err != nil {
+			f.t.Fatal(err)
+		}
 		if err := os.WriteFile(filepath.Join(f.Module, name), []byte(text), 0o644); err != nil {
 			f.t.Fatal(err)
 		}

@@ -2,7 +2,6 @@ package terraform
 
 import (
 	"bytes"
-	"context"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,21 +11,6 @@ import (
 
 // AnnouncesChanges implements driver.ChangeAnnouncer: init and plan change no infrastructure.
 func (*Driver) AnnouncesChanges() {}
-
-// change runs apply or destroy. It records the attempt first, reports each completed resource, and fails if the tool was
-// told to skip part of the configuration.
-func (s *session) change(ctx context.Context, st step, planned driver.Changes) error {
-	op := s.tool.Name + " " + st.name
-	if err := s.unit.BeginChange(ctx, driver.Change{Step: op, Planned: planned}); err != nil {
-		return err
-	}
-	progress := &progress{unit: s.unit}
-	st.effects, st.progress = true, progress
-	if _, err := s.run(ctx, st); err != nil {
-		return err
-	}
-	return s.checkComplete(st.name, progress.incomplete)
-}
 
 // checkComplete fails if apply or destroy did not cover the whole configuration. warned reports that the tool said so.
 func (s *session) checkComplete(command string, warned bool) error {

@@ -124,7 +124,7 @@ func (s *session) pushCommand(path string) string {
 		b.WriteString("export TF_WORKSPACE=" + shellWord(workspace) + " && ")
 	}
 	fmt.Fprintf(&b, "git checkout %s && cd %s && %s init", s.spec.SourceRevision, shellWord(s.spec.Path), s.tool.Name)
-	for _, entry := range s.spec.Backend {
+	for _, entry := range s.spec.backendConfig() {
 		b.WriteString(" " + shellWord("-backend-config="+entry))
 	}
 	fmt.Fprintf(&b, " && %s state push %s", s.tool.Name, shellWord(path))

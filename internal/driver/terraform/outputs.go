@@ -127,7 +127,7 @@ func (s *session) outputsAfterEffect(ctx context.Context) (observed, error) {
 func (s *session) outputs(ctx context.Context) (observed, error) {
 	found, size := map[string]observedOutput{}, int64(0)
 	var hidden secrets
-	err := s.ask(ctx, step{name: "output", args: []string{"-no-color", "-json"}}, func(a *answer) error {
+	err := s.ask(ctx, step{name: "output", args: append([]string{"-no-color", "-json"}, s.variableFlags("output")...)}, func(a *answer) error {
 		return a.object("the answer", func(name string) error {
 			x := observedOutput{name: name, sensitive: true}
 			texts := hidden
@@ -157,6 +157,26 @@ func (s *session) outputs(ctx context.Context) (observed, error) {
 	if err != nil {
 		return nil, s.unreadableOutputs(err)
 	}
+	return s.selectObserved(found)
+}
+
+// currentOutputs returns the observed outputs once the infrastructure matches p. An empty plan already holds them.
+func (s *session) currentOutputs(ctx context.Context, p *plan) (observed, error) {
+	if p.origin == fromState {
+		found := map[string]observedOutput{}
+		for name, value := range p.values {
+			found[name] = observedOutput{name: name, value: value, sensitive: p.sensitive(name)}
+		}
+		return s.selectObserved(found)
+	}
+	if p.settled && len(s.spec.Observe) == 0 {
+		return nil, nil
+	}
+	return s.outputsAfterEffect(ctx)
+}
+
+// selectObserved picks the observed outputs, and refuses those that are missing or must not be recorded.
+func (s *session) selectObserved(found map[string]observedOutput) (observed, error) {
 	allowed, err := optedIn(os.DirFS(s.dir), ".")
 	if err != nil {
 		return nil, &driver.Error{Op: "read the Terraform source", Err: err}

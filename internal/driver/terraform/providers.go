@@ -2,9 +2,10 @@ package terraform
 
 import (
 	"context"
-	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 
@@ -17,105 +18,133 @@ import (
 const (
 	cacheVariable = "TF_PLUGIN_CACHE_DIR"
 	lockFile      = ".terraform.lock.hcl"
+	// neverOverwrite makes init use a cached package, or fail if the lock file rejects it. By default init would unpack it
+	// again over the files that other Units are executing. The lock file that init updates is discarded with the checkout.
+	neverOverwrite = "TF_PLUGIN_CACHE_MAY_BREAK_DEPENDENCY_LOCK_FILE=1"
 )
 
-// providerCache lets all Units share one directory of provider packages. Concurrent "init" runs that fill such a
-// directory corrupt it, so an init that may have to fill it runs alone. Once an init with the same lock file, or with the
-// same root module at the same commit, has succeeded, the packages are there and inits of that sort run in parallel.
+// checksumMismatch matches init's error for a rejected package, wherever its lines wrap.
+var checksumMismatch = regexp.MustCompile(`match\s+any\s+of\s+the\s+checksums`)
+
+// A providerCache is a directory of provider packages that Units share. The tool does not guard it against concurrent
+// writes, so only one init at a time is given its path. An init that probably needs no download does not wait: it gets a
+// private directory with links to the complete packages, where a wrong guess costs a download and harms nothing.
 type providerCache struct {
-	env []string
-	dir string // "" without cache
-	own bool   // dir is ours to create
-
+	dir     string
+	mode    fs.FileMode
 	filling *semaphore.Weighted
-	mu      sync.Mutex
-	warm    map[string]bool
+
+	mu sync.Mutex
+	// warm holds the module IDs and lock file digests of the inits that have filled the cache.
+	warm map[string]bool
+	// packages maps the relative paths of the complete packages to absolute ones. It is replaced, never modified.
+	packages map[string]string
 }
 
-func newProviderCache(env []string, dir string) *providerCache {
-	c := &providerCache{env: toolEnvironment(env), dir: dir, own: true, filling: semaphore.NewWeighted(1), warm: map[string]bool{}}
-	if users, ok := driver.Lookup(env, cacheVariable); ok {
-		c.dir, c.own = users, false
-	} else if dir != "" {
-		c.env = append(c.env, cacheVariable+"="+dir)
-	}
-	return c
+// providerCaches holds one cache per directory, because a Unit's env may name its own.
+type providerCaches struct {
+	fallback string
+	mu       sync.Mutex
+	byDir    map[string]*providerCache
 }
 
-// toolEnvironment is the environment of every command: what the user set wins.
-func toolEnvironment(env []string) []string {
-	return withDefaults(env, "TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1")
-}
-
-func withDefaults(env []string, entries ...string) []string {
-	env = slices.Clone(env)
-	for _, entry := range entries {
-		name := entry[:len(entry)-len("=1")]
-		if _, set := driver.Lookup(env, name); !set {
-			env = append(env, entry)
-		}
+// of returns the cache that an environment selects, or nil if it shares none.
+func (c *providerCaches) of(env []string) *providerCache {
+	dir, mode := c.fallback, fs.FileMode(privateDir)
+	if chosen, ok := driver.Lookup(env, cacheVariable); ok {
+		dir, mode = chosen, 0o755 // a later step of the job may archive it
 	}
-	return env
-}
-
-// environment returns the environment for the root module in dir. A root module without lock file may take packages
-// from the cache although no checksum says which: the lock file that init then writes is thrown away with the directory.
-func (c *providerCache) environment(dir string) []string {
-	if c.dir != "" && lockKey(dir) == "" {
-		return withDefaults(c.env, "TF_PLUGIN_CACHE_MAY_BREAK_DEPENDENCY_LOCK_FILE=1")
+	if !filepath.IsAbs(dir) { // a relative directory is inside the Unit's own checkout
+		return nil
 	}
-	return c.env
-}
-
-// install runs init for the root module in dir; module names that root module and its commit.
-func (c *providerCache) install(ctx context.Context, dir, module string, init func() error) error {
-	if c.dir == "" {
-		return init()
-	}
-	mode := os.FileMode(privateDir)
-	if !c.own { // later steps of the job may want to keep it
-		mode = 0o755
-	}
-	if err := os.MkdirAll(c.dir, mode); err != nil { // terraform refuses one that is not there
-		return &driver.Error{Op: "make the provider cache", Err: err}
-	}
-	keys := []string{module, lockKey(dir)}
-	if c.isWarm(keys) {
-		return init()
-	}
-	if err := c.filling.Acquire(ctx, 1); err != nil {
-		return &driver.Error{Op: "init", Detail: "cancelled while it waited for the provider cache", Err: err}
-	}
-	if c.isWarm(keys) {
-		c.filling.Release(1)
-		return init()
-	}
-	defer c.filling.Release(1)
-	if err := init(); err != nil {
-		return err
-	}
+	dir = filepath.Clean(dir)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, key := range append(keys, lockKey(dir)) {
-		c.warm[key] = key != ""
+	if c.byDir[dir] == nil {
+		c.byDir[dir] = &providerCache{dir: dir, mode: mode, filling: semaphore.NewWeighted(1), warm: map[string]bool{}}
 	}
+	return c.byDir[dir]
+}
+
+// An installation is the init of one root module.
+type installation struct {
+	dir     string // the root module
+	id      string // equal for the same tool, module and commit
+	private string // a directory that no other Unit uses
+	// init runs the tool with additional environment variables.
+	init func(env []string) error
+}
+
+// install runs an init with the cache, which may be nil.
+func (c *providerCache) install(ctx context.Context, in installation) error {
+	if c == nil {
+		return in.init(nil)
+	}
+	if err := os.MkdirAll(c.dir, c.mode); err != nil {
+		return &driver.Error{Op: "create the provider cache", Err: err}
+	}
+	keys := []string{in.id, lockDigest(in.dir)}
+	if packages, warm := c.lookup(keys); warm {
+		return initWithPrivateCache(in.private, packages, in.init)
+	}
+	if err := c.filling.Acquire(ctx, 1); err != nil {
+		return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
+	}
+	if packages, warm := c.lookup(keys); warm {
+		c.filling.Release(1)
+		return initWithPrivateCache(in.private, packages, in.init)
+	}
+	defer c.filling.Release(1)
+	if err := in.init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
+		return err
+	}
+	c.markWarm(append(keys, lockDigest(in.dir)))
 	return nil
 }
 
-func (c *providerCache) isWarm(keys []string) bool {
+func (c *providerCache) lookup(keys []string) (packages map[string]string, warm bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(keys, func(key string) bool { return c.warm[key] })
+	return c.packages, slices.ContainsFunc(keys, func(key string) bool { return c.warm[key] })
 }
 
-// lockKey identifies the providers that the lock file in dir selects, "" without lock file.
-func lockKey(dir string) string {
-	data, err := os.ReadFile(filepath.Join(dir, lockFile))
-	if errors.Is(err, os.ErrNotExist) {
-		return ""
+// markWarm records a successful init. The caller holds filling, so no package is being written.
+func (c *providerCache) markWarm(keys []string) {
+	packages := map[string]string{}
+	names, _ := fs.Glob(os.DirFS(c.dir), "*/*/*/*/*") // host, namespace, type, version, platform
+	for _, name := range names {
+		path := filepath.Join(c.dir, name)
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			packages[name] = path
+		}
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.packages = packages
+	for _, key := range keys {
+		c.warm[key] = key != ""
+	}
+}
+
+// initWithPrivateCache runs init with a new cache in dir that links to packages.
+func initWithPrivateCache(dir string, packages map[string]string, init func(env []string) error) error {
+	if err := os.MkdirAll(dir, privateDir); err != nil {
+		return &driver.Error{Op: "create the provider cache", Err: err}
+	}
+	for name, target := range packages {
+		link := filepath.Join(dir, name)
+		if os.MkdirAll(filepath.Dir(link), privateDir) == nil {
+			_ = os.Symlink(target, link) // without the link, init downloads the package
+		}
+	}
+	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
+}
+
+// lockDigest identifies the lock file in dir. It returns "" if there is none.
+func lockDigest(dir string) string {
+	data, err := os.ReadFile(filepath.Join(dir, lockFile))
 	if err != nil {
-		return "unreadable " + dir
+		return ""
 	}
 	return document.SHA256Hex(data)
 }

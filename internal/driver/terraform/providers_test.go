@@ -36,7 +36,7 @@ if [ "$1" = init ]; then
   else
     echo overlap >> trace
   fi
-  echo "cache=$TF_PLUGIN_CACHE_DIR lockless=$TF_PLUGIN_CACHE_MAY_BREAK_DEPENDENCY_LOCK_FILE" >> trace
+  echo "cache=${TF_PLUGIN_CACHE_DIR##*/}" >> trace
   exit 0
 fi
 exit 1
@@ -45,19 +45,16 @@ exit 1
 func TestProviderCacheIsFilledByOneInitAtATime(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		lock      func(unit int) string
-		cold      func(unit int) string // revision of the source while the cache is filled
-		warm      func(unit int) string // and later
-		wantLines string
+		lock func(unit int) string
+		cold func(unit int) string // revision of the source while the cache is filled
+		warm func(unit int) string // and later
 	}{
 		"known by the lock file": {
 			lock: func(u int) string { return fmt.Sprintf("# providers of unit %d", u) },
 			cold: func(u int) string { return fmt.Sprintf("%040d", u) }, warm: func(u int) string { return fmt.Sprintf("%040d", 10+u) },
-			wantLines: "lockless=",
 		},
 		"known by the commit": {
 			cold: func(u int) string { return fmt.Sprintf("%040d", u) }, warm: func(u int) string { return fmt.Sprintf("%040d", u) },
-			wantLines: "lockless=1",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -91,10 +88,11 @@ func TestProviderCacheIsFilledByOneInitAtATime(t *testing.T) {
 				slices.Sort(lines)
 				return lines
 			}
-			line := "cache=" + cache + " " + test.wantLines
+			line := "cache=cache"
 			if diff := cmp.Diff([]string{line, line, line, line}, initAll(test.cold)); diff != "" {
 				t.Errorf("cold inits (-want +got):\n%s", diff)
 			}
+			line = "cache=provider-links" // concurrent inits cannot write to the shared directory
 			if err := os.WriteFile(filepath.Join(dir, "meet"), nil, 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +120,7 @@ func TestSharedDataDirectoryIsUsedByOneUnitAtATime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(strings.Repeat("cache= lockless=\n", 4), string(trace)); diff != "" {
+	if diff := cmp.Diff(strings.Repeat("cache=\n", 4), string(trace)); diff != "" {
 		t.Errorf("inits (-want +got):\n%s", diff)
 	}
 }
@@ -136,7 +134,7 @@ func TestUsersProviderCacheWins(t *testing.T) {
 	if _, err := terraform.New(s.options).Plan(t.Context(), newFixture(t, nil).with("{backend: {}, variables: {}, observeOutputs: []}")); err != nil {
 		t.Fatal(err)
 	}
-	env, err := os.ReadFile(filepath.Join(s.dir, "env"))
+	env, err := os.ReadFile(filepath.Join(s.dir, "env-init"))
 	if err != nil {
 		t.Fatal(err)
 	}

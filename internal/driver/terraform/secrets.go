@@ -1,15 +1,18 @@
 package terraform
 
 import (
+	"context"
 	"encoding/json"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // secrets gathers texts that are to be hidden; values that are no text (numbers, booleans) could not be told from others.
@@ -85,6 +88,15 @@ func (s *session) hideVariables() {
 		}
 	}
 	var hidden secrets
+	for _, file := range s.spec.VarFiles {
+		data, _ := os.ReadFile(filepath.Join(s.dir, file)) // the tool reports an unreadable file
+		values, _ := config.ReadSettings(file, data)
+		for key, value := range values {
+			if name, _, _ := strings.Cut(key, "."); sensitive[name] {
+				hidden.add(value)
+			}
+		}
+	}
 	for name, secret := range sensitive {
 		if !secret {
 			continue
@@ -121,4 +133,46 @@ func (*Driver) Secrets(source fs.FS, spec, result *document.Node) ([]string, err
 		hidden.addNode(result.Path("outputs", name))
 	}
 	return hidden.values, nil
+}
+
+// learnState hides the values that the state calls sensitive. Where the state cannot be read there is nothing to learn, and the
+// step that needs it will say why.
+func (s *session) learnState(ctx context.Context) {
+	var known secrets
+	_ = s.ask(ctx, step{name: "show", args: append([]string{"-no-color", "-json"}, s.variableFlags("show")...)}, func(a *answer) error {
+		return a.object("the state", func(key string) error {
+			if key != "values" {
+				return a.skip(key, nil)
+			}
+			return a.object(key, func(key string) error {
+				if key != "root_module" {
+					return a.skip(key, nil)
+				}
+				return known.readModule(a)
+			})
+		})
+	})
+	s.driver.options.Mask.Add(known.values...)
+}
+
+// readModule learns from the resources of a module of the state, and of those below it.
+func (s *secrets) readModule(a *answer) error {
+	return a.object("a module", func(key string) error {
+		switch key {
+		case "resources":
+			return a.array(key, func() error {
+				a.allow("a resource")
+				var r struct {
+					Values    any `json:"values"`
+					Sensitive any `json:"sensitive_values"`
+				}
+				err := a.Decode(&r)
+				s.addSensitive(r.Values, r.Sensitive)
+				return err
+			})
+		case "child_modules":
+			return a.array(key, func() error { return s.readModule(a) })
+		}
+		return a.skip(key, nil)
+	})
 }

@@ -11,6 +11,7 @@ import (
 
 // spec is a desired Terraform spec that can run (chapter G 2.1): the schema allows more.
 type spec struct {
+	settings
 	SourceRevision string
 	// Path is the root module's directory, relative to the root of the source and within it; as the Unit writes it.
 	Path string
@@ -23,6 +24,9 @@ type spec struct {
 	Checks  []check
 }
 
+// backendConfig returns the values of -backend-config in order of increasing precedence.
+func (s spec) backendConfig() []string { return slices.Concat(s.BackendFiles, s.Backend) }
+
 // check asks for URL + Path, where URL is the value of an observed output.
 type check struct {
 	Output, Path string
@@ -32,6 +36,7 @@ type check struct {
 func parseSpec(n *document.Node) (spec, error) {
 	source, terraform := n.Get("source"), n.Get("terraform")
 	s := spec{
+		settings:       settingsOf(n),
 		SourceRevision: source.Get("revision").Str(),
 		Path:           source.Get("path").Str(),
 		Variables:      terraform.Get("variables"),

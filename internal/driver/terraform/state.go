@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -24,16 +25,39 @@ type state struct {
 	ambient []string
 	// explicit tells that the root module has a backend block: without one Terraform ignores all settings.
 	explicit bool
-	env      []string
+	// env is the tool's environment, and own the part of it that the Unit's document sets.
+	env, own []string
+}
+
+// lookup returns an environment variable. Unless the Unit sets it, the value is noted as ambient.
+func (st *state) lookup(name string) string {
+	value, _ := driver.Lookup(st.env, name)
+	if _, own := driver.Lookup(st.own, name); value != "" && !own {
+		st.ambient = append(st.ambient, value)
+	}
+	return value
+}
+
+// unitEnvironment returns the variables that a Unit sets. A value of secretEnv may differ between jobs and cannot be known
+// here, so it is represented by the name of its source and the Unit's environment.
+func unitEnvironment(s driver.Subject) []string {
+	var env []string
+	for _, f := range s.Spec.Get("env").Fields() {
+		env = append(env, f.Key+"="+f.Value.Str())
+	}
+	for _, f := range s.Spec.Get("secretEnv").Fields() {
+		env = append(env, f.Key+"=$"+f.Value.Str()+" in "+s.Environment)
+	}
+	return env
 }
 
 // stateOf works out the state of a Unit from its root module, its document and the environment of the tool; false when a part of
 // it cannot be read.
 func (d *Driver) stateOf(s driver.Subject, module *config.Module, dir string, entries []string) (state, bool) {
-	st := state{backend: "local", settings: map[string]string{}, env: d.options.Env}
-	if st.workspace, _ = driver.Lookup(d.options.Env, "TF_WORKSPACE"); st.workspace != "" {
-		st.ambient = append(st.ambient, st.workspace)
-	}
+	unit := settingsOf(s.Spec)
+	own := unit.withWorkspace(unitEnvironment(s))
+	st := state{backend: "local", settings: map[string]string{}, env: slices.Concat(d.options.Env, own), own: own}
+	st.workspace = st.lookup("TF_WORKSPACE")
 	if st.workspace == "default" {
 		st.workspace = ""
 	}
@@ -49,8 +73,8 @@ func (d *Driver) stateOf(s driver.Subject, module *config.Module, dir string, en
 	for name, value := range b.Settings {
 		st.settings[name] = value
 	}
-	fromEnvironment := initArguments(d.options.Env)
-	for i, entry := range append(fromEnvironment, entries...) {
+	fromEnvironment := initArguments(st.env)
+	for i, entry := range slices.Concat(fromEnvironment, unit.BackendFiles, entries) {
 		given := map[string]string{}
 		if name, value, isSetting := strings.Cut(entry, "="); isSetting {
 			given[name] = value
@@ -66,7 +90,7 @@ func (d *Driver) stateOf(s driver.Subject, module *config.Module, dir string, en
 		for name, value := range given {
 			st.settings[name] = value
 			delete(unknown, name)
-			if i < len(fromEnvironment) {
+			if i < len(fromEnvironment) && !slices.Contains(initArguments(own), entry) {
 				st.ambient = append(st.ambient, value)
 			}
 		}
@@ -214,12 +238,13 @@ func (s *session) checkMoved(ctx context.Context, p *plan) error {
 			s.unit.QualifiedName, s.unit.UID)}
 }
 
-// keepsState makes sure, after init and before anything else, that the state stays and is nobody else's.
-func (s *session) keepsState() error {
+// claimState checks that the state which init selected is durable and belongs to no other Unit.
+func (s *session) claimState() error {
 	st, err := s.effectiveState()
 	if err != nil {
 		return err
 	}
+	s.state = st
 	if why := st.lost(); why != "" {
 		return lostState(why)
 	}

@@ -22,7 +22,7 @@ func (d *Driver) DeclaresString(s driver.Subject, pointer string) bool {
 		return false
 	}
 	dir := path.Clean(s.Spec.Path("source", "path").Str())
-	variable, declared := d.modules.Module(s.Tree, dir, d.tools.expectsTofu(s.Tree, dir)).Variable(keys[2])
+	variable, declared := d.modules.Module(s.Tree, dir, d.tools.expectsTofu(settingsOf(s.Spec), s.Tree, dir)).Variable(keys[2])
 	return declared && isStringAt(variable.Type, keys[3:])
 }
 

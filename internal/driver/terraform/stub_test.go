@@ -40,10 +40,11 @@ fi
 cd %q || exit 99
 echo "$*" >> calls
 env > env
+cp env "env-$1"
 for a in "$@"; do case $a in -out=*) echo plan > "${a#-out=}" ;; esac; done
 case "$1 $*" in
-*-json*) if [ "$1" = show ]; then cat plan.json; else cat outputs.json; fi ;;
 "version "*) echo '{"terraform_version":"1.11.4"}' ;;
+*-json*) if [ "$1" = show ]; then cat plan.json; else cat outputs.json; fi ;;
 *) echo "$1 says hello" ;;
 esac
 if [ -f "exit-$1" ]; then
@@ -83,26 +84,26 @@ const emptyPlan = `{"format_version":"1.2"}`
 func TestCommandLines(t *testing.T) {
 	t.Parallel()
 	const spec = `{backend: {path: a b, encrypt: true, retries: 5, ratio: 1.0}, variables: {password: ` + canary + `}, observeOutputs: []}`
-	const initLine = "init -input=false -no-color -backend-config=path=a b -backend-config=encrypt=true -backend-config=retries=5 -backend-config=ratio=1.0"
+	const initLine = "init -input=false -no-color -backend-config=path=a b -backend-config=encrypt=true -backend-config=retries=5 -backend-config=ratio=1.0 -var-file=TEMP/unit.tfvars.json"
 	for name, test := range map[string]struct {
 		run  func(*terraform.Driver, driver.Unit) error
 		want []string
 	}{
 		"plan": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Plan(t.Context(), u); return err },
-			[]string{initLine, "plan -input=false -no-color -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -refresh=false -lock=false", "show -no-color -json TEMP/plan.tfplan", "show -no-color TEMP/plan.tfplan"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock=false", "show -no-color -json TEMP/plan.tfplan"},
 		},
 		"reconcile": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Reconcile(t.Context(), u); return err },
-			[]string{initLine, "plan -input=false -no-color -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan", "apply -auto-approve -input=false -no-color -lock-timeout=1m30s TEMP/plan.tfplan", "output -no-color -json"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan", "apply -auto-approve -input=false -no-color -lock-timeout=1m30s TEMP/plan.tfplan", "output -no-color -json"},
 		},
 		"verify": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Verify(t.Context(), u); return err },
-			[]string{initLine, "plan -input=false -no-color -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s -detailed-exitcode"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan"},
 		},
 		"destroy": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Destroy(t.Context(), u); return err },
-			[]string{initLine, "show -no-color -json", "destroy -auto-approve -input=false -no-color -lock-timeout=1m30s -var-file=TEMP/unit.tfvars.json"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -destroy -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan", "apply -auto-approve -input=false -no-color -lock-timeout=1m30s TEMP/plan.tfplan"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -143,6 +144,7 @@ func TestVerifyByExitCode(t *testing.T) {
 	for name, test := range map[string]struct{ code, plan, want string }{
 		"no changes":                        {"0", emptyPlan, "clean"},
 		"a resource differs":                {"2", updates, "drifted"},
+		"a wrapper hides the exit code":     {"0", updates, "drifted"},
 		"an output differs":                 {"2", output, "drifted"},
 		"data is only read":                 {"2", reads, "clean"},
 		"the tool fails":                    {"1", emptyPlan, "error"},

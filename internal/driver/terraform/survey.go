@@ -30,7 +30,12 @@ func (d *Driver) Survey(s driver.Subject) driver.Survey {
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return out
 	}
-	tofu := d.tools.expectsTofu(s.Tree, dir)
+	if target, ok := s.Tree.Real(dir); ok {
+		dir = target
+	}
+	unit := settingsOf(s.Spec)
+	out.Faults = append(out.Faults, unit.check(s.Tree, dir, !s.Spec.Has("prepare"))...) // prepare may generate files
+	tofu := d.tools.expectsTofu(unit, s.Tree, dir)
 	module := d.modules.Module(s.Tree, dir, tofu)
 	if module.Broken != "" {
 		out.Broken = &driver.Error{Op: "read the root module", Pointer: "/source/path",
@@ -182,15 +187,19 @@ func (d *Driver) Beside(s driver.Subject) []driver.Part {
 	if tree == nil || !fs.ValidPath(dir) {
 		return nil
 	}
-	tofu := d.tools.expectsTofu(tree, dir)
-	root, ok := tree.Real(dir)
-	if !ok || !d.modules.Module(tree, dir, tofu).Complete {
+	dir, ok := tree.Real(dir)
+	if !ok {
 		return nil
 	}
-	var parts []driver.Part
+	unit := settingsOf(s.Spec)
+	parts := unit.inputs(tree, dir)
+	tofu := d.tools.expectsTofu(unit, tree, dir)
+	if !d.modules.Module(tree, dir, tofu).Complete {
+		return parts
+	}
 	outside := func(at, what string) {
 		real, there := tree.Real(at)
-		if there && (real == root || root == "." || strings.HasPrefix(real, root+"/")) {
+		if there && (real == dir || dir == "." || strings.HasPrefix(real, dir+"/")) {
 			return
 		}
 		if from, err := filepath.Rel(dir, at); err == nil {
@@ -221,30 +230,4 @@ func (d *Driver) Beside(s driver.Subject) []driver.Part {
 		}
 	}
 	return parts
-}
-
-// expectsTofu tells whether the root module will be run by OpenTofu, as choose decides it, as far as that is known before.
-func (t *tools) expectsTofu(tree fs.ReadFileFS, dir string) bool {
-	switch {
-	case t.options.Tool != "":
-		return strings.Contains(filepath.Base(t.options.Tool), string(OpenTofu))
-	case t.options.TofuVersion != "":
-		return true
-	case t.options.TerraformVersion != "":
-		return false
-	}
-	for _, f := range versionFiles {
-		if _, err := tree.ReadFile(path.Join(dir, f.name)); err == nil {
-			return f.product == OpenTofu
-		}
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.onlyTofu == nil {
-		_, err := driver.LookPath(t.options.Env, string(Terraform))
-		_, tofuErr := driver.LookPath(t.options.Env, string(OpenTofu))
-		only := err != nil && tofuErr == nil
-		t.onlyTofu = &only
-	}
-	return *t.onlyTofu
 }

@@ -1,16 +1,14 @@
-// Package terraform is the driver of Terraform Units, for terraform and OpenTofu alike (specification, chapter G 2).
+// Package terraform drives Terraform and OpenTofu (docs/spec/g-drivers.md, section 2).
 //
-// It runs the tool's own commands on a private copy of the Unit's source, and keeps to what users of the tool know: their
-// environment, backends and variables work as in a terminal. It refuses to know where the source and the desired
-// document come from, and who publishes the evidence. Its central idea is the session: one Unit's directory, tool, variables and plan file
-// for the length of one operation, in which every command is one step. What the tool marks as sensitive stays in the session.
+// Each operation is a session in a private checkout: init, plan, inspect the plan, and then report or execute it. Starting
+// providers dominates the run time, so commands that cannot add information are skipped. Values that the tool marks as
+// sensitive stay inside the session. The package knows nothing about Git or how results are published.
 package terraform
 
 import (
 	"context"
 	"errors"
 	"net/http"
-	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -25,9 +23,9 @@ import (
 type Options struct {
 	// Env is the complete environment of the tool ("NAME=value"), already scrubbed (driver.Environment).
 	Env []string
-	// Tool is the program to use for every Unit, "" to choose. It wins over everything else.
+	// Tool is the program to use unless a Unit names another tool or version; "" to choose.
 	Tool string
-	// TerraformVersion or TofuVersion is the exact version to use for every Unit, "" to choose; at most one is set.
+	// TerraformVersion or TofuVersion is the exact version for Units that name none, "" to choose; at most one is set.
 	TerraformVersion, TofuVersion string
 	// Installer fetches an exact version that is not in PATH; nil means that nothing is fetched.
 	Installer Installer
@@ -35,6 +33,8 @@ type Options struct {
 	// "" is no cache.
 	PluginCacheDir string
 	Timeouts       driver.Timeouts
+	// SkipRefresh makes Plan and PlanTeardown use the stored state. Other operations always refresh.
+	SkipRefresh bool
 	// Mask hides secrets in the transcript, in plans and in errors.
 	Mask *driver.Masker
 	// HTTPClient does the HTTP checks; nil is a plain client. Redirects are never followed.
@@ -48,7 +48,7 @@ type Driver struct {
 	options   Options
 	tools     *tools
 	modules   config.Reader // what surveys read
-	providers *providerCache
+	providers *providerCaches
 	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted
 }
@@ -70,83 +70,84 @@ func New(o Options) *Driver {
 	if o.Sleep == nil {
 		o.Sleep = pause.For
 	}
-	d := &Driver{options: o, tools: newTools(o), providers: newProviderCache(o.Env, o.PluginCacheDir)}
-	if dir, _ := driver.Lookup(o.Env, "TF_DATA_DIR"); filepath.IsAbs(dir) {
-		d.dataDir = semaphore.NewWeighted(1)
+	return &Driver{
+		options: o, tools: newTools(o), dataDir: semaphore.NewWeighted(1),
+		providers: &providerCaches{fallback: o.PluginCacheDir, byDir: map[string]*providerCache{}},
 	}
-	return d
 }
 
 // Kind returns "Terraform".
 func (*Driver) Kind() string { return "Terraform" }
 
-// Plan shows what Reconcile would do against the recorded state, without refreshing or locking it.
+// Plan previews Reconcile without locking or writing the state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return driver.Plan{}, err
 	}
 	defer s.close()
-	p, err := s.initAndPlan(ctx, "-refresh=false", "-lock=false")
+	p, err := s.preview(ctx, planMode{})
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	text, err := s.showPlan(ctx)
-	if err != nil {
+	if err := s.checkPlan(ctx, p); err != nil {
 		return driver.Plan{}, err
 	}
-	if err := errors.Join(s.checkObservable(p), s.checkMoved(ctx, p)); err != nil {
-		return driver.Plan{}, err
+	if err := s.checkStateExists(ctx, p); err != nil { // only a warning, because the remedy needs the change merged
+		s.warned.add("The apply will be refused: " + err.Error())
 	}
+	s.addUnchangedOutputs(ctx, p)
 	known := s.warnOfSecrets(p.knownOutputs(s.spec.Observe))
-	return driver.Plan{Changes: p.changes, Text: text, Warnings: s.warned.list(), Outputs: known}, nil
+	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned.list(), Outputs: known}, nil
 }
 
-// PlanTeardown shows what Destroy would destroy of the recorded state, without refreshing or locking it.
+// PlanTeardown previews Destroy without locking or writing the state.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return driver.Plan{}, err
 	}
 	defer s.close()
-	p, err := s.initAndPlan(ctx, "-destroy", "-refresh=false", "-lock=false")
+	if _, set := driver.Lookup(s.env, "TF_CLI_ARGS_destroy"); set {
+		s.useDestroyArguments()
+	}
+	p, err := s.preview(ctx, planMode{destroy: true})
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	return driver.Plan{Changes: p.changes, Text: s.held.actions(), Warnings: s.warned.list()}, nil
+	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list()}, nil
 }
 
-// Reconcile plans, applies exactly that plan, reads the observed outputs and runs the HTTP checks. An output that must
-// not be observed is refused before anything is applied.
+// checkPlan refuses a plan that contradicts the Unit or the operator's request.
+func (s *session) checkPlan(ctx context.Context, p *plan) error {
+	return errors.Join(s.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p))
+}
+
+// Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return driver.Result{}, err
 	}
 	defer s.close()
-	p, err := s.initAndPlan(ctx, s.lock()...)
+	p, err := s.plan(ctx, planMode{})
 	if err != nil {
 		return driver.Result{}, err
 	}
-	if s.unit.ReportDir != "" {
-		if _, err := s.showPlan(ctx); err != nil {
-			return driver.Result{}, err
-		}
-	}
-	if err := errors.Join(s.checkObservable(p), s.checkMoved(ctx, p)); err != nil {
+	if err := s.checkPlan(ctx, p); err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.apply(ctx, p.changes); err != nil {
+	if err := s.execute(ctx, p); err != nil {
 		return driver.Result{}, err
 	}
-	outputs, err := s.outputsAfterEffect(ctx)
+	outputs, err := s.currentOutputs(ctx, p)
 	if err != nil {
 		return driver.Result{}, err
 	}
 	if err := s.runChecks(ctx, outputs); err != nil {
 		return driver.Result{}, err
 	}
-	return driver.Result{Changes: p.changes, Text: s.held.actions(), Warnings: s.warned.list(), Result: document.NewMap(
+	return driver.Result{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list(), Result: document.NewMap(
 		document.NewField("applied", document.NewMap(
 			document.NewField("sourceRevision", document.NewString(s.spec.SourceRevision)),
 			document.NewField("path", document.NewString(s.spec.Path)),
@@ -155,40 +156,23 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	)}, nil
 }
 
-// Verify compares the real resources with the Unit: drift is whatever a plan with refresh would change. A plan that has to
-// read something again, data for a check for example, has changes for the tool although nothing differs.
+// Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return driver.Drift{}, err
 	}
 	defer s.close()
-	if err := s.init(ctx); err != nil {
-		return driver.Drift{}, err
-	}
-	drifted, err := s.plan(ctx, append(s.lock(), "-detailed-exitcode")...)
-	if err != nil {
-		return driver.Drift{Warnings: s.warned.list()}, err
-	}
-	if !drifted {
-		return s.presentOutputs(ctx)
-	}
-	p, err := s.readPlan(ctx)
+	p, err := s.plan(ctx, planMode{speculative: true})
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	text, err := s.showPlan(ctx)
-	if err != nil {
-		return driver.Drift{}, err
+	if p.drifted() {
+		return driver.Drift{Drifted: true, Changes: p.changes, Text: p.text, Warnings: s.warned.list()}, nil
 	}
-	return driver.Drift{Drifted: p.drifted(), Changes: p.changes, Text: text, Warnings: s.warned.list()}, nil
-}
-
-// presentOutputs is the drift of a Unit of which the tool would change nothing: somebody else may have changed what its outputs are.
-func (s *session) presentOutputs(ctx context.Context) (driver.Drift, error) {
-	drift := driver.Drift{}
-	if len(s.spec.Observe) > 0 {
-		outputs, err := s.outputs(ctx)
+	var drift driver.Drift
+	if len(s.spec.Observe) > 0 && !p.changes.Any() { // an apply outside gitopsctr may have changed the outputs
+		outputs, err := s.currentOutputs(ctx, p)
 		if err != nil {
 			return driver.Drift{Warnings: s.warned.list()}, err
 		}
@@ -198,17 +182,19 @@ func (s *session) presentOutputs(ctx context.Context) (driver.Drift, error) {
 	return drift, nil
 }
 
-// Destroy destroys everything in the Unit's state and returns resourceUid and deletionGeneration.
+// Destroy plans and applies the destruction of everything in the Unit's state.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return nil, err
 	}
 	defer s.close()
-	if err := s.init(ctx); err != nil {
+	s.useDestroyArguments()
+	p, err := s.plan(ctx, planMode{destroy: true})
+	if err != nil {
 		return nil, err
 	}
-	if err := s.destroy(ctx); err != nil {
+	if err := s.execute(ctx, p); err != nil {
 		return nil, err
 	}
 	return document.NewMap(

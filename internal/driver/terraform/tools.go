@@ -3,8 +3,8 @@ package terraform
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -31,19 +32,42 @@ type Installer interface {
 	Install(ctx context.Context, product Product, version string) (path string, err error)
 }
 
-// A tool is the program that runs a Unit.
-type tool struct {
-	Name string // for messages
-	Path string
+// productNamed returns the product for a name in a Unit or in .tool-versions, or "".
+func productNamed(name string) Product {
+	return map[string]Product{"terraform": Terraform, "opentofu": OpenTofu}[name]
 }
 
-// versionFiles are the files in a Unit's source path that pin a version, as tfenv, tenv and tofuenv read them.
-var versionFiles = []struct {
-	name    string
-	product Product
-}{{".terraform-version", Terraform}, {".opentofu-version", OpenTofu}}
+// productAt infers the product from a file name.
+func productAt(path string) Product {
+	if strings.Contains(filepath.Base(path), string(OpenTofu)) {
+		return OpenTofu
+	}
+	return Terraform
+}
 
-var exactVersion = regexp.MustCompile(`^v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.]+)?)$`)
+// A tool is the program that runs a Unit.
+type tool struct {
+	Name    string // for messages
+	Path    string
+	product Product
+}
+
+// toolAt returns the program at path, or the one behind it if path is the wrapper of setup-terraform or setup-opentofu.
+// Those wrappers change exit codes, print workflow commands and exit on a signal before the tool has stored its state.
+func toolAt(env []string, path string) tool {
+	t := tool{Name: strings.TrimSuffix(filepath.Base(path), platform.ProgramSuffix), Path: path, product: productAt(path)}
+	dir, _ := driver.Lookup(env, strings.ToUpper(t.Name)+"_CLI_PATH")
+	wrapped := filepath.Join(dir, t.Name+"-bin"+platform.ProgramSuffix)
+	if dir != "" && realPath(dir) == filepath.Dir(realPath(path)) && platform.IsProgram(wrapped) {
+		t.Path = wrapped
+	}
+	return t
+}
+
+// toolEnvironment adds defaults for automation to env.
+func toolEnvironment(env []string) []string {
+	return append([]string{"TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1"}, env...) // the last entry of a name wins
+}
 
 // tools chooses the tool of each Unit and remembers what it learnt: versions of programs, and what it fetched.
 type tools struct {
@@ -51,18 +75,14 @@ type tools struct {
 	env     []string
 
 	mu       sync.Mutex
-	versions map[string]string // by path
-	onlyTofu *bool             // PATH has tofu and no terraform; nil before it was looked
+	versions map[string]string // by path and pinned version
+
+	// onlyTofu reports whether PATH has tofu but not terraform.
+	onlyTofu func() bool
 
 	// fetching is held while the installer works; fetched belongs to its holder.
 	fetching *semaphore.Weighted
 	fetched  map[pin]fetchResult
-}
-
-// A pin asks for one version; from says who asked for it.
-type pin struct {
-	product       Product
-	version, from string
 }
 
 type fetchResult struct {
@@ -74,15 +94,19 @@ func newTools(o Options) *tools {
 	return &tools{
 		options: o, env: toolEnvironment(o.Env), versions: map[string]string{},
 		fetching: semaphore.NewWeighted(1), fetched: map[pin]fetchResult{},
+		onlyTofu: sync.OnceValue(func() bool {
+			_, terraformErr := driver.LookPath(o.Env, string(Terraform))
+			_, tofuErr := driver.LookPath(o.Env, string(OpenTofu))
+			return terraformErr != nil && tofuErr == nil
+		}),
 	}
 }
 
 // makerOfLock finds the tool that wrote a lock file: each names its own registry before every provider.
 var makerOfLock = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 
-// otherTool says that the module's lock file was written by the other tool than the one that runs now, "" when it was not or nothing is
-// known. A state that both have written is the business of its owners, but not without a word.
-func (t tool) otherTool(module string) string {
+// lockFileWarning returns a warning if the other tool wrote the module's lock file, or "".
+func (t tool) lockFileWarning(module string) string {
 	lock, err := os.ReadFile(filepath.Join(module, lockFile))
 	if err != nil {
 		return ""
@@ -92,7 +116,7 @@ func (t tool) otherTool(module string) string {
 		return ""
 	}
 	runs, made := "terraform", map[string]string{"terraform": "terraform", "opentofu": "OpenTofu"}[string(m[1])]
-	if strings.Contains(t.Name, string(OpenTofu)) {
+	if t.product == OpenTofu {
 		runs = "OpenTofu"
 	}
 	if runs == made {
@@ -102,11 +126,17 @@ func (t tool) otherTool(module string) string {
 		"Pin the tool by a version file beside the code, or, if %[1]s is meant, run its init and commit the lock file", runs, made, lockFile)
 }
 
-// choose returns the tool for the root module in dir, called sourcePath in messages: the given program, else the given
-// version, else the version that the source pins, else what PATH has.
-func (t *tools) choose(ctx context.Context, dir, sourcePath string) (tool, error) {
-	if t.options.Tool != "" {
-		path, err := driver.LookPath(t.options.Env, t.options.Tool)
+// expectsTofu predicts whether OpenTofu will run the root module in dir.
+func (t *tools) expectsTofu(unit settings, tree fs.FS, dir string) bool {
+	p, _ := t.requested(unit, tree, dir) // the driver reports an invalid pin when it runs
+	return p.product == OpenTofu || p.product == "" && t.onlyTofu()
+}
+
+// find returns a program that satisfies p: the configured one, else one on PATH, else a download.
+func (t *tools) find(ctx context.Context, env []string, dir string, p pin) (tool, error) {
+	var candidates []tool
+	if t.options.Tool != "" && p.product == productAt(t.options.Tool) {
+		path, err := driver.LookPath(env, t.options.Tool)
 		if err == nil && filepath.IsAbs(path) {
 			_, err = os.Stat(path)
 		}
@@ -114,91 +144,34 @@ func (t *tools) choose(ctx context.Context, dir, sourcePath string) (tool, error
 			return tool{}, &driver.Error{Op: "terraform", Detail: err.Error(),
 				Fix: "it is chosen by --terraform, the input terraform or the variable GITOPSCTR_TERRAFORM: correct the path there", Err: err}
 		}
-		return tool{Name: filepath.Base(path), Path: path}, nil
-	}
-	p, err := t.pinned(dir, sourcePath)
-	if err != nil {
-		return tool{}, err
-	}
-	if p.version != "" {
-		return t.exactly(ctx, p)
+		candidates = append(candidates, toolAt(env, path))
 	}
 	for _, product := range []Product{Terraform, OpenTofu} {
-		if path, err := driver.LookPath(t.options.Env, string(product)); err == nil {
-			return tool{Name: string(product), Path: path}, nil
+		if path, err := driver.LookPath(env, string(product)); err == nil && (p.product == "" || p.product == product) {
+			candidates = append(candidates, toolAt(env, path))
 		}
+	}
+	switch {
+	case p.version != "":
+		return t.exactly(ctx, dir, p, candidates)
+	case len(candidates) > 0:
+		return candidates[0], nil
+	case p.product != "":
+		return tool{}, invalid("/terraform/tool", string(p.product)+" was not found in PATH",
+			"install it, or set terraform.version to download it")
 	}
 	return tool{}, &driver.Error{Op: "terraform", Detail: "neither terraform nor tofu was found in PATH",
 		Fix: "install one of them, or have an exact version fetched: --terraform-version or --opentofu-version, which are inputs of the Action too"}
 }
 
-// pinned returns the version that the options or the source ask for; its version is "" when nobody asks.
-func (t *tools) pinned(dir, sourcePath string) (pin, error) {
-	asked := []pin{}
-	for _, p := range []pin{
-		{Terraform, t.options.TerraformVersion, "the input terraform-version"},
-		{OpenTofu, t.options.TofuVersion, "the input opentofu-version"},
-	} {
-		if p.version != "" {
-			asked = append(asked, p)
-		}
-	}
-	if len(asked) == 0 {
-		for _, f := range versionFiles {
-			version, err := readVersionFile(filepath.Join(dir, f.name))
-			if errors.Is(err, os.ErrNotExist) {
-				continue
-			}
-			from := filepath.Join(sourcePath, f.name)
-			if err != nil {
-				return pin{}, &driver.Error{Op: "read " + from, Err: err}
-			}
-			asked = append(asked, pin{f.product, version, from})
-		}
-	}
-	switch len(asked) {
-	case 0:
-		return pin{}, nil
-	case 1:
-	default:
-		return pin{}, &driver.Error{Op: "terraform",
-			Detail: fmt.Sprintf("both %s and %s are given", asked[0].from, asked[1].from), Fix: "keep one of the two"}
-	}
-	p := asked[0]
-	m := exactVersion.FindStringSubmatch(p.version)
-	if m == nil {
-		return pin{}, &driver.Error{Op: string(p.product),
-			Detail: fmt.Sprintf("%s asks for %q, which is no exact version", p.from, p.version),
-			Fix:    "write a version such as 1.11.4; ranges and \"latest\" would make runs differ"}
-	}
-	p.version = m[1]
-	return p, nil
-}
-
-// readVersionFile returns the first line that is neither blank nor a comment.
-func readVersionFile(path string) (string, error) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return "", err
-	}
-	for line := range strings.Lines(string(data)) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-			return line, nil
-		}
-	}
-	return "", nil
-}
-
-// exactly returns the program of the pinned version: from PATH when that has it, else fetched.
-func (t *tools) exactly(ctx context.Context, p pin) (tool, error) {
-	name := string(p.product)
-	inPath := ""
-	if path, err := driver.LookPath(t.options.Env, name); err == nil {
-		if inPath, err = t.version(ctx, name, path); err != nil {
-			return tool{}, err
-		}
+// exactly returns the candidate that has the pinned version, or downloads that version.
+func (t *tools) exactly(ctx context.Context, dir string, p pin, candidates []tool) (tool, error) {
+	name, inPath := string(p.product), ""
+	for _, candidate := range candidates {
+		// A version manager's shim fails if it lacks the version, which a download can still provide.
+		inPath, _ = t.version(ctx, candidate, dir, p.version)
 		if inPath == p.version {
-			return tool{Name: name, Path: path}, nil
+			return candidate, nil
 		}
 	}
 	if t.options.Installer == nil {
@@ -216,7 +189,7 @@ func (t *tools) exactly(ctx context.Context, p pin) (tool, error) {
 			Detail: fmt.Sprintf("cannot download %s %s, which %s asks for: %v", name, p.version, p.from, err),
 			Fix:    "put that version in PATH, or use an image that carries it", Err: err}
 	}
-	return tool{Name: name, Path: path}, nil
+	return tool{Name: name, Path: path, product: p.product}, nil
 }
 
 // fetch asks the installer once for each version, whatever the result, unless the run was cancelled meanwhile.
@@ -236,19 +209,20 @@ func (t *tools) fetch(ctx context.Context, p pin) (string, error) {
 	return path, err
 }
 
-// mostVersion is more than any program has to say about its version and its providers, in bytes.
-const mostVersion = 1 << 20
+// maxVersionOutput limits the output of the version command, in bytes.
+const maxVersionOutput = 1 << 20
 
-// version asks a program for its version, once.
-func (t *tools) version(ctx context.Context, name, path string) (string, error) {
+// version runs a program in dir to get its version, and caches it under key. The directory matters to version managers.
+func (t *tools) version(ctx context.Context, program tool, dir, key string) (string, error) {
+	name, path := program.Name, program.Path
 	t.mu.Lock()
-	known := t.versions[path]
+	known := t.versions[path+" "+key]
 	t.mu.Unlock()
 	if known != "" {
 		return known, nil
 	}
-	out := driver.Answer{Most: mostVersion}
-	c := driver.Command{Name: name + " version", Path: path, Args: []string{"version", "-json"}, Dir: os.TempDir(),
+	out := driver.Answer{Most: maxVersionOutput}
+	c := driver.Command{Name: name + " version", Path: path, Args: []string{"version", "-json"}, Dir: dir,
 		Env: t.env, Stdout: &out, ReadOnly: true}
 	if err := c.Run(ctx); err != nil {
 		return "", err
@@ -261,10 +235,10 @@ func (t *tools) version(ctx context.Context, name, path string) (string, error) 
 		err = json.Unmarshal(text, &answer)
 	}
 	if err != nil || answer.Version == "" {
-		return "", &driver.Error{Op: name + " version", Detail: path + " does not tell its version", Err: err}
+		return "", &driver.Error{Op: name + " version", Detail: path + " did not report its version", Err: err}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.versions[path] = answer.Version
+	t.versions[path+" "+key] = answer.Version
 	return answer.Version, nil
 }

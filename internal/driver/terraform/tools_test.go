@@ -49,6 +49,7 @@ func TestChoiceOfTheTool(t *testing.T) {
 		path    []string // programs in PATH, of version 1.5.0
 		files   map[string]string
 		options terraform.Options
+		fields  string // of spec.terraform
 		fetch   bool
 		refuse  error
 	}
@@ -57,20 +58,27 @@ func TestChoiceOfTheTool(t *testing.T) {
 		want        string // who ran, or a part of the error
 		wantFetched []string
 	}{
-		"terraform from PATH":               {in{path: []string{"terraform", "tofu"}}, "I am terraform in PATH", nil},
-		"else tofu from PATH":               {in{path: []string{"tofu"}}, "I am tofu in PATH", nil},
-		"else nothing":                      {in{}, "terraform: neither terraform nor tofu was found in PATH; install one", nil},
-		"the source's file wins over PATH":  {in{path: []string{"terraform"}, files: map[string]string{".opentofu-version": "# pinned\n\nv1.8.0\r\n"}, fetch: true}, "I am fetched", []string{"tofu 1.8.0"}},
-		"the file's version in PATH":        {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.5.0"}, fetch: true}, "I am terraform in PATH", nil},
-		"an input wins over the file":       {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.5.0"}, options: terraform.Options{TofuVersion: "1.8.1"}, fetch: true}, "I am fetched", []string{"tofu 1.8.1"}},
-		"a given program wins over all":     {in{path: []string{"terraform", "tofu"}, files: map[string]string{".terraform-version": "latest"}, options: terraform.Options{Tool: "tofu", TerraformVersion: "1.5.0"}}, "I am tofu in PATH", nil},
-		"a given program that is not there": {in{options: terraform.Options{Tool: "tofu"}}, "terraform: tofu: executable file not found in $PATH", nil},
-		"two inputs":                        {in{options: terraform.Options{TerraformVersion: "1.5.0", TofuVersion: "1.8.0"}}, "both the input terraform-version and the input opentofu-version are given", nil},
-		"two files":                         {in{files: map[string]string{".terraform-version": "1.5.0", ".opentofu-version": "1.8.0"}}, "both infra/.terraform-version and infra/.opentofu-version are given", nil},
-		"a range":                           {in{files: map[string]string{".terraform-version": "latest:^1.5"}}, `infra/.terraform-version asks for "latest:^1.5", which is no exact version`, nil},
-		"an empty file":                     {in{files: map[string]string{".terraform-version": "\n"}}, `infra/.terraform-version asks for "", which is no exact version`, nil},
-		"another version, nothing fetched":  {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.6.0"}}, "infra/.terraform-version asks for version 1.6.0; PATH has 1.5.0, and nothing is fetched here; put that version in PATH", nil},
-		"a refused download":                {in{options: terraform.Options{TerraformVersion: "1.9.9"}, fetch: true, refuse: errors.New("checksum mismatch")}, "cannot download terraform 1.9.9, which the input terraform-version asks for: checksum mismatch; put that version in PATH, or use an image that carries it", []string{"terraform 1.9.9"}},
+		"terraform from PATH":                {in{path: []string{"terraform", "tofu"}}, "I am terraform in PATH", nil},
+		"else tofu from PATH":                {in{path: []string{"tofu"}}, "I am tofu in PATH", nil},
+		"else nothing":                       {in{}, "terraform: neither terraform nor tofu was found in PATH; install one", nil},
+		"the source's file wins over PATH":   {in{path: []string{"terraform"}, files: map[string]string{".opentofu-version": "# pinned\n\nv1.8.0\r\n"}, fetch: true}, "I am fetched", []string{"tofu 1.8.0"}},
+		"the file's version in PATH":         {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.5.0"}, fetch: true}, "I am terraform in PATH", nil},
+		"an input wins over the file":        {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.5.0"}, options: terraform.Options{TofuVersion: "1.8.1"}, fetch: true}, "I am fetched", []string{"tofu 1.8.1"}},
+		"a given program wins over pins":     {in{path: []string{"terraform", "tofu"}, files: map[string]string{".terraform-version": "latest"}, options: terraform.Options{Tool: "tofu", TerraformVersion: "1.5.0"}}, "I am tofu in PATH", nil},
+		"a given program that is not there":  {in{options: terraform.Options{Tool: "tofu"}}, "terraform: tofu: executable file not found in $PATH", nil},
+		"a file in a parent directory":       {in{path: []string{"terraform", "tofu"}, fetch: true, files: map[string]string{"../.opentofu-version": "1.5.0"}}, "I am tofu in PATH", nil},
+		"the nearest file wins":              {in{path: []string{"terraform", "tofu"}, fetch: true, files: map[string]string{"../.terraform-version": "1.5.0", ".tool-versions": "nodejs 22\nopentofu 1.8.0 1.7.0 # pinned"}}, "I am fetched", []string{"tofu 1.8.0"}},
+		"a range in a parent directory":      {in{path: []string{"terraform", "tofu"}, fetch: true, files: map[string]string{"../.terraform-version": "latest"}}, "I am terraform in PATH", nil},
+		"the Unit picks from .tool-versions": {in{path: []string{"terraform", "tofu"}, fetch: true, fields: "tool: opentofu, ", files: map[string]string{"../.tool-versions": "terraform 1.5.0\nopentofu 1.8.0"}}, "I am fetched", []string{"tofu 1.8.0"}},
+		"the Unit's tool wins over the run":  {in{path: []string{"terraform", "tofu"}, fetch: true, fields: "tool: opentofu, ", options: terraform.Options{Tool: "terraform"}}, "I am tofu in PATH", nil},
+		"the Unit's version wins too":        {in{path: []string{"terraform", "tofu"}, fetch: true, fields: "tool: terraform, version: 1.6.0, ", options: terraform.Options{TerraformVersion: "1.5.0"}}, "I am fetched", []string{"terraform 1.6.0"}},
+		"a version without a tool":           {in{path: []string{"terraform", "tofu"}, fetch: true, fields: "version: 1.6.0, "}, "needs terraform.tool", nil},
+		"two inputs":                         {in{options: terraform.Options{TerraformVersion: "1.5.0", TofuVersion: "1.8.0"}}, "both the input terraform-version and the input opentofu-version are given", nil},
+		"two files":                          {in{files: map[string]string{".terraform-version": "1.5.0", ".opentofu-version": "1.8.0"}}, "both infra/.terraform-version and infra/.opentofu-version are given", nil},
+		"a range":                            {in{files: map[string]string{".terraform-version": "latest:^1.5"}}, `infra/.terraform-version asks for "latest:^1.5", which is not an exact version`, nil},
+		"an empty file":                      {in{files: map[string]string{".terraform-version": "\n"}}, `infra/.terraform-version asks for "", which is not an exact version`, nil},
+		"another version, nothing fetched":   {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.6.0"}}, "infra/.terraform-version asks for version 1.6.0; PATH has 1.5.0, and nothing is fetched here; put that version in PATH", nil},
+		"a refused download":                 {in{options: terraform.Options{TerraformVersion: "1.9.9"}, fetch: true, refuse: errors.New("checksum mismatch")}, "cannot download terraform 1.9.9, which the input terraform-version asks for: checksum mismatch; put that version in PATH, or use an image that carries it", []string{"terraform 1.9.9"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -88,7 +96,7 @@ func TestChoiceOfTheTool(t *testing.T) {
 			f := newFixture(t, test.files)
 			// Twice: what was learnt or fetched is not asked for again.
 			for range 2 {
-				_, err := d.Plan(t.Context(), f.with("{backend: {}, variables: {}, observeOutputs: []}"))
+				_, err := d.Plan(t.Context(), f.with("{"+test.fields+"backend: {}, variables: {}, observeOutputs: []}"))
 				if e := driverError(t, err); !strings.Contains(e.Error(), test.want) {
 					t.Errorf("want %q, got %v", test.want, e)
 				}

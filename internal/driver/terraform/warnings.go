@@ -1,7 +1,6 @@
 package terraform
 
 import (
-	"bytes"
 	"strings"
 )
 
@@ -18,14 +17,6 @@ type warnings struct {
 	current []string
 	size    int
 	open    bool
-}
-
-// Write takes whole lines, as those of driver.Command.Log are.
-func (w *warnings) Write(p []byte) (int, error) {
-	for line := range bytes.Lines(p) {
-		w.line(strings.TrimRight(string(line), "\r\n"))
-	}
-	return len(p), nil
 }
 
 func (w *warnings) line(line string) {

@@ -1,0 +1,64 @@
+package terraform
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// execute carries out an inspected plan. Every Reconcile and Destroy passes through here, and nothing was changed before.
+func (s *session) execute(ctx context.Context, p *plan) error {
+	if err := s.checkStateExists(ctx, p); err != nil {
+		return err
+	}
+	operation := "apply"
+	if p.destroy {
+		operation = "destroy"
+	}
+	if p.settled {
+		return s.checkComplete(operation, p.targeted)
+	}
+	if err := s.unit.BeginChange(ctx, driver.Change{Step: s.tool.Name + " " + operation, Planned: p.changes}); err != nil {
+		return err
+	}
+	args := []string{"-auto-approve", "-input=false", "-no-color"}
+	if p.saved {
+		args = slices.Concat(args, s.lockFlags(), s.variableFlags("apply"), []string{s.planFile})
+	} else { // the backend cannot save plans, so the remote run plans again
+		args = append(args, s.planFlags(planMode{destroy: p.destroy})...)
+	}
+	progress := &progress{unit: s.unit}
+	// An empty plan only stores the refreshed state. Its apply prints the outputs, whose secrets are not all known.
+	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.origin == fromState}
+	if p.destroy && !p.saved {
+		extra, _ := driver.Lookup(s.env, "TF_CLI_ARGS_destroy")
+		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
+	}
+	if _, err := s.run(ctx, st); err != nil {
+		return err
+	}
+	return s.checkComplete(operation, p.targeted || progress.incomplete)
+}
+
+var (
+	applyOnlyFlag = regexp.MustCompile(`(^|\s)--?(auto-approve|backup|state-out)(=\S*)?`)
+	executionFlag = regexp.MustCompile(`(^|\s)--?(parallelism|lock-timeout|lock|backup|state-out)[= ]\S+`)
+)
+
+// useDestroyArguments makes the plan and apply of a teardown obey TF_CLI_ARGS_destroy, as the destroy command does.
+func (s *session) useDestroyArguments() {
+	args, _ := driver.Lookup(s.env, "TF_CLI_ARGS_destroy")
+	s.env = append(s.env,
+		"TF_CLI_ARGS_plan="+applyOnlyFlag.ReplaceAllString(args, ""),
+		"TF_CLI_ARGS_apply="+strings.Join(executionFlag.FindAllString(args, -1), " "))
+}
+
+// cliArgs returns the words that the environment adds to a subcommand.
+func cliArgs(env []string, command string) []string {
+	specific, _ := driver.Lookup(env, "TF_CLI_ARGS_"+command)
+	common, _ := driver.Lookup(env, "TF_CLI_ARGS")
+	return strings.Fields(specific + " " + common)
+}

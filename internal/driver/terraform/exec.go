@@ -1,0 +1,57 @@
+package terraform
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+var (
+	_ driver.ToolRunner = (*Driver)(nil)
+	_ driver.Replacer   = (*Driver)(nil)
+)
+
+// ReplacesResources implements driver.Replacer.
+func (*Driver) ReplacesResources() {}
+
+// RunTool runs a subcommand in the Unit's initialized module, with its backend, workspace and variables.
+func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocation) (int, error) {
+	if len(in.Args) == 0 || in.Args[0] == "" || strings.HasPrefix(in.Args[0], "-") {
+		return 0, &driver.Error{Op: "exec", Detail: "the arguments must start with a subcommand", Fix: `for example "state list"`}
+	}
+	command, args := in.Args[0], in.Args[1:]
+	if command == "apply" || command == "destroy" {
+		return 0, &driver.Error{Op: "exec", Detail: command + " would change the infrastructure without a record on the observed branch",
+			Fix: "use gitopsctr reconcile --reapply, reconcile --replace or delete"}
+	}
+	s, err := d.open(ctx, u)
+	if err != nil {
+		return 0, err
+	}
+	defer s.close()
+	// Flags go after a nested subcommand and before positional arguments.
+	nested := 0
+	if (command == "state" || command == "providers") && len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		nested = 1
+	}
+	// A redacted state would be corrupt when pushed back.
+	in.RawStdout = command == "state" && nested == 1 && args[0] == "pull"
+	if !in.RawStdout && !in.Terminal && command != "force-unlock" {
+		s.learnState(ctx)
+	}
+	st := step{name: command, args: slices.Concat(args[:nested], s.variableFlags(command), args[nested:]), effects: true}
+	before := s.leftovers()
+	err = s.keepLeftovers(st, before, s.command(st).Invoke(ctx, in))
+	if code, exited := driver.ExitCode(err); exited && driver.LeftoverOf(err) == nil {
+		return code, nil
+	}
+	return 0, err
+}
+
+// execCommand returns the command line that runs the Unit's tool with the given arguments.
+func (s *session) execCommand(args string) string {
+	return fmt.Sprintf("gitopsctr exec --environment %s %s -- %s", s.unit.Environment, s.unit.QualifiedName, args)
+}

@@ -1,0 +1,118 @@
+package terraform_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+)
+
+func providerMirror(t *testing.T) string {
+	t.Helper()
+	dir := os.Getenv("GITOPSCTR_TEST_PROVIDERS")
+	if dir == "" {
+		hosttest.Missing(t, "GITOPSCTR_TEST_PROVIDERS")
+	}
+	return dir
+}
+
+// mirrorSetting returns the environment entry that makes the tool install providers only from dir.
+func mirrorSetting(t *testing.T, dir string) string {
+	t.Helper()
+	f := newFixture(t, map[string]string{"tfrc": fmt.Sprintf("provider_installation {\n  filesystem_mirror { path = %q }\n}\n", dir)})
+	return "TF_CLI_CONFIG_FILE=" + filepath.Join(f.Module, "tfrc")
+}
+
+func requireProvider(name string) string {
+	return fmt.Sprintf("terraform {\n  required_providers {\n    %s = { source = \"registry.terraform.io/hashicorp/%[1]s\" }\n  }\n}\n", name)
+}
+
+// A lock file from another platform has the archive's checksum, but none for the unpacked package.
+func TestCachedProviderIsNeverRewritten(t *testing.T) {
+	t.Parallel()
+	const provider = "registry.terraform.io/hashicorp/null"
+	packages, _ := filepath.Glob(filepath.Join(providerMirror(t), provider, "*", "*"))
+	if len(packages) == 0 {
+		t.Fatal("the mirror has no null provider")
+	}
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	if err := errors.Join(w.AddFS(os.DirFS(packages[0])), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	version, platform := filepath.Base(filepath.Dir(packages[0])), filepath.Base(packages[0])
+	mirror := newFixture(t, map[string]string{fmt.Sprintf("%s/terraform-provider-null_%s_%s.zip", provider, version, platform): archive.String()})
+	foreign := fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [\"zh:%x\"]\n}\n", provider, version, sha256.Sum256(archive.Bytes()))
+
+	withEachTool(t, func(t *testing.T, tool string) {
+		cache := t.TempDir()
+		d := newDriver(t, func(o *terraform.Options) {
+			o.Tool, o.PluginCacheDir, o.Env = tool, cache, append(o.Env, mirrorSetting(t, mirror.Module))
+		})
+		var first os.FileInfo
+		for i, lock := range []string{foreign, foreign, "# lists no provider\n"} {
+			f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("null"), ".terraform.lock.hcl": lock})
+			if _, err := d.Plan(t.Context(), f.with(plainSpec)); err != nil {
+				t.Fatalf("Unit %d: %v", i, err)
+			}
+			programs, _ := filepath.Glob(filepath.Join(cache, provider, version, platform, "terraform-provider-*"))
+			if len(programs) != 1 {
+				t.Fatalf("want one cached program, got %q", programs)
+			}
+			info, err := os.Stat(programs[0])
+			switch {
+			case err != nil:
+				t.Fatal(err)
+			case first == nil:
+				first = info
+			case !info.ModTime().Equal(first.ModTime()):
+				t.Fatalf("Unit %d rewrote the cached provider:\n%s", i, f.Log)
+			}
+		}
+	})
+}
+
+func TestPlanRefreshes(t *testing.T) {
+	t.Parallel()
+	live := filepath.Join(t.TempDir(), "live")
+	f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("local") +
+		fmt.Sprintf("resource \"local_file\" \"f\" {\n  filename = %q\n  content = \"x\"\n}\n", live)})
+	options := terraform.Options{Env: append(realEnv(t), mirrorSetting(t, providerMirror(t)))}
+	f.unit.Previous = mustReconcile(t, terraform.New(options), f.with(plainSpec)).Result
+	check := func(skipRefresh bool, want driver.Changes, warning string) {
+		t.Helper()
+		options.SkipRefresh = skipRefresh
+		got, err := terraform.New(options).Plan(t.Context(), f.with(plainSpec))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, got.Changes); diff != "" {
+			t.Errorf("changes (-want +got):\n%s", diff)
+		}
+		if all := strings.Join(got.Warnings, "\n"); !strings.Contains(all, warning) || strings.Contains(all, "state is missing") {
+			t.Errorf("want the warning %q, got %q", warning, all)
+		}
+	}
+	if err := os.Remove(live); err != nil {
+		t.Fatal(err)
+	}
+	check(false, driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "local_file.f", Action: "create"}},
+		External: []driver.ResourceChange{{Address: "local_file.f", Action: "destroy"}}}, "")
+	check(true, driver.Changes{Unrefreshed: true}, "")
+
+	if err := os.Mkdir(live, 0o700); err != nil { // the provider can no longer read the resource
+		t.Fatal(err)
+	}
+	check(false, driver.Changes{Unrefreshed: true}, "not refreshed")
+}

@@ -1,0 +1,152 @@
+package terraform
+
+import (
+	"slices"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// add counts and lists what happens to a resource.
+func (p *plan) add(r *tfjson.ResourceChange) {
+	if r.Change == nil {
+		return
+	}
+	p.secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
+	p.secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	p.found = p.found || r.Mode != tfjson.DataResourceMode && (r.Change.Before != nil || r.Change.Importing != nil)
+	action := actionOf(r.Change)
+	c := &p.changes
+	switch action {
+	case "create":
+		c.Create++
+	case "update":
+		c.Update++
+	case "replace":
+		c.Replace++
+	case "destroy":
+		c.Destroy++
+	case "forget":
+		c.Forget++
+	}
+	// What else happens to it is counted beside that, as the tool does.
+	if r.PreviousAddress != "" && r.PreviousAddress != r.Address {
+		c.Move++
+		if action == "" {
+			action = "move"
+		}
+	}
+	if r.Change.Importing != nil {
+		c.Import++
+		if action == "" {
+			action = "import"
+		}
+	}
+	if action == "" || len(p.listed[action]) == maxListed {
+		return
+	}
+	address := r.Address
+	if r.DeposedKey != "" {
+		address += " (deposed " + r.DeposedKey + ")"
+	}
+	p.listed[action] = append(p.listed[action], driver.ResourceChange{Address: address, Action: action})
+}
+
+func (p *plan) addOutput(name string) {
+	p.changes.Outputs++
+	if len(p.changes.OutputNames) < maxListed {
+		p.changes.OutputNames = append(p.changes.OutputNames, name)
+	}
+}
+
+// addExternal lists a resource that was changed outside Git.
+func (p *plan) addExternal(address, action string) {
+	if len(p.changes.External) < maxListed {
+		p.changes.External = append(p.changes.External, driver.ResourceChange{Address: address, Action: action})
+	}
+}
+
+// actionOf names what happens to a resource itself, "" for nothing. Data that is only read is nothing.
+func actionOf(c *tfjson.Change) string {
+	switch a := c.Actions; {
+	case a.Replace(), len(a) == 2 && slices.Contains(a, tfjson.ActionCreate):
+		return "replace" // OpenTofu can forget the old one and create another
+	case a.Create():
+		return "create"
+	case a.Delete():
+		return "destroy"
+	case a.Update():
+		return "update"
+	case a.Forget():
+		return "forget"
+	}
+	return ""
+}
+
+// drifted reports whether anything differs from what the last apply left. What a plan merely reads, and outputs of which it can
+// only say that they follow from that, is no difference.
+func (p *plan) drifted() bool {
+	if p.changes.Resourceful() || p.origin == fromText && p.changes.Any() {
+		return true
+	}
+	for _, o := range p.outputs {
+		if !o.Actions.NoOp() && !anyTrue(o.AfterUnknown) {
+			return true
+		}
+	}
+	return false
+}
+
+// sensitive reports whether the tool treats an output as sensitive, by the configuration or by its planned value.
+func (p *plan) sensitive(output string) bool {
+	o := p.outputs[output]
+	return p.declared[output] || o != nil && anyTrue(o.AfterSensitive)
+}
+
+// null reports whether an output is known to be null after the apply, which leaves no value of it in the state.
+func (p *plan) null(output string) bool {
+	o := p.outputs[output]
+	return o != nil && !anyTrue(o.AfterUnknown) && p.values[output].IsNull()
+}
+
+// knownOutputs returns the values that the named outputs will have as far as the plan knows them wholly and may show them.
+func (p *plan) knownOutputs(names []string) *document.Node {
+	known := document.NewMap()
+	for _, name := range names {
+		o := p.outputs[name]
+		if o == nil || p.sensitive(name) || anyTrue(o.AfterUnknown) {
+			continue
+		}
+		if value := p.values[name]; !value.IsNull() {
+			known.Add(document.NewField(name, value))
+		}
+	}
+	return known
+}
+
+// warnOfSecrets warns of the outputs that the plan would record and that hold a secret of this run.
+func (s *session) warnOfSecrets(known *document.Node) *document.Node {
+	for _, f := range known.Fields() {
+		s.warnOfSecret(f.Key, f.Value)
+	}
+	return known
+}
+
+// anyTrue reports whether a mask of the structured plan (true, or nested lists and objects of it) marks anything.
+func anyTrue(mask any) bool {
+	switch m := mask.(type) {
+	case bool:
+		return m
+	case []any:
+		return slices.ContainsFunc(m, anyTrue)
+	case map[string]any:
+		for _, v := range m {
+			if anyTrue(v) {
+				return true
+			}
+		}
+	}
+	return false
+}

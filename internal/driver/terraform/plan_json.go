@@ -1,0 +1,209 @@
+package terraform
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// readPlan reads the plan file in its structured form.
+func (s *session) readPlan(ctx context.Context) (*plan, error) {
+	p := newPlan()
+	args := slices.Concat([]string{"-no-color", "-json"}, s.variableFlags("show"), []string{s.planFile})
+	err := s.ask(ctx, step{name: "show", args: args}, p.read)
+	s.driver.options.Mask.Add(p.secrets.values...)
+	if err != nil {
+		var failed *driver.Error
+		if errors.As(err, &failed) {
+			return nil, err
+		}
+		e := &driver.Error{Op: s.tool.Name + " show", Detail: "the structured plan cannot be read: " + err.Error(), Err: err}
+		var large *tooLargeError
+		if errors.As(err, &large) {
+			e.Fix = "keep values of this size out of Terraform, in a file or an object store; nothing was applied"
+		}
+		return nil, e
+	}
+	return p, nil
+}
+
+func newPlan() *plan {
+	return &plan{
+		listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, values: map[string]*document.Node{},
+		declared: map[string]bool{}, variables: map[string]secrets{},
+	}
+}
+
+// read reads the plan member by member.
+func (p *plan) read(a *answer) error {
+	return a.object("the plan", func(key string) error {
+		switch key {
+		case "terraform_version": // OpenTofu has kept the name
+			return a.Decode(&p.version)
+		case "variables":
+			return a.object(key, func(name string) error {
+				var values secrets
+				err := a.skip("variables."+name, values.add)
+				p.variables[name] = values
+				return err
+			})
+		case "resource_changes":
+			return a.array(key, func() error {
+				a.allow("the change of a resource")
+				var r tfjson.ResourceChange
+				if err := a.Decode(&r); err != nil {
+					return err
+				}
+				p.add(&r)
+				return nil
+			})
+		case "resource_drift":
+			return a.array(key, func() error { return p.readDrift(a) })
+		case "output_changes":
+			return a.object(key, func(name string) error { return p.readOutput(a, name) })
+		case "configuration":
+			return a.object(key, func(key string) error {
+				if key != "root_module" {
+					return a.skip(key, nil)
+				}
+				return p.readConfiguration(a)
+			})
+		}
+		return a.skip(key, nil)
+	})
+}
+
+// readDrift reads one change that the refresh detected.
+func (p *plan) readDrift(a *answer) error {
+	var raw json.RawMessage
+	if err := a.Decode(&raw); err != nil {
+		return err
+	}
+	var r tfjson.ResourceChange
+	if err := json.Unmarshal(raw, &r); err != nil || r.Change == nil {
+		return errors.New("resource_drift has an invalid entry") // not wrapped: it may quote a value
+	}
+	p.found = true
+	p.secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
+	p.secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	doc, err := document.DecodeLenient("plan.json", raw)
+	if action := actionOf(r.Change); action != "" && (err != nil || !equivalent(doc.Path("change", "before"), doc.Path("change", "after"))) {
+		p.addExternal(r.Address, action)
+	}
+	return nil
+}
+
+func (p *plan) readOutput(a *answer, name string) error {
+	var raw json.RawMessage
+	if err := a.Decode(&raw); err != nil {
+		return err
+	}
+	change := &tfjson.Change{}
+	if err := json.Unmarshal(raw, change); err != nil {
+		return fmt.Errorf("the change of the output %q is not what it should be", name)
+	}
+	if anyTrue(change.AfterSensitive) || anyTrue(change.BeforeSensitive) {
+		p.secrets.addValue(change.After)
+		p.secrets.addValue(change.Before)
+	}
+	if !change.Actions.NoOp() {
+		p.addOutput(name)
+	}
+	doc, err := document.DecodeLenient("plan.json", raw)
+	if err != nil {
+		return fmt.Errorf("the change of the output %q is no JSON object", name) // not wrapped, it may repeat a value
+	}
+	p.values[name] = doc.Get("after")
+	change.Before, change.After = nil, nil
+	p.outputs[name] = change
+	return nil
+}
+
+// readConfiguration learns what the root module declares, and what it gives to variables of other modules that are sensitive there.
+func (p *plan) readConfiguration(a *answer) error {
+	return p.readModule(a, "configuration.root_module", p.variables, func(output string, sensitive bool) { p.declared[output] = sensitive })
+}
+
+// readModule reads a module's configuration. given are the texts in the values of its variables; output gets to know its outputs.
+func (p *plan) readModule(a *answer, what string, given map[string]secrets, output func(name string, sensitive bool)) error {
+	sensitive := func(a *answer, what string) (bool, error) {
+		found := false
+		err := a.object(what, func(key string) error {
+			if key == "sensitive" {
+				return a.Decode(&found)
+			}
+			return a.skip(what, nil)
+		})
+		return found, err
+	}
+	return a.object(what, func(key string) error {
+		switch key {
+		case "outputs":
+			return a.object(key, func(name string) error {
+				hidden, err := sensitive(a, "outputs."+name)
+				output(name, hidden)
+				return err
+			})
+		case "variables":
+			return a.object(key, func(name string) error {
+				hidden, err := sensitive(a, "variables."+name)
+				if hidden {
+					p.secrets.values = append(p.secrets.values, given[name].values...)
+				}
+				return err
+			})
+		case "module_calls":
+			return a.object(key, func(name string) error { return p.readCall(a, "module "+name, given) })
+		}
+		return a.skip(key, nil)
+	})
+}
+
+// readCall reads the call of a module: its arguments come before what it declares.
+func (p *plan) readCall(a *answer, what string, from map[string]secrets) error {
+	given := map[string]secrets{}
+	return a.object(what, func(key string) error {
+		switch key {
+		case "expressions":
+			return a.object(key, func(variable string) error {
+				values, err := readExpression(a, from)
+				given[variable] = values
+				return err
+			})
+		case "module":
+			return p.readModule(a, what, given, func(string, bool) {})
+		}
+		return a.skip(key, nil)
+	})
+}
+
+// readExpression returns the texts in a constant, and those of the variables that an expression reads.
+func readExpression(a *answer, from map[string]secrets) (secrets, error) {
+	var values secrets
+	var raw any
+	if err := a.Decode(&raw); err != nil {
+		return values, err
+	}
+	expression, _ := raw.(map[string]any)
+	values.addValue(expression["constant_value"])
+	references, _ := expression["references"].([]any)
+	for _, reference := range references {
+		text, _ := reference.(string)
+		name, isVariable := strings.CutPrefix(text, "var.")
+		if end := strings.IndexAny(name, ".["); end >= 0 {
+			name = name[:end]
+		}
+		if isVariable {
+			values.values = append(values.values, from[name].values...)
+		}
+	}
+	return values, nil
+}

@@ -1,0 +1,153 @@
+package terraform
+
+import (
+	"archive/zip"
+	"io"
+	"io/fs"
+	"slices"
+	"strconv"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// planStates are the two state snapshots inside a saved plan. For an empty plan they answer every question without
+// starting the providers again, which show and apply would do.
+type planStates struct{ stored, refreshed snapshot }
+
+// A snapshot is a state file of format version 4.
+type snapshot struct{ root *document.Node }
+
+// maxSnapshot limits the snapshots that are decoded in memory, in bytes.
+const maxSnapshot = 16 << 20
+
+// readPlanStates returns nil if the plan is encrypted, remote, very large or of an unknown layout. The layout is not a public
+// interface of the tools, so callers then fall back to show and apply.
+func readPlanStates(file string) *planStates {
+	archive, err := zip.OpenReader(file)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = archive.Close() }()
+	states := &planStates{stored: readSnapshot(archive, "tfstate-prev"), refreshed: readSnapshot(archive, "tfstate")}
+	if states.stored.root == nil || states.refreshed.root == nil {
+		return nil
+	}
+	return states
+}
+
+func readSnapshot(archive fs.FS, name string) snapshot {
+	f, err := archive.Open(name)
+	if err != nil {
+		return snapshot{}
+	}
+	defer func() { _ = f.Close() }()
+	data, err := io.ReadAll(io.LimitReader(f, maxSnapshot))
+	if err != nil {
+		return snapshot{}
+	}
+	root, err := document.DecodeLenient("state.json", data)
+	if err != nil || !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
+		return snapshot{}
+	}
+	return snapshot{root}
+}
+
+// unchanged reports whether a state exists and the refresh found nothing worth storing in it. Dependencies and lifecycle
+// flags count, because a later destroy relies on them. Results of data sources do not: every plan reads them again.
+func (s *planStates) unchanged() bool {
+	before, after := s.stored.root, s.refreshed.root
+	return after.Get("lineage").Str() != "" && equivalent(before.Get("outputs"), after.Get("outputs")) &&
+		slices.EqualFunc(before.Get("resources").Items(), after.Get("resources").Items(), func(a, b *document.Node) bool {
+			if a.Get("mode").Str() == "data" {
+				a, b = a.Without("instances"), b.Without("instances")
+			}
+			return equivalent(a, b)
+		})
+}
+
+// equivalent compares values, treating null and empty collections as equal. Many providers store null when they create a
+// resource and return an empty collection when they read it.
+func equivalent(a, b *document.Node) bool {
+	switch {
+	case isEmpty(a) || isEmpty(b):
+		return isEmpty(a) && isEmpty(b)
+	case a.Kind == document.List && b.Kind == document.List:
+		return slices.EqualFunc(a.Items(), b.Items(), equivalent)
+	case a.Kind == document.Map && b.Kind == document.Map:
+		return slices.EqualFunc(a.Fields(), b.Fields(), func(x, y document.Field) bool {
+			if x.Key == "sensitive_attributes" { // a set, written in random order
+				return x.Key == y.Key && slices.Equal(sortedItems(x.Value), sortedItems(y.Value))
+			}
+			return x.Key == y.Key && equivalent(x.Value, y.Value)
+		})
+	}
+	return document.Equal(a, b)
+}
+
+func isEmpty(n *document.Node) bool {
+	return n.IsNull() || n.Kind == document.List && len(n.Items()) == 0 || n.Kind == document.Map && len(n.Fields()) == 0
+}
+
+func sortedItems(list *document.Node) []string {
+	var items []string
+	for _, item := range list.Items() {
+		items = append(items, string(document.CanonicalJSON(item)))
+	}
+	slices.Sort(items)
+	return items
+}
+
+func (s snapshot) hasOutputs(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return s.root.Path("outputs", name, "value").IsNull() })
+}
+
+// emptyPlan returns the plan that leaves this state as it is.
+func (s snapshot) emptyPlan() *plan {
+	p := newPlan()
+	p.origin, p.version = fromState, s.root.Get("terraform_version").Str()
+	for _, output := range s.root.Get("outputs").Fields() {
+		sensitive := output.Value.Has("sensitive") // omitted when false
+		p.declared[output.Key], p.values[output.Key] = sensitive, output.Value.Get("value")
+		p.outputs[output.Key] = &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionNoop}}
+		if sensitive {
+			p.secrets.addNode(p.values[output.Key])
+		}
+	}
+	for _, r := range s.root.Get("resources").Items() {
+		p.found = p.found || r.Get("mode").Str() == "managed"
+		for _, instance := range r.Get("instances").Items() {
+			for _, path := range instance.Get("sensitive_attributes").Items() {
+				p.secrets.addNode(attributeAt(instance.Get("attributes"), path))
+			}
+		}
+	}
+	return p
+}
+
+// attributeAt follows a path of sensitive_attributes.
+func attributeAt(value, path *document.Node) *document.Node {
+	for _, step := range path.Items() {
+		key := untyped(step.Get("value"))
+		if value == nil || key == nil {
+			return nil
+		}
+		if i, err := strconv.Atoi(string(document.CanonicalJSON(key))); err == nil && i >= 0 && i < len(value.Items()) {
+			value = value.Items()[i]
+		} else if value.Has(key.Str()) {
+			value = value.Get(key.Str())
+		} else {
+			value = untyped(value).Get(key.Str())
+		}
+	}
+	return untyped(value)
+}
+
+// untyped unwraps a dynamically typed value, which the state stores together with its type.
+func untyped(n *document.Node) *document.Node {
+	if len(n.Fields()) == 2 && n.Has("type") && n.Has("value") {
+		return n.Get("value")
+	}
+	return n
+}

@@ -1,0 +1,48 @@
+package terraform
+
+import (
+	"context"
+	"slices"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// isHCP reports whether a backend type belongs to HCP Terraform, which can execute runs remotely.
+func isHCP(backend string) bool { return backend == "cloud" || backend == "remote" }
+
+// readRemotePlan builds a plan from the output of a remote run, the module's declarations and the current state.
+func (s *session) readRemotePlan(ctx context.Context, output *planOutput) (*plan, error) {
+	if !output.empty() || output.showsValues {
+		s.learnState(ctx)
+	}
+	if !output.remote || !output.empty() && !output.hasChanges {
+		return nil, &driver.Error{Op: s.tool.Name + " plan", Detail: "the output of the remote run contains no plan",
+			Fix: "inspect the run in HCP Terraform; nothing was applied"}
+	}
+	p := output.parsed
+	p.origin = fromText
+	p.found = p.found || output.refreshed || p.changes.Update+p.changes.Replace+p.changes.Destroy > 0
+	for _, name := range s.spec.Observe {
+		if o, declared := s.module.Output(name); declared || !s.module.Complete {
+			p.declared[name] = o.Secret
+		}
+	}
+	return p, nil
+}
+
+// addUnchangedOutputs completes a remote plan with the current values of the observed outputs that it does not change.
+func (s *session) addUnchangedOutputs(ctx context.Context, p *plan) {
+	unchanged := func(name string) bool { return !slices.Contains(p.changes.OutputNames, name) }
+	if p.origin != fromText || !slices.ContainsFunc(s.spec.Observe, unchanged) {
+		return
+	}
+	current, _ := s.outputs(ctx) // if they cannot be read they stay unknown, and the plans of consumers say so
+	for _, o := range current {
+		if unchanged(o.name) {
+			p.outputs[o.name] = &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionNoop}, AfterSensitive: o.sensitive}
+			p.values[o.name] = o.value
+		}
+	}
+}
