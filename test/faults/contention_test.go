@@ -58,7 +58,7 @@ func TestContention(t *testing.T) {
 				t.Errorf("effects overlap in time: %v", overlaps)
 			}
 			pushes := s.remote.pushesOf(observedRef)
-			if limit := count + 2*processes; leases && pushes > limit {
+			if limit := 2 * (count + 2*processes); leases && pushes > limit { // an attempt record and a Receipt each
 				t.Errorf("pushes of %s: want at most %d, got %d", observedRef, limit, pushes)
 			}
 			t.Logf("%d processes, %d Units in %s: %d effects; pushes: %d desired, %d observed, %d leases", processes, count,

@@ -29,6 +29,7 @@ var requests = []struct {
 	{"pushing the desired ref", false, push, desiredRef, []int{1, 2}, []string{"pack cut", "answer lost"}},
 	{"pushing the lease ref", false, push, leaseRef, []int{1, 3}, []string{"request dropped", "answer lost"}},
 	{"asking for the right to push", false, question, observedRef, []int{1}, []string{"answer lost", "403 Forbidden"}},
+	{"pushing an attempt record", false, record, observedRef, []int{1}, []string{"answer lost", "403 Forbidden"}},
 	{"pushing the observed ref", false, push, observedRef, []int{1, 3}, []string{"pack cut", "answer lost", "answer cut", "403 Forbidden"}},
 }
 
@@ -73,7 +74,7 @@ func TestFaults(t *testing.T) {
 	want := map[bool]outcome{false: undisturbed(t, true, faultShop), true: undisturbedChange(t)}
 	for _, q := range requests {
 		for _, trouble := range troubles {
-			if trouble.onPush && q.on != push && q.on != question || !full && !slices.Contains(q.quick, trouble.name) {
+			if trouble.onPush && q.on != push && q.on != record && q.on != question || !full && !slices.Contains(q.quick, trouble.name) {
 				continue
 			}
 			for i, nth := range q.nth {
@@ -173,7 +174,7 @@ func TestOutage(t *testing.T) {
 	want := undisturbed(t, true, faultShop)
 	for _, q := range requests {
 		for _, trouble := range troubles {
-			away := full && trouble.name == "503 Service Unavailable" && (q.on == readRefs || q.ref == observedRef)
+			away := full && trouble.name == "503 Service Unavailable" && (q.on == readRefs || q.ref == observedRef && q.on != record)
 			if q.second || !trouble.refuses && !away {
 				continue
 			}

@@ -175,6 +175,8 @@ func (i *inspector) readable(ref, file, text string) error {
 		}
 	case ref == observedRef && strings.HasPrefix(file, "artifacts/"):
 		_, err = resource.DecodeArtifact(file, data)
+	case ref == observedRef && strings.HasPrefix(file, resource.AttemptsPath+"/"):
+		_, err = resource.DecodeAttempt(file, data)
 	case ref == observedRef:
 		var e *resource.TeardownEvidence
 		if e, err = resource.DecodeTeardownEvidence(file, data); err == nil {

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -15,6 +16,7 @@ var killShop = map[string]string{"alone": "one", "net": "one", "app": "@net"}
 var killMatrix = []struct {
 	step string
 	// By a request: the process is gone before the server sees it, or when it has carried it out.
+	on           operation // "" is push
 	ref          string
 	nth          int
 	behind       int // pushes of the observed branch
@@ -30,6 +32,8 @@ var killMatrix = []struct {
 	{step: "before the lease push", ref: leaseRef, nth: 1, before: true, unit: "alone", effects: 1},
 	{step: "after the lease push", ref: leaseRef, nth: 1, recover: true, unit: "alone", effects: 1},
 	{step: "at the start of the driver", hook: "before-init", recover: true, unit: "alone", effects: 1, withoutLease: 1},
+	{step: "before the attempt push", on: record, ref: observedRef, nth: 1, before: true, recover: true, unit: "alone", effects: 1, withoutLease: 1},
+	{step: "after the attempt push", on: record, ref: observedRef, nth: 1, recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "before the effect", hook: "before-apply", recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "in the middle of the effect", hook: "during-apply", recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "after the effect", hook: "after-apply", recover: true, unit: "alone", effects: 2, withoutLease: 2},
@@ -73,7 +77,7 @@ func TestKill(t *testing.T) {
 				if row.hook != "" {
 					s.tool.mark(t, "kill-"+row.hook+"-"+row.unit, true)
 				} else {
-					s.remote.disturb(fault{on: push, ref: row.ref, nth: row.nth, behind: row.behind, do: s.killAround(row.before)})
+					s.remote.disturb(fault{on: cmp.Or(row.on, push), ref: row.ref, nth: row.nth, behind: row.behind, do: s.killAround(row.before)})
 				}
 				if r := s.converge(t, "--max-parallel", "1"); r.code != -1 {
 					t.Fatalf("the run was not killed but ended with %d:\n%s", r.code, r.stderr)
@@ -81,7 +85,7 @@ func TestKill(t *testing.T) {
 				// While a Receipt or what follows it is pushed, the driver of the next Unit has the place of the one that ended,
 				// so the kill may interrupt that one too.
 				more := 0
-				if row.ref == observedRef || row.behind > 0 {
+				if row.ref == observedRef && row.on != record || row.behind > 0 {
 					more = 1
 				}
 				moreLeases := more

@@ -10,11 +10,15 @@ import (
 	"net/http/httptest"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -28,6 +32,8 @@ const (
 	download operation = "download"
 	pushRefs operation = "push: read refs"
 	push     operation = "push"
+	// record is a push of the observed branch that has attempt records and no evidence.
+	record operation = "push: attempt record"
 	// question is a push that cannot succeed: it asks whether one would be let through.
 	question operation = "push: question"
 )
@@ -128,7 +134,7 @@ func (m *remote) mishapFor(c call) mishap {
 	m.seen[string(c.operation)]++
 	for _, ref := range c.refs {
 		m.seen[string(c.operation)+" "+ref]++
-		if c.operation == push {
+		if c.operation == push || c.operation == record {
 			m.pushes[ref]++
 		}
 	}
@@ -175,9 +181,30 @@ func callOf(r *http.Request) (call, error) {
 		c.refs, err = movedRefs(c.body)
 		if bytes.Contains(c.body, []byte("PACK\x00\x00\x00\x02\x00\x00\x00\x00")) { // of no objects
 			c.operation = question
+		} else if slices.Contains(c.refs, observedRef) && onlyAttempts(c.body) {
+			c.operation = record
 		}
 	}
 	return c, err
+}
+
+var attemptCommit = regexp.MustCompile(`\n\n(Start|Record unsuccessful|Record attempts) `)
+
+// onlyAttempts reports whether every commit of a push writes attempt records.
+func onlyAttempts(body []byte) bool {
+	pack := packfile.NewScanner(bytes.NewReader(body[max(0, bytes.Index(body, []byte("PACK"))):]))
+	_, count, err := pack.Header()
+	for range count {
+		var content bytes.Buffer
+		header, err := pack.NextObjectHeader()
+		if err == nil {
+			_, _, err = pack.NextObject(&content)
+		}
+		if err != nil || header.Type == plumbing.CommitObject && !attemptCommit.Match(content.Bytes()) {
+			return false
+		}
+	}
+	return err == nil
 }
 
 // movedRefs reads the commands at the begin of a push: packets of "OLD NEW REF", the first one with capabilities after a

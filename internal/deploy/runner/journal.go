@@ -31,6 +31,8 @@ type journal struct {
 	// begun reports that the driver was allowed to make changes. found is the record that existed before that.
 	begun bool
 	found *resource.Attempt
+	// series is the DesiredRevision of our record. It changes if a run for another document comes in between.
+	series string
 	// The driver's reports so far.
 	step, planned      string
 	changed, inventory []string
@@ -91,7 +93,7 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 				if err := j.checkStillNeeded(heads[refs.Desired], current); err != nil {
 					return nil, err
 				}
-				j.found = previous
+				j.found, j.series = previous, j.seriesAfter(previous)
 			}
 			return j.startChange(current, previous, inventory)
 		})
@@ -106,7 +108,7 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 // prevents a rollback or another deployment in the meantime.
 func (j *journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 	if desired == nil || desired.BlobID(j.unit.Path) != j.unit.Blob {
-		return &stoppedError{reason: "its desired document changed on " + j.scope.Refs.Desired + " before its driver changed anything"}
+		return j.superseded()
 	}
 	if j.reapply {
 		return nil
@@ -115,6 +117,10 @@ func (j *journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 		return err
 	}
 	return &stoppedError{reason: deployedElsewhere, deployed: true}
+}
+
+func (j *journal) superseded() error {
+	return &stoppedError{reason: "its desired document changed on " + j.scope.Refs.Desired + " before its driver changed anything"}
 }
 
 // Changed implements driver.Journal.
@@ -191,19 +197,22 @@ func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
 var errOverlapped = errors.New("another run worked on a different version of the Unit at the same time; " +
 	"run converge again, and set spec.effectLease in the Project to prevent this")
 
-// succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in current.
-func (j *journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt) ([]gitstate.Edit, error) {
+// succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
+// current, and moved reports that the task's document is no longer the desired one.
+func (j *journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
 	attempt, err := observed.ReadAttempt(current, j.unit.Name)
 	switch {
 	case err != nil:
 		return nil, err
+	case moved && !j.begun: // the newer document may have been deployed since the driver looked
+		return nil, j.superseded()
 	case attempt == nil && j.begun && (receipt == nil || receipt.UnitBlob != j.unit.Blob):
 		return nil, errOverlapped // another run removed our record
 	case attempt == nil:
 		return nil, nil
 	case j.operation == "" && attempt.Dirty: // a result that is carried over repairs nothing
 		return nil, errOverlapped
-	case j.begun && attempt.UnitBlob != j.unit.Blob:
+	case j.begun && (attempt.UnitBlob != j.unit.Blob || attempt.DesiredRevision != j.series):
 		return nil, errOverlapped
 	}
 	return []gitstate.Edit{{Path: resource.AttemptPath(j.unit.Name), Delete: true}}, nil

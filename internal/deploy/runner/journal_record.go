@@ -22,7 +22,7 @@ func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 		previous = &resource.Attempt{}
 	}
 	a := &resource.Attempt{
-		UnitBlob: j.unit.Blob, DesiredRevision: j.revision, Operation: j.operation, Outcome: outcome,
+		UnitBlob: j.unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.operation, Outcome: outcome,
 		Time: j.executor.Now(), RunURL: j.executor.Controller.WorkflowURL, Step: j.step, Planned: j.planned,
 		Dirty: previous.Dirty || j.begun, Inventory: sortedUnion(previous.Inventory, j.inventory),
 		Changed: slices.Clone(previous.Changed),
@@ -38,6 +38,14 @@ func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 	}
 	a.ChangedOmitted = max(a.ChangedOmitted, previous.ChangedOmitted) // a sum would count a repeated change twice
 	return a
+}
+
+// seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive runs for one document share it.
+func (j *journal) seriesAfter(previous *resource.Attempt) string {
+	if previous != nil && previous.UnitBlob == j.unit.Blob {
+		return previous.DesiredRevision
+	}
+	return j.revision
 }
 
 // startChange returns the commit that precedes the driver's changes.

@@ -64,7 +64,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			}
 			message = fmt.Sprintf("Observe %s at %s", t.Unit.Name, revision)
 			change := gitstate.Change{Message: message, Together: "Observe %d Units"}
-			if change.Edits, err = t.journal.succeed(current, existing); err != nil {
+			if change.Edits, err = t.journal.succeed(current, existing, out.moved); err != nil {
 				return nil, err
 			}
 			sound := existing != nil && existing.UnitBlob == t.Unit.Blob

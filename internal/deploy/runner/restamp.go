@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -39,6 +40,9 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 	t.journal = w.newJournal(t, "")
 	e := w.executor
 	rec, err := e.publishReceipt(ctx, w.scope, t, driver.Result{Result: t.Receipt.Result})
+	if stopped := (*stoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, errOverlapped) {
+		return result, false // another run has made the last result doubtful
+	}
 	if err != nil {
 		result.Outcome, result.Restamped = report.Failed, false
 		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -105,13 +106,21 @@ func (w *Session) filesAt(ctx context.Context, src *resource.Source) (map[string
 	return files, nil
 }
 
-// teardownRemedies says what a person can do about a teardown that fails.
+// teardownRemedies lists the ways out of a failing teardown, starting with those that keep the resources.
 func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
-	byHand := fmt.Sprintf("remove by hand what it made, and record that with gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
-		s.Environment, t.Unit.Name, t.Unit.Metadata.UID)
-	if src := t.Unit.Source(); src != nil && s.Configuration.ChangeGate != resource.PullRequestGate {
-		return fmt.Sprintf("it stays marked, and each run tries again. If that cannot work there are two ways out: mend %s and run gitopsctr converge --environment %s --authored --source-revision HEAD, "+
-			"which then tears down with the mended source; or %s", src.Path, s.Environment, byHand)
+	command := fmt.Sprintf("gitopsctr delete unit %s --environment %s", t.Unit.Name, s.Environment)
+	lines := []string{
+		"It stays marked for deletion, and every run retries.",
+		"To keep the Unit, restore its document and run: " + command + " --cancel",
 	}
-	return "it stays marked, and each run tries again. If that cannot work, " + byHand
+	if t.Unit.Metadata.Owner == nil {
+		lines = append(lines,
+			"To stop managing its resources: "+command+" --keep-resources",
+			"After removing them manually: "+command+" --uid "+t.Unit.Metadata.UID+" --torn-down-by-hand")
+	}
+	if src := t.Unit.Source(); src != nil && s.Configuration.ChangeGate != resource.PullRequestGate {
+		lines = append(lines, fmt.Sprintf(
+			"To destroy it, fix %s and run: gitopsctr converge --environment %s --authored --source-revision HEAD", src.Path, s.Environment))
+	}
+	return strings.Join(lines, "\n")
 }
