@@ -48,7 +48,7 @@ func readSnapshot(archive fs.FS, name string) snapshot {
 		return snapshot{}
 	}
 	root, err := document.DecodeLenient("state.json", data)
-	if err != nil || !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
+	if err != nil || !root.Has("outputs") || !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
 		return snapshot{}
 	}
 	return snapshot{root}
@@ -59,7 +59,7 @@ func readSnapshot(archive fs.FS, name string) snapshot {
 func (s *planStates) unchanged() bool {
 	before, after := s.stored.root, s.refreshed.root
 	return after.Get("lineage").Str() != "" && equivalent(before.Get("outputs"), after.Get("outputs")) &&
-		slices.EqualFunc(before.Get("resources").Items(), after.Get("resources").Items(), func(a, b *document.Node) bool {
+		slices.EqualFunc(itemsOf(before, "resources"), itemsOf(after, "resources"), func(a, b *document.Node) bool {
 			if a.Get("mode").Str() == "data" {
 				a, b = a.Without("instances"), b.Without("instances")
 			}
@@ -90,6 +90,14 @@ func isEmpty(n *document.Node) bool {
 	return n.IsNull() || n.Kind == document.List && len(n.Items()) == 0 || n.Kind == document.Map && len(n.Fields()) == 0
 }
 
+// itemsOf returns the items of a list field, which may be absent.
+func itemsOf(n *document.Node, field string) []*document.Node {
+	if !n.Has(field) {
+		return nil
+	}
+	return n.Get(field).Items()
+}
+
 func sortedItems(list *document.Node) []string {
 	var items []string
 	for _, item := range list.Items() {
@@ -115,10 +123,10 @@ func (s snapshot) emptyPlan() *plan {
 			p.secrets.addNode(p.values[output.Key])
 		}
 	}
-	for _, r := range s.root.Get("resources").Items() {
+	for _, r := range itemsOf(s.root, "resources") {
 		p.found = p.found || r.Get("mode").Str() == "managed"
-		for _, instance := range r.Get("instances").Items() {
-			for _, path := range instance.Get("sensitive_attributes").Items() {
+		for _, instance := range itemsOf(r, "instances") {
+			for _, path := range itemsOf(instance, "sensitive_attributes") {
 				p.secrets.addNode(attributeAt(instance.Get("attributes"), path))
 			}
 		}
@@ -146,7 +154,7 @@ func attributeAt(value, path *document.Node) *document.Node {
 
 // untyped unwraps a dynamically typed value, which the state stores together with its type.
 func untyped(n *document.Node) *document.Node {
-	if len(n.Fields()) == 2 && n.Has("type") && n.Has("value") {
+	if n.Has("type") && n.Has("value") && len(n.Fields()) == 2 {
 		return n.Get("value")
 	}
 	return n

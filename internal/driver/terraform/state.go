@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -42,11 +43,12 @@ func (st *state) lookup(name string) string {
 // here, so it is represented by the name of its source and the Unit's environment.
 func unitEnvironment(s driver.Subject) []string {
 	var env []string
-	for _, f := range s.Spec.Get("env").Fields() {
-		env = append(env, f.Key+"="+f.Value.Str())
+	settings := resource.SettingsOf(s.Spec)
+	for _, v := range settings.Env {
+		env = append(env, v.Name+"="+v.Value)
 	}
-	for _, f := range s.Spec.Get("secretEnv").Fields() {
-		env = append(env, f.Key+"=$"+f.Value.Str()+" in "+s.Environment)
+	for _, v := range settings.SecretEnv {
+		env = append(env, v.Name+"=$"+v.Value+" in "+s.Environment)
 	}
 	return env
 }

@@ -42,7 +42,7 @@ func (s *session) stateIsMissing(h stateHeader, p *plan) bool {
 	switch {
 	case h.hasContent || h.serial > 1:
 		return false
-	case len(s.unit.Previous.Get("outputs").Fields()) > 0:
+	case !isEmpty(s.unit.Previous.Get("outputs")):
 		return true
 	case h.lineage == "":
 		return !p.destroy || !isHCP(s.state.backend) // a remote run stores no state for an empty module
