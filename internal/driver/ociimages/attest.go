@@ -155,7 +155,7 @@ func (s *session) checkAttest() error {
 	if !s.driver.options.Attestations.SBOM() {
 		return nil
 	}
-	if _, err := driver.LookPath(s.driver.options.Env, "syft"); err != nil {
+	if _, err := driver.LookPath(s.env(), "syft"); err != nil {
 		return &driver.Error{Op: "make an SBOM", Detail: err.Error(), Err: err, Fix: installSyft}
 	}
 	return nil

@@ -116,7 +116,7 @@ const hashLabel = "dev.gitopsctr.input-hash"
 // the user asks for the classic builder.
 func (s *session) builder(ctx context.Context, file string) builder {
 	engine := builder{"docker build", func(ctx context.Context) (*image, error) { return s.buildInEngine(ctx, file) }}
-	if kit, ok := driver.Lookup(s.driver.options.Env, "DOCKER_BUILDKIT"); ok {
+	if kit, ok := driver.Lookup(s.env(), "DOCKER_BUILDKIT"); ok {
 		if on, err := strconv.ParseBool(kit); err == nil && !on {
 			return engine
 		}
@@ -124,14 +124,18 @@ func (s *session) builder(ctx context.Context, file string) builder {
 	d := s.driver
 	d.kit.Lock()
 	defer d.kit.Unlock()
-	if d.kit.known == nil {
+	key := strings.Join(s.unit.Env, "\x00")
+	if _, asked := d.kit.known[key]; !asked {
 		found := s.findBuildKit(ctx)
 		if ctx.Err() != nil {
 			return engine // whose command will not start
 		}
-		d.kit.known = &found
+		if d.kit.known == nil {
+			d.kit.known = map[string]buildKit{}
+		}
+		d.kit.known[key] = found
 	}
-	kit := *d.kit.known
+	kit := d.kit.known[key]
 	if !kit.layouts {
 		return engine
 	}
@@ -248,7 +252,7 @@ func lostSibling(err error) bool {
 func (s *session) command(name, tool string, args ...string) driver.Command {
 	o := s.driver.options
 	return driver.Command{
-		Name: name, Path: tool, Args: args, Dir: s.unit.SourceDir, Env: o.Env, Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
+		Name: name, Path: tool, Args: args, Dir: s.unit.SourceDir, Env: s.env(), Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
 		Grace: o.Timeouts.Grace, Install: "install " + tool,
 	}
 }

@@ -50,10 +50,10 @@ type Options struct {
 type Driver struct {
 	options  Options
 	registry *registry.Client
-	// kit is what docker's BuildKit can, nil until it was asked.
+	// kit caches BuildKit's capabilities by the Unit's variables, which may select another builder.
 	kit struct {
 		sync.Mutex
-		known *buildKit
+		known map[string]buildKit
 	}
 }
 

@@ -17,7 +17,7 @@ var buildTime = time.Unix(315619200, 0).UTC()
 
 // sourceTime is the time that an image says it was made at: the job's own, if it sets one, as everywhere where builds are reproducible.
 func (s *session) sourceTime() time.Time {
-	text, _ := driver.Lookup(s.driver.options.Env, "SOURCE_DATE_EPOCH")
+	text, _ := driver.Lookup(s.env(), "SOURCE_DATE_EPOCH")
 	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return time.Unix(seconds, 0).UTC()
 	}

@@ -38,8 +38,11 @@ type lookup struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.Open(spec.ECR)}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
 }
+
+// env returns the environment of the Unit's tools.
+func (s *session) env() []string { return s.unit.Env.Apply(s.driver.options.Env) }
 
 // readSource reads what the source says of the build: its settings, what the input hash leaves out, and the bases that may change.
 func (s *session) readSource() (notes, bases []string, err error) {

@@ -180,7 +180,7 @@ func (s settings) text() string {
 // hideSecrets lets nothing show the values of the build's secrets, which must be there.
 func (s *session) hideSecrets(given settings) error {
 	for _, secret := range given.Secrets {
-		value, ok := driver.Lookup(s.driver.options.Env, secret.variable)
+		value, ok := driver.Lookup(s.env(), secret.variable)
 		if !ok {
 			return &driver.Error{Op: "give the build the secret " + secret.id,
 				Detail: "the environment has no variable " + secret.variable, Pointer: "/build/dockerfile",

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -30,7 +30,7 @@ type session struct {
 
 // compare pulls the bundle while it lists the bucket, and says in what they differ. The session must be closed, also after an error.
 func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
-	s := &session{driver: d, unit: u, spec: spec, access: d.registry.Open(spec.ECR)}
+	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
 	if err := s.openAWS(ctx); err != nil {
 		return s, difference{}, err
 	}
@@ -68,7 +68,9 @@ func (s *session) transcribe(text string) string {
 func (s *session) openAWS(ctx context.Context) (err error) {
 	load := s.driver.options.AWS
 	if load == nil {
-		load = func(ctx context.Context, _ string) (aws.Config, error) { return config.LoadDefaultConfig(ctx) }
+		load = func(ctx context.Context, _ string) (aws.Config, error) {
+			return awsconfig.Load(ctx, s.unit.Env.Apply(s.driver.options.Env))
+		}
 	}
 	if s.aws, err = load(ctx, ""); err != nil {
 		return s.awsError("read the AWS configuration", err)

@@ -28,7 +28,7 @@ type session struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.Open(spec.ECR)}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
 }
 
 // say writes one line to the transcript.
@@ -168,7 +168,7 @@ func (s *session) checkNode(ctx context.Context) error {
 
 const installNode = "let PATH lead to Node.js 24 with its npm, for example with actions/setup-node (node-version: 24) before the gitopsctr command"
 
-// command is one of Node's. Vite would put variables VITE_* into the files.
+// command runs Node.js or npm. Vite puts VITE_* variables into the bundle, so only those that the Unit declares are passed.
 func (s *session) command(name, tool string, args ...string) driver.Command {
 	o := s.driver.options
 	var env []string
@@ -178,7 +178,7 @@ func (s *session) command(name, tool string, args ...string) driver.Command {
 		}
 	}
 	return driver.Command{
-		Name: name, Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, s.spec.Path), Env: env,
+		Name: name, Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, s.spec.Path), Env: s.unit.Env.Apply(env),
 		Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask, Grace: o.Timeouts.Grace, Install: installNode,
 	}
 }

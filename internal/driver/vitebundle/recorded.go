@@ -94,7 +94,7 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 
 // Verify asks the registry with one request whether the tag still is the recorded bundle.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Drift{}, err
 	}

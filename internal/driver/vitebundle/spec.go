@@ -1,6 +1,7 @@
 package vitebundle
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -30,7 +31,7 @@ type spec struct {
 var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 // parseSpec reads the desired spec of a Unit. Its errors are *driver.Error with the pointer of the faulty field.
-func parseSpec(u driver.Unit) (spec, error) {
+func parseSpec(ctx context.Context, u driver.Unit) (spec, error) {
 	source, build, publish := u.Spec.Get("source"), u.Spec.Get("build"), u.Spec.Get("publish")
 	s := spec{
 		Path:   source.Get("path").Str(),
@@ -50,6 +51,15 @@ func parseSpec(u driver.Unit) (spec, error) {
 		return s, invalid("/publish", "is missing", "add publish with a repository")
 	}
 	s.Tag = "input-" + strings.TrimPrefix(s.Origin.InputHash, "sha256:")
+	if u.Beside != nil { // content that the input hash does not cover needs a tag of its own
+		external, err := u.Beside(ctx)
+		if err != nil {
+			return s, &driver.Error{Op: "read the inputs of the bundle", Err: err}
+		}
+		if external != "" {
+			s.Tag += "-" + external[:16]
+		}
+	}
 	if err := checkBuild(build); err != nil {
 		return s, err
 	}

@@ -63,7 +63,7 @@ func (*Driver) Kind() string { return "ViteOciBundle" }
 // Plan says whether Reconcile would build and push. A registry that cannot be asked counts as one that lacks the bundle, and the
 // text says so: whoever plans a proposed change often may not read the registry.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -97,7 +97,7 @@ func (*Driver) AnnouncesChanges() {}
 
 // Reconcile makes the registry hold the bundle and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Result{}, err
 	}

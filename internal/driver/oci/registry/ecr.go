@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ecr"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
 
 // An ecrHost is what the name of an ECR registry says (chapter G 3).
@@ -36,8 +37,11 @@ func ECRRegion(host string) (region string, ok bool) {
 	return h.region, ok
 }
 
-func defaultAWS(ctx context.Context, region string) (aws.Config, error) {
-	return config.LoadDefaultConfig(ctx, config.WithRegion(region))
+func (c *Client) loadAWS(ctx context.Context, region string) (aws.Config, error) {
+	if c.options.AWS != nil {
+		return c.options.AWS(ctx, region)
+	}
+	return awsconfig.Load(ctx, c.options.Env, config.WithRegion(region))
 }
 
 // ecrLogin asks AWS for a password of the registry. It is good for hours and stays in memory.
@@ -47,7 +51,7 @@ func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 		return login{}, credentialError(host, detail,
 			"give the job AWS credentials that may call ecr:GetAuthorizationToken, for example with aws-actions/configure-aws-credentials", err)
 	}
-	cfg, err := c.options.AWS(ctx, h.region)
+	cfg, err := c.loadAWS(ctx, h.region)
 	if err != nil {
 		return fail(err.Error(), err)
 	}

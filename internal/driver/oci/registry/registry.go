@@ -51,9 +51,6 @@ type Client struct {
 
 // New returns a Client.
 func New(o Options) *Client {
-	if o.AWS == nil {
-		o.AWS = defaultAWS
-	}
 	if o.Transport == nil {
 		o.Transport = newTransport()
 	}
@@ -65,6 +62,13 @@ func New(o Options) *Client {
 	}
 	o.Transport = retryTransport{o.Transport}
 	return &Client{options: o}
+}
+
+// WithEnv returns a Client that finds its credentials with a Unit's variables.
+func (c *Client) WithEnv(overrides driver.Overrides) *Client {
+	options := c.options
+	options.Env = overrides.Apply(options.Env)
+	return &Client{options: options}
 }
 
 // A Session is the access of one operation: the logins for its repositories, and what hides their secrets.

@@ -1,0 +1,97 @@
+// Package awsconfig configures the AWS SDK for one Unit. The SDK reads only the environment of the process, which all Units
+// share, so this package turns the variables that a Unit overrides into options. The order of precedence is the SDK's own:
+// access keys, then a web identity, then a profile.
+package awsconfig
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Load is config.LoadDefaultConfig as if the variables of env ("NAME=value") were set in the process. An empty value unsets
+// a variable. Options take precedence.
+func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions) error) (aws.Config, error) {
+	process, err := config.NewEnvConfig()
+	if err != nil {
+		return aws.Config{}, err
+	}
+	vars := variables(env)
+	id := vars.identity(process)
+	var assumeRole bool
+	cfg, err := config.LoadDefaultConfig(ctx, append(slices.Clip(options), func(o *config.LoadOptions) error {
+		vars.setLocations(o)
+		if o.SharedConfigProfile != "" || id == variables(nil).identity(process) {
+			return nil
+		}
+		o.SharedConfigProfile = id.profile
+		switch {
+		case id.keyID != "" && id.secret != "":
+			o.Credentials = credentials.NewStaticCredentialsProvider(id.keyID, id.secret, id.token)
+		case id.tokenFile != "":
+			assumeRole = true
+		default: // naming a profile makes the SDK ignore the credentials of the process
+			o.SharedConfigProfile = cmp.Or(id.profile, config.DefaultSharedConfigProfile)
+		}
+		return nil
+	})...)
+	if err != nil {
+		return aws.Config{}, err
+	}
+	cfg.ConfigSources = slices.Insert(cfg.ConfigSources, 0, any(vars))
+	if assumeRole {
+		cfg.Credentials = aws.NewCredentialsCache(stscreds.NewWebIdentityRoleProvider(sts.NewFromConfig(cfg), id.role,
+			stscreds.IdentityTokenFile(id.tokenFile), func(o *stscreds.WebIdentityRoleOptions) { o.RoleSessionName = id.session }))
+	}
+	return cfg, nil
+}
+
+type variables []string
+
+// An identity holds the variables that select credentials.
+type identity struct{ keyID, secret, token, tokenFile, role, session, profile string }
+
+func (v variables) identity(process config.EnvConfig) identity {
+	return identity{
+		keyID:     v.get("AWS_ACCESS_KEY_ID", process.Credentials.AccessKeyID),
+		secret:    v.get("AWS_SECRET_ACCESS_KEY", process.Credentials.SecretAccessKey),
+		token:     v.get("AWS_SESSION_TOKEN", process.Credentials.SessionToken),
+		tokenFile: v.get("AWS_WEB_IDENTITY_TOKEN_FILE", process.WebIdentityTokenFilePath),
+		role:      v.get("AWS_ROLE_ARN", process.RoleARN),
+		session:   v.get("AWS_ROLE_SESSION_NAME", process.RoleSessionName),
+		profile:   v.get("AWS_PROFILE", process.SharedConfigProfile),
+	}
+}
+
+func (v variables) setLocations(o *config.LoadOptions) {
+	o.Region = cmp.Or(o.Region, v.get("AWS_REGION", ""), v.get("AWS_DEFAULT_REGION", ""))
+	o.BaseEndpoint = cmp.Or(o.BaseEndpoint, v.get("AWS_ENDPOINT_URL", ""))
+	if file := v.get("AWS_CONFIG_FILE", ""); file != "" {
+		o.SharedConfigFiles = []string{file}
+	}
+	if file := v.get("AWS_SHARED_CREDENTIALS_FILE", ""); file != "" {
+		o.SharedCredentialsFiles = []string{file}
+	}
+}
+
+// GetServiceBaseEndpoint is called by the SDK's clients for AWS_ENDPOINT_URL_<SERVICE>.
+func (v variables) GetServiceBaseEndpoint(_ context.Context, service string) (string, bool, error) {
+	endpoint := v.get("AWS_ENDPOINT_URL_"+strings.ToUpper(strings.ReplaceAll(service, " ", "_")), "")
+	return endpoint, endpoint != "", nil
+}
+
+func (v variables) get(name, inherited string) string {
+	if value, set := driver.Lookup(v, name); set {
+		return value
+	}
+	return inherited
+}
