@@ -134,7 +134,7 @@ func templateProducers(stack string, units, template *document.Node) []string {
 		return name
 	}
 	var out []string
-	for _, name := range template.Get("dependsOn").Strs() {
+	for _, name := range append(template.Get("dependsOn").Strs(), template.Path("spec", "dependsOn").Strs()...) {
 		out = append(out, within(name))
 	}
 	_ = expression.Walk("", template.Get("spec"), func(r *expression.Reference) error { // a fault is reported where documents are admitted

@@ -47,6 +47,8 @@ const (
 	LapsedPromotion Cause = "promotion is no longer valid"
 	// NoImport is an artifact that a Stack imports and that the promoted environment does not have.
 	NoImport Cause = "imported artifact is not available"
+	// DependencyNotReady is a Unit of spec.dependsOn that has no final desired document.
+	DependencyNotReady Cause = "dependency is not ready"
 	// NotForetold is a value that the producer's plan does not know. It occurs in plans only.
 	NotForetold Cause = "value is known after apply"
 )

@@ -148,7 +148,23 @@ func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 		document.NewField("apiVersion", document.NewString(unit.APIVersion)),
 		document.NewField("kind", document.NewString(unit.Kind)),
 		document.NewField("metadata", document.NewMap(document.NewField("name", document.NewString(unit.Name)))),
-		document.NewField("spec", qualify(unit.Spec, stack, all)))
+		document.NewField("spec", qualify(qualifyDependencies(unit, stack, all), stack, all)))
+}
+
+// qualifyDependencies returns a Unit's spec with its siblings in spec.dependsOn qualified. Its own name is left for
+// validation to refuse.
+func qualifyDependencies(unit Unit, stack string, all []Unit) *document.Node {
+	if !unit.Spec.Has("dependsOn") {
+		return unit.Spec
+	}
+	return unit.Spec.With("dependsOn", unit.Spec.Get("dependsOn").Mapped(func(name *document.Node) *document.Node {
+		if name.Str() == unit.Name || !slices.ContainsFunc(all, func(u Unit) bool { return u.Name == name.Str() }) {
+			return name
+		}
+		qualified := *name
+		qualified.Text = stack + "/" + name.Text
+		return &qualified
+	}))
 }
 
 // QualifyFallbacks also qualifies the references inside the dryFallback values of a concrete spec, and returns spec itself if there

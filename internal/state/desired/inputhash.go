@@ -66,7 +66,7 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 	if err != nil {
 		return "", in.locate(err)
 	}
-	selected, err := tree.Select(authored.Path, authored.Inputs, authored.HasInputs)
+	selected, err := tree.Select(authored.Path, authored.Inputs, authored.HasInputs, authored.ExtraInputs...)
 	if err != nil {
 		return "", in.sourceFault(err)
 	}

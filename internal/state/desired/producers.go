@@ -39,6 +39,11 @@ func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind str
 		}
 		c.faults = append(c.faults, err)
 	}
+	if slices.Contains(u.Spec.Get("dependsOn").Strs(), u.Name) {
+		line, column := u.Spec.Locate("/dependsOn")
+		c.faults = append(c.faults, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/dependsOn",
+			Message: "a Unit cannot depend on itself", Fix: "remove " + u.Name})
+	}
 	return errors.Join(c.faults...)
 }
 

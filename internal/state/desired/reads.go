@@ -8,9 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Producers are the Units whose evidence a document reads, outside of fallbacks, sorted (chapter B, section 9).
+// Producers are the Units whose evidence a document reads, outside of fallbacks, and those of spec.dependsOn, sorted.
 func Producers(u *resource.AuthoredUnit) []string {
-	var out []string
+	out := u.Spec.Get("dependsOn").Strs()
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // a fault is reported where documents are admitted
 		if (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) && !slices.Contains(out, r.Unit) {
 			out = append(out, r.Unit)

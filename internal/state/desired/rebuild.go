@@ -249,9 +249,9 @@ func linksOf(inputs map[string]*unitInput) *links {
 	return l
 }
 
-// readsOf are the Units whose evidence a document may read, in its fallbacks too.
+// readsOf are the Units whose evidence a document may read, in its fallbacks too, and those of spec.dependsOn.
 func readsOf(u *resource.AuthoredUnit) []string {
-	var out []string
+	out := u.Spec.Get("dependsOn").Strs()
 	var visit func(r *expression.Reference) error
 	visit = func(r *expression.Reference) error {
 		if r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact {

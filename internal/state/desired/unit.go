@@ -213,6 +213,7 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 			resolved[template.Pointer] = result.Value
 		}
 	}
+	in.waits = append(in.waits, b.dependencyWaits(in)...)
 	if in.blocked != "" {
 		in.ahead, in.waits = in.waits, nil
 	}
