@@ -16,7 +16,7 @@ import (
 func newPlan(o *globalOptions) *cobra.Command {
 	var r engine.PlanRequest
 	var markdown string
-	var dependencies, exitCode bool
+	var dependencies, exitCode, worktree bool
 	c := &cobra.Command{
 		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
 		Short: "Show what applying the documents and converging would change; change nothing",
@@ -33,6 +33,7 @@ Without -f the environment's own documents are planned, as HEAD has them. The pl
 With --candidate the plan is of the desired state that a commit proposes, as a pull request into the desired branch does: what its
 merge and the converge after it would change.`,
 		Example: `  gitopsctr plan
+  gitopsctr plan -e dev --worktree
   gitopsctr plan -e dev --unit app --exit-code
   gitopsctr plan -e dev --source-revision v1.4.0 --markdown plan.md
   gitopsctr plan -e prod --candidate gitopsctr/candidates/prod/c14473b99fe3`,
@@ -51,7 +52,11 @@ merge and the converge after it would change.`,
 				if r.Candidate == "" {
 					r.SourceRevision = e.DefaultRevision(ctx, r.ApplyRequest)
 				}
-				outcome, err := e.Plan(ctx, r)
+				plan := e.Plan
+				if worktree {
+					plan = e.PlanWorktree
+				}
+				outcome, err := plan(ctx, r)
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" && outcome.Run.Operation != "" {
 					run, _ := e.Redact(outcome.Run, nil) // also adds the warnings of the log
@@ -78,6 +83,9 @@ merge and the converge after it would change.`,
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when something would change, or a Unit waits", ExitDifferent))
 	f.StringVar(&r.Candidate, "candidate", "",
 		"commit or branch that proposes a desired state behind a change gate: plan that, not documents")
+	f.BoolVar(&worktree, "worktree", false, "plan the working tree, including uncommitted and untracked files")
+	c.MarkFlagsMutuallyExclusive("worktree", "source-revision")
+	c.MarkFlagsMutuallyExclusive("worktree", "candidate")
 	c.MarkFlagsMutuallyExclusive("unit", "partition")
 	for _, name := range []string{"file", "authored", "source-revision", "partition"} {
 		c.MarkFlagsMutuallyExclusive("candidate", name)

@@ -1,0 +1,87 @@
+package gitstate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/filemode"
+)
+
+// CommitWorktree returns a commit on top of HEAD with the working directory's edits, deletions and files that are not
+// ignored, or HEAD if there are none. The commit exists only in the private store; the clone and its index are not changed.
+func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
+	revision, err := s.Resolve(ctx, "HEAD")
+	if err != nil {
+		return nil, err
+	}
+	head, err := s.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	work, err := s.WorktreeFiles(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, work.Close()) }()
+
+	// Files that Git considers unchanged keep their blobs, whatever line-ending conversion or a sparse checkout did to them.
+	modified, known := s.Modified(ctx, nil)
+	files := map[string]File{}
+	for _, f := range head.Files("") {
+		if _, changed := slices.BinarySearch(modified, f.Path); known && !changed || worktreeMode(f.Mode) == filemode.Submodule {
+			files[f.Path] = f
+		}
+	}
+	for _, f := range work.Files("") {
+		if _, unchanged := files[f.Path]; unchanged || worktreeMode(f.Mode) == filemode.Submodule {
+			continue
+		}
+		data, err := work.blobContent(f)
+		if err != nil {
+			return nil, fmt.Errorf("read the working directory: %w", err)
+		}
+		f.Blob = s.objects.createBlob(data).String()
+		files[f.Path] = f
+	}
+	root := s.objects.treeOfFiles(files)
+	if root.id == head.root.id {
+		return head, nil
+	}
+	return s.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
+}
+
+func (w *Worktree) blobContent(f File) ([]byte, error) {
+	if f.Mode&fs.ModeSymlink == 0 {
+		return w.ReadFile(f.Path)
+	}
+	target, err := w.ReadLink(f.Path)
+	return []byte(target), err
+}
+
+// treeOfFiles builds a tree from files by their relative paths. Unlike BuildTree, it keeps their modes.
+func (o *objects) treeOfFiles(files map[string]File) *tree {
+	var entries []entry
+	dirs := map[string]map[string]File{}
+	for path, f := range files {
+		name, rest, nested := strings.Cut(path, "/")
+		if !nested {
+			entries = append(entries, entry{name: name, mode: worktreeMode(f.Mode), id: plumbing.NewHash(f.Blob)})
+			continue
+		}
+		if dirs[name] == nil {
+			dirs[name] = map[string]File{}
+		}
+		dirs[name][rest] = f
+	}
+	for name, below := range dirs {
+		dir := o.treeOfFiles(below)
+		entries = append(entries, entry{name: name, mode: filemode.Dir, id: dir.id, dir: dir})
+	}
+	slices.SortFunc(entries, func(a, b entry) int { return compareEntries(a.name, a.dir != nil, b.name, b.dir != nil) })
+	return o.withChunks(newChunks(entries))
+}
