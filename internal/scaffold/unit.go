@@ -54,8 +54,16 @@ func (u Unit) YAML() string {
 		"DOCKERFILE", scalar(path.Join(u.SourcePath, "Dockerfile")),
 		"BUNDLE", cmp.Or(u.Bundle, "frontend"),
 	).Replace(kind.Scaffold.Spec)
-	return head(gvk, resource.Authored, u.Name) + "spec:\n" + u.source(kind.Scaffold.Inputs) + spec
+	return head(gvk, resource.Authored, u.Name) + "spec:\n" + u.source(kind.Scaffold.Inputs) + spec + optionalSettings
 }
+
+const optionalSettings = `  # Optional settings; gitopsctr explain describes them.
+  # dependsOn: [network]
+  # timeout: 30m
+  # retry: {attempts: 3, errors: ["connection reset"]}
+  # env: {AWS_REGION: eu-west-1}
+  # secretEnv: {API_TOKEN: PROD_API_TOKEN}
+`
 
 func (u Unit) source(inputs string) string {
 	if inputs == "" {
@@ -66,5 +74,7 @@ func (u Unit) source(inputs string) string {
     path: %s
     # Files whose change makes the Unit new, relative to path. Without inputs all files of path count.
     inputs: ["%s"]
+    # Files outside path that also count, relative to the repository root:
+    # extraInputs: [config/common.yaml]
 `, scalar(u.SourcePath), inputs)
 }

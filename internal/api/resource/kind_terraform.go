@@ -55,6 +55,8 @@ var terraform = UnitKind{
     # backendFiles: [staging.tfbackend]
     # tool: opentofu
     # version: 1.11.5
+  # Commands that build files which the module reads:
+  # prepare: [make lambda.zip]
 `},
 }
 

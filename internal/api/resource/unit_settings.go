@@ -1,8 +1,8 @@
 package resource
 
 import (
+	"fmt"
 	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -110,7 +110,9 @@ func checkSettings(file string, unit *document.Node) error {
 	spec := unit.Get("spec")
 	for i, pattern := range spec.Path("retry", "errors").Strs() {
 		if _, err := regexp.Compile(pattern); err != nil {
-			return faultAt(file, unit, err.Error(), "use RE2 syntax", "spec", "retry", "errors", strconv.Itoa(i))
+			pointer := fmt.Sprintf("/spec/retry/errors/%d", i)
+			line, column := unit.Locate(pointer)
+			return document.Errors{{File: file, Line: line, Column: column, Pointer: pointer, Message: err.Error(), Fix: "use RE2 syntax"}}
 		}
 	}
 	for _, v := range variablesOf(spec.Get("secretEnv")) {

@@ -52,6 +52,7 @@ FILE is checked alone; without FILE and --environment the whole project is, and 
 	}
 	f := c.Flags()
 	f.StringArrayVarP(&r.Environments, "environment", "e", nil, "check this environment (repeatable; default: all)")
+	f.BoolVar(&r.Portable, "portable", false, "fail on fields that the Python implementation does not have")
 	f.BoolVar(&r.FailFast, "fail-fast", false, "stop at the first fault")
 	f.StringVarP(&output, "output", "o", "text",
 		"form of the answer beside the text on standard error: "+strings.Join(outputs[1:],

@@ -108,6 +108,11 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		if err := w.prepare(ctx, u, src); err != nil {
 			return err
 		}
+		if t.Unit.Metadata.Deletion == nil {
+			if err := w.checkUntracked(ctx, u, src); err != nil {
+				return err
+			}
+		}
 	}
 	if action == report.Apply || action == report.Destroy {
 		if err := w.noteEffect(t, &u); err != nil {

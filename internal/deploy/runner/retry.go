@@ -48,12 +48,12 @@ func (w *Session) withLimits(ctx context.Context, t Task, attempt func(context.C
 // retryable reports whether another attempt is both safe and wanted. After a killed tool or an unsaved state, it could
 // create resources twice.
 func retryable(err error, patterns []string) bool {
-	failure, fromDriver := errors.AsType[*driver.Error](err)
+	_, fromDriver := errors.AsType[*driver.Error](err)
 	_, stopped := errors.AsType[*stoppedError](err)
 	switch {
 	case !fromDriver, stopped, errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
 		return false
-	case effectUnknown(err), failure.Leftover != nil:
+	case effectUnknown(err), driver.LeftoverOf(err) != nil:
 		return false
 	}
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {

@@ -55,6 +55,10 @@ func unknownProducer(u *resource.AuthoredUnit, producer string, known []string) 
 // referenceTo is the place of a Unit's first reference to a producer.
 func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
 	at := report.Position{File: u.File}
+	if i := slices.Index(u.Spec.Get("dependsOn").Strs(), producer); i >= 0 {
+		n := u.Spec.Get("dependsOn").Items()[i]
+		at.Line, at.Column, at.Pointer = int(n.Line), int(n.Column), fmt.Sprintf("%s/spec/dependsOn/%d", u.At, i)
+	}
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // parsed before
 		if r.Unit == producer && at.Line == 0 && r.Node != nil {
 			at.Line, at.Column, at.Pointer = int(r.Node.Line), int(r.Node.Column), u.At+"/spec"+r.At

@@ -76,6 +76,9 @@ func (v *validation) read(file string) (*document.Node, error) {
 func (v *validation) lint(file string, n *document.Node) {
 	v.linted[file] = true
 	v.warn(slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n))...)
+	if v.request.Portable {
+		v.failOnce("", resource.CheckPortable(file, n))
+	}
 }
 
 // unit checks a direct Unit by itself.

@@ -10,11 +10,10 @@ import (
 
 // CheckDriver asks the Unit's driver for faults that would else show only when it runs (chapter G, 9).
 func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
-	checker, ok := drivers[u.Kind].(driver.Checker)
-	if !ok {
-		return nil
+	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
+	if checker, ok := drivers[u.Kind].(driver.Checker); ok && err == nil {
+		err = checker.Check(u.Spec)
 	}
-	err := checker.Check(u.Spec)
 	var fault *driver.Error
 	if !errors.As(err, &fault) {
 		return err

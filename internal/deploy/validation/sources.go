@@ -35,6 +35,9 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	err = trees.check(s)
 	if err == nil {
 		v.unhashed(trees.files, u, s)
+		if v.analyzeFiles {
+			v.fileUsage(u, trees.files)
+		}
 	}
 	if !errors.As(err, &fault) {
 		return err
@@ -90,14 +93,14 @@ func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
 }
 
 func (c inputTrees) check(s *resource.AuthoredSource) error {
-	selected, err := c.files.Select(s.Path, s.Inputs, s.HasInputs)
+	selected, err := c.files.Select(s.Path, s.Inputs, s.HasInputs, s.ExtraInputs...)
 	if err == nil {
 		err = c.files.CheckPointers(selected)
 	}
 	if err != nil || c.committed == nil {
 		return err
 	}
-	selected, err = c.committed.Select(s.Path, s.Inputs, s.HasInputs)
+	selected, err = c.committed.Select(s.Path, s.Inputs, s.HasInputs, s.ExtraInputs...)
 	if err != nil {
 		return nil //nolint:nilerr // the worktree is what is validated
 	}

@@ -91,6 +91,9 @@ func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[
 			out[s.Name+"/"+u.Name] = made
 			err = v.deployable(made.unit)
 		}
+		if err == nil && v.request.Portable { // a parameter may supply an added field
+			v.failOnce(s.Name, desired.Below(made.unit.At, resource.CheckPortable(file, stack.Concrete(s.Name, u, units))))
+		}
 		faults = append(faults, desired.Below(stack.UnitTemplate(u.Name), err))
 	}
 	return out, errors.Join(faults...)

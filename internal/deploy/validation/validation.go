@@ -30,6 +30,8 @@ type Request struct {
 	Environments []string
 	// FailFast reports nothing after the first error.
 	FailFast bool
+	// Portable reports fields that the Python implementation does not have as errors.
+	Portable bool
 }
 
 // A Validator checks the documents of one checkout.
@@ -57,6 +59,7 @@ func (c Validator) Validate(ctx context.Context, r Request) Result {
 	v := newValidation(c.Repository.Work, c.Drivers, r)
 	v.modules = ownership.Worktree{FS: v.tree, Dir: c.Root}
 	v.inputs = sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) })
+	v.analyzeFiles = true
 	v.checkout(ctx, c.Repository)
 	v.result.Documents = len(v.valid)
 	return v.result
@@ -73,6 +76,8 @@ type validation struct {
 	inputs  func() (inputTrees, error)
 	// skipSchemas leaves documents to the decoders, which apply the same rules much faster.
 	skipSchemas bool
+	// analyzeFiles enables fileUsage, which parses every module again and is too slow for deployments.
+	analyzeFiles bool
 
 	// decoded caches documents by file. linted and valid are sets of files.
 	decoded       map[string]*document.Node

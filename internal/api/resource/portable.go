@@ -1,0 +1,64 @@
+package resource
+
+import (
+	"strconv"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// CheckPortable reports every field of an authored document that the Python implementation does not have.
+func CheckPortable(file string, n *document.Node) error {
+	c := checker{file: file}
+	switch kind := n.Get("kind").Str(); kind {
+	case "Project":
+		c.portable(projectShape, n)
+	case "Environment":
+		c.portable(environmentShape, n)
+	case "Stack":
+		c.portable(authoredStackShape, n)
+	case "StackTemplate":
+		c.portable(authoredStackTemplateShape, n)
+		if templates := n.Path("spec", "unitTemplates"); templates != nil {
+			for _, t := range templates.Fields() {
+				c.path = []string{"spec", "unitTemplates", t.Key}
+				c.portable(unitDocuments[t.Value.Get("kind").Str()].authored, t.Value)
+			}
+		}
+	default:
+		c.portable(unitDocuments[kind].authored, n)
+	}
+	return c.err()
+}
+
+// portable tolerates nodes that do not fit the shape, because a template may have a parameter anywhere.
+func (c *checker) portable(s *shape, n *document.Node) {
+	if s == nil || n.IsNull() {
+		return
+	}
+	switch s.kind {
+	case unionShape:
+		c.portable(s.choose(n), n)
+	case typedShape:
+		c.portable(s.elem, n)
+	case listShape:
+		for i, item := range n.Items() {
+			c.in(strconv.Itoa(i))
+			c.portable(s.elem, item)
+			c.out()
+		}
+	case objectShape, tableShape:
+		for _, f := range n.Fields() {
+			c.in(f.Key)
+			switch declared := s.field(f.Key); {
+			case declared == nil:
+				c.portable(s.elem, f.Value)
+			case declared.added:
+				c.add(f.Line, f.Column, "not portable: the Python implementation does not support this setting",
+					"remove it, or validate without --portable")
+			default:
+				c.portable(declared.shape, f.Value)
+			}
+			c.out()
+		}
+	}
+}

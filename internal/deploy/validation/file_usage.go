@@ -1,0 +1,55 @@
+package validation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// fileUsage warns about expressions that depend on the checkout's location, and about files whose changes would not be deployed.
+func (v *validation) fileUsage(u *resource.AuthoredUnit, tree *source.Index) {
+	warn := func(message, fix string) {
+		line, column := u.Spec.Locate("/source/path")
+		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
+	}
+	subject := driver.Subject{Spec: u.Spec, Tree: tree.FileSystem()}
+	usage := v.drivers.AnalyzeFiles(u.Kind, subject)
+	if len(usage.AbsolutePaths) > 0 {
+		warn(fmt.Sprintf("abspath or path.cwd at %s has a different value in every run, so a resource that stores it always drifts",
+			wording.Some(usage.AbsolutePaths, 3)), "use a relative path such as path.module")
+	}
+	if len(usage.Reads) == 0 {
+		return
+	}
+	tracked := v.trackedPaths(u, subject, tree)
+	for _, read := range usage.Reads {
+		outside := slices.DeleteFunc(read.Matches(subject.Tree), func(file string) bool {
+			return slices.ContainsFunc(tracked, func(p string) bool { return p == "." || strings.HasPrefix(file+"/", p+"/") })
+		})
+		if len(outside) > 0 {
+			warn(fmt.Sprintf("%s reads %s, but changes there do not redeploy the Unit", read.Location, wording.Some(outside, 3)),
+				"add the files to source.extraInputs")
+		}
+	}
+}
+
+// trackedPaths returns the Unit's directory and its external inputs.
+func (v *validation) trackedPaths(u *resource.AuthoredUnit, subject driver.Subject, tree *source.Index) []string {
+	src := u.Source()
+	dir, _ := tree.Real(src.Path)
+	tracked := []string{dir}
+	for _, part := range v.drivers.Beside(u.Kind, subject) {
+		tracked = append(tracked, part.Path)
+	}
+	extra, _ := tree.Select(".", src.ExtraInputs, true) // checked with the other inputs
+	for _, in := range extra {
+		tracked = append(tracked, in.Path)
+	}
+	return tracked
+}

@@ -1,0 +1,175 @@
+// Package fileusage finds the files that a Terraform configuration reads, without running Terraform.
+//
+// It follows strings through variables, locals and calls of local modules, and evaluates nothing else, so it is safe on
+// untrusted input. Modules in JSON syntax and remote modules are not analyzed.
+package fileusage
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// maxCalls bounds the module instances of one analysis, since modules may call each other.
+const maxCalls = 500
+
+// Analyze analyzes the root module in dir. variables are the known values of its string variables.
+func Analyze(tree fs.FS, dir string, variables map[string]string) driver.FileUsage {
+	a := analysis{tree: tree, root: dir, parsed: map[string][]*hclsyntax.Block{}}
+	a.module(".", variables)
+	slices.SortFunc(a.usage.Reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
+	slices.Sort(a.usage.AbsolutePaths)
+	return driver.FileUsage{Reads: slices.Compact(a.usage.Reads), AbsolutePaths: slices.Compact(a.usage.AbsolutePaths)}
+}
+
+type analysis struct {
+	tree   fs.FS
+	root   string
+	parsed map[string][]*hclsyntax.Block // by directory
+	calls  int
+	usage  driver.FileUsage
+}
+
+// module analyzes one instance of a module. dir is relative to the root module, like path.module.
+func (a *analysis) module(dir string, arguments map[string]string) {
+	if a.calls++; a.calls > maxCalls {
+		return
+	}
+	blocks := a.parse(path.Join(a.root, dir))
+	s := newScope(dir, blocks, arguments)
+	for _, block := range blocks {
+		_ = hclsyntax.Walk(block, &visitor{analysis: a, scope: s}) // the visitor reports no diagnostics
+		if block.Type != "module" {
+			continue
+		}
+		values := map[string]string{}
+		for _, name := range slices.Sorted(maps.Keys(block.Body.Attributes)) {
+			values[name] = s.eval(block.Body.Attributes[name].Expr)
+		}
+		if from := values["source"]; strings.HasPrefix(from, "./") || strings.HasPrefix(from, "../") {
+			a.module(path.Join(dir, from), values)
+		}
+	}
+}
+
+// parse returns the blocks of a module. Unreadable files are left for Terraform to report.
+func (a *analysis) parse(dir string) []*hclsyntax.Block {
+	blocks, done := a.parsed[dir]
+	if done {
+		return blocks
+	}
+	entries, _ := fs.ReadDir(a.tree, dir)
+	for _, entry := range entries {
+		name := path.Join(dir, entry.Name())
+		if ext := path.Ext(name); ext != ".tf" && ext != ".tofu" || strings.HasPrefix(entry.Name(), ".") {
+			continue
+		}
+		if body := parseFile(a.tree, name); body != nil {
+			blocks = append(blocks, body.Blocks...)
+		}
+	}
+	a.parsed[dir] = blocks
+	return blocks
+}
+
+func parseFile(tree fs.FS, name string) *hclsyntax.Body {
+	data, err := fs.ReadFile(tree, name)
+	if err != nil {
+		return nil
+	}
+	file, diagnostics := hclsyntax.ParseConfig(data, name, hcl.InitialPos)
+	if body, ok := file.Body.(*hclsyntax.Body); ok && !diagnostics.HasErrors() {
+		return body
+	}
+	return nil
+}
+
+// A visitor records the file usage of one block.
+type visitor struct {
+	*analysis
+	scope *scope
+	// discarding counts the enclosing nodes that keep a path out of the state.
+	discarding int
+}
+
+func (v *visitor) Enter(node hclsyntax.Node) hcl.Diagnostics {
+	if discardsPath(node) {
+		v.discarding++
+	}
+	switch n := node.(type) {
+	case *hclsyntax.FunctionCallExpr:
+		switch {
+		case n.Name == "abspath":
+			v.absolute(n)
+		case n.Name == "fileset" && len(n.Args) == 2:
+			v.read(n.Args[0], v.scope.eval(n.Args[1]))
+		case readsFile(n.Name) && len(n.Args) > 0:
+			v.read(n.Args[0], "")
+		}
+	case *hclsyntax.Block:
+		// With depends_on, the configuration itself may create the directory during the apply.
+		dir, deferred := n.Body.Attributes["source_dir"], n.Body.Attributes["depends_on"] != nil
+		if dir != nil && !deferred && slices.Contains(n.Labels, "archive_file") {
+			v.read(dir.Expr, "**")
+		}
+	case *hclsyntax.ScopeTraversalExpr:
+		if nameOf(n.Traversal) == "path.cwd" {
+			v.absolute(n)
+		}
+	}
+	return nil
+}
+
+func (v *visitor) Exit(node hclsyntax.Node) hcl.Diagnostics {
+	if discardsPath(node) {
+		v.discarding--
+	}
+	return nil
+}
+
+func (v *visitor) absolute(n hclsyntax.Node) {
+	if v.discarding == 0 {
+		v.usage.AbsolutePaths = append(v.usage.AbsolutePaths, location(n))
+	}
+}
+
+var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "{", `\{`, "}", `\}`)
+
+// read records a file, or a glob below a directory. Unknown parts of a glob's path become wildcards. A single file with
+// unknown parts is skipped: it usually comes from a fileset, and a wildcard would match unrelated files.
+func (v *visitor) read(expr hclsyntax.Expression, glob string) {
+	name := v.scope.eval(expr)
+	if path.IsAbs(name) || strings.HasPrefix(name, Unknown) || glob == "" && strings.Contains(name, Unknown) {
+		return
+	}
+	pattern := strings.ReplaceAll(path.Join(globEscaper.Replace(path.Join(v.root, name)), glob), Unknown, "*")
+	if fs.ValidPath(pattern) {
+		v.usage.Reads = append(v.usage.Reads, driver.FileRead{Pattern: pattern, Location: location(expr)})
+	}
+}
+
+func readsFile(function string) bool {
+	return strings.HasPrefix(function, "file") || function == "templatefile"
+}
+
+func discardsPath(node hclsyntax.Node) bool {
+	switch n := node.(type) {
+	case *hclsyntax.FunctionCallExpr:
+		return readsFile(n.Name) || n.Name == "basename"
+	case *hclsyntax.Block:
+		return n.Type == "provisioner" || n.Type == "provider"
+	}
+	return false
+}
+
+func location(n hclsyntax.Node) string {
+	return fmt.Sprintf("%s:%d", n.Range().Filename, n.Range().Start.Line)
+}
