@@ -13,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // TestRollbackOfAnEnvironmentWithAStack shows that everything is keyed by qualified names: the reference fails here.
@@ -143,8 +142,7 @@ func TestRollbackBesideADeletion(t *testing.T) {
 	}
 }
 
-// TestRollbackDoesNotEndAWait shows that a waiting Unit keeps its present document and its reason, and that the log says so.
-func TestRollbackDoesNotEndAWait(t *testing.T) {
+func TestRollbackUnblocksOnlyRestoredUnits(t *testing.T) {
 	t.Parallel()
 	f := newHistoryFixture(t)
 	units := func(value string) map[string]string {
@@ -153,7 +151,7 @@ func TestRollbackDoesNotEndAWait(t *testing.T) {
 	good := f.publish(units("one"))
 	f.observe()
 	blocked := units("two")
-	data, err := resource.TransitionBlocks{"lone": "receipt does not exist: net"}.Encode()
+	data, err := resource.TransitionBlocks{"lone": "receipt does not exist: net", "new": "receipt does not exist: net"}.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,16 +160,12 @@ func TestRollbackDoesNotEndAWait(t *testing.T) {
 	if _, err := f.rollback(good); err != nil {
 		t.Fatal(err)
 	}
-	if got := []string{f.variable("lone"), f.variable("net")}; !slices.Equal(got, []string{"two", "one"}) {
-		t.Errorf("lone and net have %v, want two (it waits) and one", got)
+	if got := []string{f.variable("lone"), f.variable("net")}; !slices.Equal(got, []string{"one", "one"}) {
+		t.Errorf("lone and net have %v, want one for both", got)
 	}
 	_, p := f.open(t, "")
-	if diff := cmp.Diff(resource.TransitionBlocks{"lone": "receipt does not exist: net"}, p.State.Blocks); diff != "" {
+	if diff := cmp.Diff(resource.TransitionBlocks{"new": "receipt does not exist: net"}, p.State.Blocks); diff != "" {
 		t.Errorf("blocks (-want +got):\n%s", diff)
-	}
-	want := report.Note{Word: "RETAIN", Text: "lone stays as it is: it waits (receipt does not exist: net), and a rollback does not end that"}
-	if !slices.ContainsFunc(f.events, func(e report.Event) bool { return e == want }) {
-		t.Errorf("the log does not say %q", want.Text)
 	}
 }
 

@@ -35,6 +35,8 @@ func Masked(e Event, hide func(string) string) Event {
 		return e
 	case Problem:
 		return maskedProblem(e, hide)
+	case LogEvent: // secrets are found in text, so it is worded first
+		return Masked(e.note(), hide)
 	case Note:
 		e.Text = hide(e.Text)
 		return e

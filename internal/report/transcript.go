@@ -83,6 +83,8 @@ func (t *Transcript) Lines(e Event) []Line {
 		return []Line{unitFinished(e.Result)}
 	case Problem:
 		return []Line{{Word: severityWord(e.Severity), spans: []span{{text, e.String()}}}}
+	case LogEvent:
+		return t.Lines(e.note())
 	case Note:
 		return []Line{{Word: e.Word, spans: []span{{text, e.Text}}}}
 	case RunFinished:

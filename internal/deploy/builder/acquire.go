@@ -16,21 +16,21 @@ import (
 
 // acquire puts the content into the StackTemplates of the request that are taken from elsewhere (chapter E, 4.3). It is done once a
 // run, so that all of the run sees the same. Nothing of an address but the repository's identity is recorded or told.
-func (a *Intake) acquire(ctx context.Context, p *environment.View) error {
-	roots, err := p.State.Roots()
+func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
+	roots, err := view.State.Roots()
 	if err != nil {
 		return err
 	}
 	var faults []error
 	var kept []desired.TemplateInput
-	for _, t := range a.Documents.Templates {
+	for _, t := range in.Documents.Templates {
 		from, current := t.Spec.Get("source"), roots["StackTemplate "+t.Name]
 		switch {
 		case from == nil:
 		case from.Has("fromGit"):
-			err = a.takeFromGit(ctx, &t, from.Get("fromGit"), current)
-		case a.Promoting != nil:
-			err = a.fromPromotion(&t, from.Get("fromPromotion"))
+			err = in.takeFromGit(ctx, &t, from.Get("fromGit"), current)
+		case in.Promoting != nil:
+			err = in.fromPromotion(&t, from.Get("fromPromotion"))
 		case t.Implied && current != nil:
 			continue // it stays as it was promoted
 		default:
@@ -44,7 +44,7 @@ func (a *Intake) acquire(ctx context.Context, p *environment.View) error {
 	if err := errors.Join(faults...); err != nil {
 		return err
 	}
-	a.Documents.Templates = kept
+	in.Documents.Templates = kept
 	return nil
 }
 
@@ -91,9 +91,9 @@ func inlineTemplate(file string, data []byte, name string) (*resource.AuthoredSt
 }
 
 // fromPromotion takes the template of a promoted Stack, as it stands in the promoted state.
-func (a *Intake) fromPromotion(t *desired.TemplateInput, from *document.Node) error {
+func (in *Inputs) fromPromotion(t *desired.TemplateInput, from *document.Node) error {
 	name := from.Get("stack").Str()
-	taken, err := a.Promoting.From.Template(name, t.Name)
+	taken, err := in.Promoting.From.Template(name, t.Name)
 	if err != nil {
 		at := from.Get("stack")
 		return &document.Error{File: t.File, Line: at.Line, Column: at.Column, Pointer: "/spec/source/fromPromotion/stack",

@@ -16,7 +16,7 @@ import (
 
 // A gitTemplate is a template on its way from a commit of a Git repository (chapter E, 4).
 type gitTemplate struct {
-	*Intake
+	*Inputs
 	input   *desired.TemplateInput
 	from    *document.Node // spec.source.fromGit
 	current *observed.Root // nil for a new template
@@ -29,23 +29,23 @@ type gitTemplate struct {
 }
 
 // takeFromGit takes a template from a commit of a Git repository. One that cannot be read again stays as it is where nobody asked for it.
-func (a *Intake) takeFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
-	g := &gitTemplate{Intake: a, input: t, from: from, current: current}
+func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
+	g := &gitTemplate{Inputs: in, input: t, from: from, current: current}
 	if err := g.identify(); err != nil {
 		return err
 	}
-	if a.Request.Stranger != "" && g.identity != "." {
+	if in.Request.Stranger != "" && g.identity != "." {
 		if g.same {
 			takeAgain(t, current)
 			return nil
 		}
-		return g.fault("repository", "another repository is not read for a stranger's code: "+a.Request.Stranger,
+		return g.fault("repository", "another repository is not read for a stranger's code: "+in.Request.Stranger,
 			"the plan of somebody who may push to this repository reads it")
 	}
 	commit, err := g.commit(ctx)
 	var unreachable *gitstate.FetchError
 	if errors.As(err, &unreachable) && t.Implied && g.same && ctx.Err() == nil {
-		a.Emit(report.Problem{Severity: report.Warning,
+		in.Emit(report.Problem{Severity: report.Warning,
 			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
 			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
 				report.Abbreviate(g.at), unreachable)})
@@ -162,13 +162,13 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 
 // proposedRevision is the commit that a candidate took a template from which is made again, when the branch has moved on from it
 // since; "" for none.
-func (a *Intake) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
-	root := a.Proposed[name]
+func (in *Inputs) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
+	root := in.Proposed[name]
 	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), requested) {
 		return ""
 	}
 	then := root.Spec.Path("acquisition", "resolvedSource", "fromGit", "revision").Str()
-	if within, err := a.Store.IsAncestor(ctx, then, now); err != nil || !within {
+	if within, err := in.Store.IsAncestor(ctx, then, now); err != nil || !within {
 		return ""
 	}
 	return then

@@ -70,7 +70,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 	in := &Documents{}
 	var tree source.Tree
 	documents := authored.Selection{Root: r.Root, Directory: r.Directory, Files: q.Files, Own: q.Authored,
-		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.tellSkipped}
+		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped}
 	if q.SourceRevision == "" {
 		live, err := r.Worktree(ctx)
 		if err != nil {
@@ -244,8 +244,8 @@ func admit(file string, n *document.Node, data []byte) (requested, error) {
 	return requested{unit: desired.Declaration{File: file, Node: n, Unit: u}}, err
 }
 
-// tellSkipped tells which files among documents are none.
-func (r *Reader) tellSkipped(dir string, skipped []string) {
+// reportSkipped tells which files among documents are none.
+func (r *Reader) reportSkipped(dir string, skipped []string) {
 	if text := validation.Skipped(dir, skipped); text != "" {
 		r.Emit(report.Note{Word: "SKIP", Text: dir + ": " + text})
 	}

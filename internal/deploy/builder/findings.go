@@ -12,28 +12,28 @@ import (
 
 // review checks the documents after their first build and reports the findings as warnings. It returns buildErr, or the reason to
 // refuse documents that did build. A build without documents and the replay of a candidate are not reviewed.
-func (a *Intake) review(ctx context.Context, view *environment.View, buildErr error) error {
-	if a.reviewed || a.Documents.origin == nil || a.Proposed != nil {
+func (b *Builder) review(ctx context.Context, view *environment.View, buildErr error) error {
+	if b.reviewed || b.Documents.origin == nil || b.Proposed != nil {
 		return buildErr
 	}
-	if err := a.Documents.openTree(); err != nil {
+	if err := b.Documents.openTree(); err != nil {
 		return errors.Join(buildErr, err)
 	}
 	if buildErr == nil {
-		buildErr = a.checkQuoting(ctx, view.State)
+		buildErr = b.checkQuoting(ctx, view.State)
 	}
-	findings := validation.Findings(validation.Deployment{Scope: a.Scope, Drivers: a.Drivers,
-		Tree: a.Documents.origin, Sources: a.Documents.tree, Documents: a.Documents.decoded})
+	findings := validation.Findings(validation.Deployment{Scope: b.Scope, Drivers: b.Drivers,
+		Tree: b.Documents.origin, Sources: b.Documents.tree, Documents: b.Documents.decoded})
 	if buildErr != nil {
-		a.warn(withoutErrors(findings, report.Problems(buildErr)))
+		b.warn(withoutErrors(findings, report.Problems(buildErr)))
 		return buildErr
 	}
-	a.reviewed = true
-	a.warn(findings)
-	a.warn(a.unprovenSources(ctx, view))
-	if a.Request.Authored {
-		a.warn(validation.UnauthoredTemplates(a.Documents.origin, view))
-		a.warn(report.Problems(errors.Join(a.Environments.Abandoned(ctx)...)))
+	b.reviewed = true
+	b.warn(findings)
+	b.warn(b.unprovenSources(ctx, view))
+	if b.Request.Authored {
+		b.warn(validation.UnauthoredTemplates(b.Documents.origin, view))
+		b.warn(report.Problems(errors.Join(b.Environments.Abandoned(ctx)...)))
 	}
 	return nil
 }

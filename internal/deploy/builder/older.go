@@ -55,91 +55,94 @@ type Older struct {
 	Newest string
 }
 
-// CheckOlder refuses a candidate that takes Units back to what they were in a commit before the one that they are from, unless
-// that was asked for. It is made once a run, at the state from before the run; what others apply meanwhile, CheckSuperseded
+// NotOlder refuses a candidate that takes Units back to what they were in a commit before the one that they are from, unless
+// that was asked for. It is made once a run, at the state from before the run; what others apply meanwhile, NotSuperseded
 // finds. A nil candidate is one that could not be built.
-func (a *Intake) CheckOlder(ctx context.Context, p *environment.View, c *desired.Candidate) error {
-	if a.Older.checked || a.Documents.Revision == "" || p.Desired.Revision() == "" {
+func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	if g.Older.checked || g.Documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
-	stale, err := a.findNewer(ctx, p, c)
+	stale, err := g.findNewer(ctx, view, c)
 	if err != nil {
 		return err
 	}
-	a.Older.checked = true
 	if stale == nil {
+		g.Older.checked = true
 		return nil
 	}
-	switch forced, err := a.forcedBack(ctx); {
+	switch forced, err := g.forcedBack(ctx); {
 	case err != nil:
 		return err
 	case forced:
-		a.Older.Why = "the push forced " + a.Request.ForcedBranch + " back to it"
-	case a.Request.AllowOlderSource:
-		a.Older.Why = "--allow-older-source"
+		g.Older.Why = "the push forced " + g.Request.ForcedBranch + " back to it"
+	case g.Request.AllowOlderSource:
+		g.Older.Why = "--allow-older-source"
 	default:
 		return stale
 	}
-	a.Older.Than = stale.Theirs
-	a.Emit(report.Note{Word: "OLDER", Text: a.OlderText()})
+	g.Older.checked, g.Older.Than = true, stale.Theirs
+	g.Emit(g.olderEvent())
 	return nil
 }
 
-// OlderText says what is done on purpose; "" when nothing is.
-func (a *Intake) OlderText() string {
-	if a.Older.Than == "" {
-		return ""
+// Warnings returns the guards that the request overrode, for the run's report.
+func (g *Guards) Warnings() []report.Problem {
+	if g.Older.Than == "" {
+		return nil
 	}
-	return fmt.Sprintf("commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(a.Documents.Revision), a.Older.Why, report.Abbreviate(a.Older.Than))
+	return []report.Problem{report.ProblemOf(report.Warning, g.olderEvent())}
+}
+
+func (g *Guards) olderEvent() report.OlderApplied {
+	return report.OlderApplied{Revision: g.Documents.Revision, Newer: g.Older.Than, Reason: g.Older.Why}
 }
 
 // forcedBack tells whether the push that started this run set its branch back to the source commit, and the branch is still
 // there: a run of it that comes late is as old as any other.
-func (a *Intake) forcedBack(ctx context.Context) (bool, error) {
-	if a.Request.ForcedBranch == "" {
+func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
+	if g.Request.ForcedBranch == "" {
 		return false, nil
 	}
-	head, _, err := a.Store.Head(ctx, a.Request.ForcedBranch)
-	return head == a.Documents.Revision, err
+	head, _, err := g.Store.Head(ctx, g.Request.ForcedBranch)
+	return head == g.Documents.Revision, err
 }
 
 // findNewer finds a Unit that the candidate changes and that is from a newer commit, nil when there is none.
-func (a *Intake) findNewer(ctx context.Context, p *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: a.Scope.Refs.Desired, Ours: a.Documents.Revision,
+func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
+	stale := &OlderError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision,
 		Flag: "--allow-older-source (the input allow-older-source)"}
-	if theirs, err := a.newerPromotion(ctx, p); theirs != "" || err != nil {
+	if theirs, err := g.newerPromotion(ctx, view); theirs != "" || err != nil {
 		stale.Theirs = theirs
 		return stale, err
 	}
-	units := a.endangered(p, c)
+	units := g.endangered(view, c)
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		if u := p.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && p.State.SourceRepository(u) == "." {
-			newer, err := a.isOlderThan(ctx, u.Source().Revision)
+		if u := view.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && view.State.SourceRepository(u) == "." {
+			newer, err := g.isOlderThan(ctx, u.Source().Revision)
 			if newer || err != nil {
 				stale.Unit, stale.Theirs = name, u.Source().Revision
 				return stale, err
 			}
 		}
 	}
-	if len(units) == 0 || a.Promoting != nil {
+	if len(units) == 0 || g.Promoting != nil {
 		return nil, nil
 	}
-	newest, err := a.newestApplied(ctx, p)
+	newest, err := g.newestApplied(ctx, view)
 	if err != nil || newest == "" {
 		return nil, err
 	}
-	if newer, err := a.isOlderThan(ctx, newest); err != nil || !newer {
+	if newer, err := g.isOlderThan(ctx, newest); err != nil || !newer {
 		return nil, err
 	}
-	a.Older.Newest = newest
+	g.Older.Newest = newest
 	// Something newer was applied; but perhaps other Units, by a job of their own.
-	origins, err := a.origins(ctx, p, units)
+	origins, err := g.origins(ctx, view, units)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(origins)) {
-		newer, err := a.isOlderThan(ctx, origins[name])
+		newer, err := g.isOlderThan(ctx, origins[name])
 		if newer || err != nil {
 			stale.Unit, stale.Theirs = name, origins[name]
 			return stale, err
@@ -150,11 +153,11 @@ func (a *Intake) findNewer(ctx context.Context, p *environment.View, c *desired.
 
 // endangered are the Units that the candidate changes, with the paths that their documents have or get. Without a candidate
 // they are those of the documents.
-func (a *Intake) endangered(p *environment.View, c *desired.Candidate) map[string][]string {
+func (g *Guards) endangered(view *environment.View, c *desired.Candidate) map[string][]string {
 	out := map[string][]string{}
 	if c == nil {
-		for i := range a.Documents.Declarations {
-			out[a.Documents.Declarations[i].Name()] = nil
+		for i := range g.Documents.Declarations {
+			out[g.Documents.Declarations[i].Name()] = nil
 		}
 		return out
 	}
@@ -167,12 +170,12 @@ func (a *Intake) endangered(p *environment.View, c *desired.Candidate) map[strin
 }
 
 // newerPromotion is the specification revision of the recorded promotion when this run promotes by an older one.
-func (a *Intake) newerPromotion(ctx context.Context, p *environment.View) (string, error) {
-	if a.Promoting == nil {
+func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (string, error) {
+	if g.Promoting == nil {
 		return "", nil
 	}
 	for _, file := range resource.Representations(resource.PromotionStem) {
-		data, err := p.Desired.ReadFile(file)
+		data, err := view.Desired.ReadFile(file)
 		if err != nil {
 			continue
 		}
@@ -181,7 +184,7 @@ func (a *Intake) newerPromotion(ctx context.Context, p *environment.View) (strin
 			return "", err
 		}
 		recorded := n.Path("spec", "specificationRevision").Str()
-		if newer, err := a.isOlderThan(ctx, recorded); newer || err != nil {
+		if newer, err := g.isOlderThan(ctx, recorded); newer || err != nil {
 			return recorded, err
 		}
 	}
@@ -190,16 +193,16 @@ func (a *Intake) newerPromotion(ctx context.Context, p *environment.View) (strin
 
 // isOlderThan tells whether this run's source is a commit in the history of another one. A commit that nobody has any more is
 // not newer.
-func (a *Intake) isOlderThan(ctx context.Context, other string) (bool, error) {
-	ours := a.Documents.Revision
+func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
+	ours := g.Documents.Revision
 	if other == "" || other == ours {
 		return false, nil
 	}
-	forward, err := a.inHistory(ctx, other)
+	forward, err := g.inHistory(ctx, other)
 	if err != nil || forward {
 		return false, err
 	}
-	newer, err := a.Store.IsAncestor(ctx, ours, other)
+	newer, err := g.Store.IsAncestor(ctx, ours, other)
 	var unreachable *gitstate.FetchError
 	if errors.As(err, &unreachable) || ctx.Err() != nil {
 		return false, err
@@ -207,19 +210,16 @@ func (a *Intake) isOlderThan(ctx context.Context, other string) (bool, error) {
 	return err == nil && newer, nil
 }
 
-// inHistory tells whether a commit is in the history of this run's source; what nobody has is not.
-func (a *Intake) inHistory(ctx context.Context, revision string) (bool, error) {
-	if a.Scope.Project.SourceRevisionPolicy.UnavailableWhen != resource.Missing {
-		if usable, known := a.usable[revision]; known {
-			return usable, nil
+// inHistory reports whether a commit is an ancestor of this run's source. A lost commit is not.
+func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
+	if _, known := g.ancestors[revision]; !known {
+		within, err := g.Store.IsAncestor(ctx, revision, g.Documents.Revision)
+		if err != nil && (errors.As(err, new(*gitstate.FetchError)) || ctx.Err() != nil) {
+			return false, err
 		}
+		g.ancestors[revision] = err == nil && within
 	}
-	within, err := a.Store.IsAncestor(ctx, revision, a.Documents.Revision)
-	var unreachable *gitstate.FetchError
-	if err != nil && (errors.As(err, &unreachable) || ctx.Err() != nil) {
-		return false, err
-	}
-	return err == nil && within, nil
+	return g.ancestors[revision], nil
 }
 
 // maxTrailerSearch bounds how many commits of the desired branch are looked at for what they applied. Between two applies
@@ -227,9 +227,9 @@ func (a *Intake) inHistory(ctx context.Context, revision string) (bool, error) {
 const maxTrailerSearch = 200
 
 // newestApplied is the newest commit that the desired branch says was applied; "" when it does not say.
-func (a *Intake) newestApplied(ctx context.Context, p *environment.View) (string, error) {
+func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
-	err := a.Store.Messages(ctx, p.Desired.Revision(), maxTrailerSearch, func(message string) bool {
+	err := g.Store.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
 		m := publish.Parse(message)
 		newest = cmp.Or(m.Newest, m.Source)
 		return newest == ""
@@ -239,7 +239,7 @@ func (a *Intake) newestApplied(ctx context.Context, p *environment.View) (string
 
 // origins are the commits that some Units are from: of each, what the last commit that changed its document and has a trailer
 // says.
-func (a *Intake) origins(ctx context.Context, p *environment.View, units map[string][]string) (map[string]string, error) {
+func (g *Guards) origins(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
 	out := map[string]string{}
 	var after *gitstate.Snapshot
 	visited := 0
@@ -254,7 +254,7 @@ func (a *Intake) origins(ctx context.Context, p *environment.View, units map[str
 			}
 		}
 	}
-	err := a.Store.History(ctx, p.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
+	err := g.Store.History(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
 		if after != nil {
 			changedBy(after, s)
 		}

@@ -12,11 +12,11 @@ import (
 
 // checkQuoting refuses unquoted values that YAML changes where the Unit's source expects a string: 1.30 would be deployed as "1.3".
 // A value that is already desired remains a warning, so that environments which depend on it keep converging.
-func (a *Intake) checkQuoting(ctx context.Context, state *observed.State) error {
+func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error {
 	var errs []error
-	for i := range a.Documents.Declarations {
-		d := &a.Documents.Declarations[i]
-		typer, ok := a.Drivers[d.Kind()].(driver.StringTyper)
+	for i := range in.Documents.Declarations {
+		d := &in.Documents.Declarations[i]
+		typer, ok := in.Drivers[d.Kind()].(driver.StringTyper)
 		if !ok || d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
@@ -24,11 +24,11 @@ func (a *Intake) checkQuoting(ctx context.Context, state *observed.State) error 
 			if hasValue(state.Unit(d.Name()), scalar) {
 				continue
 			}
-			tree, err := a.sourceOf(ctx, d)
+			tree, err := in.sourceOf(ctx, d)
 			if err != nil {
 				return err
 			}
-			if typer.DeclaresString(a.subject(d, tree), scalar.Pointer) {
+			if typer.DeclaresString(in.subject(d, tree), scalar.Pointer) {
 				errs = append(errs, &document.Error{File: d.File, Line: scalar.Value.Line, Column: scalar.Value.Column,
 					Pointer: d.Unit.At + "/spec" + scalar.Pointer,
 					Message: fmt.Sprintf("%s declares a string, but YAML does not read unquoted %s as one, so %s would get a different value",

@@ -12,9 +12,9 @@ import (
 
 // runnable refuses a Unit that no driver of this program takes, or whose driver will fail for certain: for its sake nothing may be deleted.
 // Where the old Unit is marked already its deletion goes on, and a source can be mended until it is made anew.
-func (a *Intake) runnable(d *desired.Declaration, marked bool) error {
+func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
-	if a.Drivers[d.Kind()] == nil {
+	if b.Drivers[d.Kind()] == nil {
 		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the Unit of this name that is there now is not deleted for it", d.Kind()),
 			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
@@ -22,8 +22,8 @@ func (a *Intake) runnable(d *desired.Declaration, marked bool) error {
 	if d.Unit == nil {
 		return nil
 	}
-	if broken := a.surveyed[d.Name()].Broken; broken != nil && !marked {
+	if broken := b.cache.analyses[d.Name()].Broken; broken != nil && !marked {
 		return ownership.FaultsAt(d.Unit, driver.Survey{Faults: []*driver.Error{broken}})
 	}
-	return validation.CheckDriver(a.Drivers, d.File, d.Unit)
+	return validation.CheckDriver(b.Drivers, d.File, d.Unit)
 }

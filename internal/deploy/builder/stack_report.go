@@ -9,13 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// tellTemplates says how many Units of which Stacks a changed template makes run again, before anybody is asked and anything moves.
-func (a *Intake) tellTemplates(changes []desired.TemplateChange) {
-	if a.TemplatesTold != nil {
+// reportTemplates says how many Units of which Stacks a changed template makes run again, before anybody is asked and anything moves.
+func (b *Builder) reportTemplates(projection *desired.Projection) {
+	if b.templateNotices != nil {
 		return
 	}
-	a.TemplatesTold = []report.Problem{}
-	for _, c := range changes {
+	b.templateNotices = []report.Problem{}
+	for _, c := range projection.TemplateChanges() {
 		what, all := "has another source commit", 0
 		if c.Content {
 			what = "changes"
@@ -31,8 +31,11 @@ func (a *Intake) tellTemplates(changes []desired.TemplateChange) {
 		}
 		text := fmt.Sprintf("the template %s %s: %s of %s run again: %s", c.Template, what, wording.Count(all, "Unit"),
 			wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", "))
-		a.Emit(report.Note{Word: "STACKS", Text: text})
-		a.TemplatesTold = append(a.TemplatesTold,
+		b.Emit(report.Note{Word: "STACKS", Text: text})
+		b.templateNotices = append(b.templateNotices,
 			report.Problem{Severity: report.Notice, Position: report.Position{File: c.Where()}, Message: text})
 	}
 }
+
+// TemplateNotices returns the effects of changed templates, for the run's report.
+func (b *Builder) TemplateNotices() []report.Problem { return b.templateNotices }

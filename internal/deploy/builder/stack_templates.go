@@ -63,35 +63,35 @@ func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope)
 
 // sourceMoved tells whether the source of a Unit that is pinned to one commit differs in another one: its inputs, or what
 // else its outcome depends on. A commit that may not be kept counts as another source.
-func (a *Intake) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
 	src := d.Unit.Source()
 	if src == nil || src.Revision != from || from == to {
 		return false, nil
 	}
 	var usable bool
 	var err error
-	if to == a.Documents.Revision {
-		usable, err = a.revisionUsable(ctx, from)
+	if to == b.Documents.Revision {
+		usable, err = b.revisionUsable(ctx, from)
 	} else {
-		usable, err = a.Store.IsAncestor(ctx, from, to)
+		usable, err = b.Store.IsAncestor(ctx, from, to)
 	}
 	if err != nil || !usable {
 		return true, err
 	}
-	return a.sourceDiffers(ctx, d, from, to)
+	return b.sourceDiffers(ctx, d, from, to)
 }
 
 // sourceDiffers reports whether a Unit's input files or external inputs differ between two commits.
-func (a *Intake) sourceDiffers(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
 	if from == to {
 		return false, nil
 	}
 	src := d.Unit.Source()
-	before, err := a.Surveys.Index(ctx, from)
+	before, err := b.Surveys.Index(ctx, from)
 	if err != nil {
 		return false, err
 	}
-	now, err := a.Surveys.Index(ctx, to)
+	now, err := b.Surveys.Index(ctx, to)
 	if err != nil {
 		return false, err
 	}
@@ -101,7 +101,7 @@ func (a *Intake) sourceDiffers(ctx context.Context, d *desired.Declaration, from
 			if err != nil {
 				return nil, err
 			}
-			return a.hasher.Hash(ctx, x, selected)
+			return b.cache.hasher.Hash(ctx, x, selected)
 		}
 		was, err := files(before)
 		if err != nil {
@@ -112,6 +112,6 @@ func (a *Intake) sourceDiffers(ctx context.Context, d *desired.Declaration, from
 			return true, nil //nolint:nilerr // a fault of the new source is told where it is used
 		}
 	}
-	changed, err := a.Surveys.ChangedParts(ctx, a.beside(d, now), now, from)
+	changed, err := b.Surveys.ChangedParts(ctx, b.externalInputs(d, now), now, from)
 	return len(changed) > 0, err
 }

@@ -84,56 +84,55 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 }
 
 // project makes the Units of the request's Stacks part of its documents. What came of the same Stacks before is taken again.
-func (a *Intake) project(ctx context.Context, p *environment.View) (*desired.Projection, error) {
-	in := a.Documents
-	if !a.Durable && len(in.Templates)+len(in.Stacks) == 0 {
+func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
+	in := b.Documents
+	if !b.StacksOnly && len(in.Templates)+len(in.Stacks) == 0 {
 		return nil, nil
 	}
-	key, err := a.projectionKey(p)
-	if err != nil || a.projection != nil && a.projectedFor == key {
-		return a.projection, err
+	key, err := b.projectionKey(view)
+	if err != nil || b.cache.projection != nil && b.cache.projectedFor == key {
+		return b.cache.projection, err
 	}
-	if err := a.acquire(ctx, p); err != nil {
+	if err := b.acquire(ctx, view); err != nil {
 		return nil, err
 	}
-	record, err := a.contextRecord(p)
+	record, err := b.contextRecord(view)
 	if err != nil {
 		return nil, err
 	}
 	projection, err := desired.Project(desired.ProjectionInput{
-		Project: a.Scope.Project.Project, Environment: a.Scope.Environment, State: p.State, Templates: in.Templates, Stacks: in.Stacks,
-		SourceRevision: in.Revision, Partition: a.Request.Partition, Context: record, Durable: a.Durable, Only: a.Only,
-		Promotion: func(document *document.Node) (*desired.Promotion, error) { return a.openRecorded(ctx, document) },
-		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return a.sourceMoved(ctx, d, from, to) },
-		Within:    func(revision, of string) (bool, error) { return a.Store.IsAncestor(ctx, revision, of) },
+		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: in.Templates, Stacks: in.Stacks,
+		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, Durable: b.StacksOnly, Only: b.stacksOf,
+		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
+		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
+		Within:    func(revision, of string) (bool, error) { return b.Store.IsAncestor(ctx, revision, of) },
 	})
 	if err != nil {
 		return nil, err
 	}
-	a.projection, a.projectedFor = projection, key
+	b.cache.projection, b.cache.projectedFor = projection, key
 	in.Set(append(slices.Clone(in.Units), projection.Declarations...))
-	a.surveyed, a.surveyFaults = nil, nil
-	a.tellTemplates(projection.TemplateChanges())
+	b.cache.analyses, b.cache.analysisErr = nil, nil
 	return projection, nil
 }
 
 // contextRecord is the record of the request's configuration: with the promotion that is being made, else with the one that the
 // desired ref records (chapter F, 3.4 and 3.6). It is nil in durable progress.
-func (a *Intake) contextRecord(p *environment.View) (*document.Node, error) {
-	if a.Documents.context == nil {
+func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) {
+	if in.Documents.context == nil {
 		return nil, nil
 	}
-	c := *a.Documents.context
-	if a.Promoting != nil {
-		c.Promotion = a.Promoting.Document
+	c := *in.Documents.context
+	if in.Promoting != nil {
+		c.Promotion = in.Promoting.Document
 		return c.Record()
 	}
-	file, _, err := promotion.File(p.Desired)
+	file, _, err := promotion.File(view.Desired)
 	if err != nil {
 		return nil, err
 	}
 	if file != "" {
-		data, err := p.Desired.ReadFile(file)
+		data, err := view.Desired.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
@@ -147,12 +146,12 @@ func (a *Intake) contextRecord(p *environment.View) (*document.Node, error) {
 }
 
 // openRecorded opens a promotion that a context records: the one that is being made is open already.
-func (a *Intake) openRecorded(ctx context.Context, recorded *document.Node) (*desired.Promotion, error) {
+func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*desired.Promotion, error) {
 	digest := document.Digest(recorded)
-	if a.Promoting != nil && digest == document.Digest(a.Promoting.Document) {
-		return a.Promoting.From, nil
+	if b.Promoting != nil && digest == document.Digest(b.Promoting.Document) {
+		return b.Promoting.From, nil
 	}
-	if known := a.recordedPromotions[digest]; known != nil {
+	if known := b.cache.recordedPromotions[digest]; known != nil {
 		return known, nil
 	}
 	data, err := document.Encode(document.JSON, recorded)
@@ -163,24 +162,24 @@ func (a *Intake) openRecorded(ctx context.Context, recorded *document.Node) (*de
 	if err != nil {
 		return nil, err
 	}
-	promotion, err := a.promotions().Open(ctx, p)
+	promotion, err := b.promotions().Open(ctx, p)
 	if err != nil {
 		return nil, fmt.Errorf("the promotion from environment %s: %w", p.Environment, err)
 	}
-	if a.recordedPromotions == nil {
-		a.recordedPromotions = map[string]*desired.Promotion{}
+	if b.cache.recordedPromotions == nil {
+		b.cache.recordedPromotions = map[string]*desired.Promotion{}
 	}
-	a.recordedPromotions[digest] = promotion
+	b.cache.recordedPromotions[digest] = promotion
 	return promotion, nil
 }
 
 // projectionKey tells apart what the present roots make of the same request: all that they say but what stands for their Units.
-func (a *Intake) projectionKey(p *environment.View) (string, error) {
-	roots, err := p.State.Roots()
+func (in *Inputs) projectionKey(view *environment.View) (string, error) {
+	roots, err := view.State.Roots()
 	if err != nil {
 		return "", err
 	}
-	_, promotion, err := promotion.File(p.Desired)
+	_, promotion, err := promotion.File(view.Desired)
 	if err != nil {
 		return "", err
 	}
@@ -199,10 +198,10 @@ func (a *Intake) projectionKey(p *environment.View) (string, error) {
 	return document.Digest(all), nil
 }
 
-// Durable is the intake of progress without documents: it projects the desired Stacks anew, all or those of a partition (chapter E,
+// ForStacks is the intake of progress without documents: it projects the desired Stacks anew, all or those of a partition (chapter E,
 // 7.6). It is nil where no Stack is alive.
-func (r *Reader) Durable(s *environment.Scope, p *environment.View, q Request) (*Intake, error) {
-	roots, err := p.State.Roots()
+func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
+	roots, err := view.State.Roots()
 	if err != nil {
 		return nil, err
 	}
@@ -211,12 +210,12 @@ func (r *Reader) Durable(s *environment.Scope, p *environment.View, q Request) (
 		alive = alive || root.Kind == "Stack" && root.Metadata.Deletion == nil &&
 			(q.Partition == "" || root.Metadata.Partition() == q.Partition)
 	}
-	if !alive {
+	if !alive && len(stalled(view)) == 0 {
 		return nil, nil
 	}
 	only := q.Partition
 	q.Partition = ""
-	a := r.New(s, q, NoDocuments(), nil)
-	a.Durable, a.Only = true, only
-	return a, nil
+	b := r.New(s, q, NoDocuments(), nil)
+	b.StacksOnly, b.stacksOf = true, only
+	return b, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -29,41 +30,41 @@ func (e *SupersededError) Error() string {
 		e.Ref, what, report.Abbreviate(e.Ours))
 }
 
-// CheckSuperseded compares the Units on the desired ref with those that this run saw last. The first look is at what was
+// NotSuperseded compares the Units on the desired ref with those that this run saw last. The first look is at what was
 // there before the run: an older commit than that may be applied on purpose.
-func (a *Intake) CheckSuperseded(ctx context.Context, p *environment.View) error {
-	if a.seen == nil || a.Documents.Revision == "" {
-		a.RememberState(p)
+func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
+	if g.seen == nil || g.Documents.Revision == "" {
+		g.Observe(view)
 		return nil
 	}
-	changed, known := p.State.Touched(a.seen)
+	changed, known := view.State.Touched(g.seen)
 	if !known {
-		changed = slices.Concat(a.seen.Names(), p.State.Names())
+		changed = slices.Concat(g.seen.Names(), view.State.Names())
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	fault := &SupersededError{Ref: a.Scope.Refs.Desired, Ours: a.Documents.Revision}
+	fault := &SupersededError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision}
 	for _, name := range changed {
-		if !a.Documents.Given[name] {
+		if !g.Documents.Given[name] {
 			continue
 		}
-		before, now := a.seen.Unit(name), p.State.Unit(name)
+		before, now := g.seen.Unit(name), view.State.Unit(name)
 		if before != nil && before.Metadata.Deletion == nil &&
-			(now == nil && p.State.Blocks[name] == "" || now != nil && now.Metadata.Deletion != nil) {
+			(now == nil && view.State.Blocks[name] == "" || now != nil && now.Metadata.Deletion != nil) {
 			fault.Unit = name
 			return fault
 		}
 	}
 	for _, name := range changed {
-		u, before := p.State.Unit(name), a.seen.Unit(name)
+		u, before := view.State.Unit(name), g.seen.Unit(name)
 		if u == nil || before != nil && before.Blob == u.Blob {
 			continue
 		}
 		src := u.Source()
-		if src == nil || src.Revision == "" || src.Revision == a.Documents.Revision || p.State.SourceRepository(u) != "." {
+		if src == nil || src.Revision == "" || src.Revision == g.Documents.Revision || view.State.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := a.Store.IsAncestor(ctx, a.Documents.Revision, src.Revision)
+		newer, err := g.Store.IsAncestor(ctx, g.Documents.Revision, src.Revision)
 		var unreachable *gitstate.FetchError
 		switch {
 		case errors.As(err, &unreachable) || ctx.Err() != nil:
@@ -73,9 +74,6 @@ func (a *Intake) CheckSuperseded(ctx context.Context, p *environment.View) error
 			return fault
 		}
 	}
-	a.RememberState(p)
+	g.Observe(view)
 	return nil
 }
-
-// RememberState remembers the state.
-func (a *Intake) RememberState(p *environment.View) { a.seen = p.State }

@@ -14,20 +14,20 @@ import (
 
 // unprovenSources warns when an apply moves a promoted Unit to source that its upstream environment has not run. A bare converge
 // does that, because it applies HEAD. A promotion has its own check.
-func (a *Intake) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
-	if file, _, err := promotion.File(view.Desired); err != nil || file == "" || a.Promoting != nil {
+func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
+	if file, _, err := promotion.File(view.Desired); err != nil || file == "" || b.Promoting != nil {
 		return nil
 	}
 	var upstream *promotion.Upstream // fetched only if a source changes
 	var warnings []report.Problem
-	for i := range a.Documents.Declarations {
-		d := &a.Documents.Declarations[i]
-		current, revision := view.State.Unit(d.Name()), cmp.Or(d.SourceRevision(), a.Documents.Revision)
+	for i := range b.Documents.Declarations {
+		d := &b.Documents.Declarations[i]
+		current, revision := view.State.Unit(d.Name()), cmp.Or(d.SourceRevision(), b.Documents.Revision)
 		if current == nil || current.Source() == nil || d.Unit == nil || d.Unit.Source() == nil || revision == "" {
 			continue
 		}
 		sameAt := func(other string) bool {
-			differs, err := a.sourceDiffers(ctx, d, other, revision)
+			differs, err := b.sourceDiffers(ctx, d, other, revision)
 			return err == nil && !differs // a commit that is gone proves nothing
 		}
 		dir := d.Unit.Source().Path
@@ -36,7 +36,7 @@ func (a *Intake) unprovenSources(ctx context.Context, view *environment.View) []
 		}
 		if upstream == nil {
 			var err error
-			if upstream, err = a.promotions().Upstream(ctx, view.Desired); err != nil {
+			if upstream, err = b.promotions().Upstream(ctx, view.Desired); err != nil {
 				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
 			}
 		}

@@ -101,10 +101,12 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 	var c *Change
 	withheld := false // whoever admits nothing tells why
 	old := view.Desired.Revision()
-	result, err := p.Environments.Store.UpdatePinned(ctx, view.Refs.Desired, view.LeasePins(),
+	result, err := p.Environments.Store.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
 		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
 			if current.Revision() != view.Desired.Revision() {
 				p.emitMoved(view)
+			}
+			if !view.At(current, pinned[view.HoldRef()]) {
 				if err := view.MoveOn(ctx, current); err != nil {
 					return nil, err
 				}

@@ -101,6 +101,12 @@ func (b *Rollback) Change() (*publish.Change, error) {
 	for _, u := range publish.Units(b.Head, edits) {
 		c.Units = append(c.Units, u.Unit)
 	}
+	for _, name := range b.materialized {
+		if _, blocked := b.current.Blocks[name]; blocked && !kept[name] && !slices.Contains(c.Units, name) {
+			c.Units = append(c.Units, name) // its pending change is rolled back
+		}
+	}
+	slices.Sort(c.Units)
 	c.Review = b.review(publish.Units(b.Head, edits))
 	return c, nil
 }
@@ -128,23 +134,15 @@ func (b *Rollback) keepCleanup(t tree) map[string]bool {
 // leasesDir holds the leases of a lease store that shares the desired branch.
 const leasesDir = ".gitopsctr/effect-leases"
 
-// keepBlocks takes the present transition blocks, and the present documents of the blocked Units: a rollback does not make a
-// blocked Unit go on, a new promotion or apply does (step 10 and 4.2). A Stack that goes back comes back whole.
+// keepBlocks drops the transition blocks of the restored Units, so that they run, and keeps the others (step 10).
 func (b *Rollback) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	for name, reason := range b.current.Blocks {
 		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 || slices.Contains(b.stacks, of)) {
 			continue
 		}
-		blocks[name] = reason
-		if b.current.Unit(name) == nil || kept[name] {
-			continue
-		}
-		t.replaceUnit(b.Head, name)
-		kept[name] = true
-		if slices.Contains(b.materialized, name) {
-			b.Emit(report.Note{Word: "RETAIN",
-				Text: fmt.Sprintf("%s stays as it is: it waits (%s), and a rollback does not end that", name, reason)})
+		if kept[name] || !slices.Contains(b.materialized, name) {
+			blocks[name] = reason
 		}
 	}
 	if maps.Equal(blocks, b.current.Blocks) {

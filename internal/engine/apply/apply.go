@@ -55,24 +55,24 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	a.Approve = a.approveMarks
+	confirm := a.ConfirmAll("apply")
+	a.Confirm = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+		if len(MarkActs(report.WillMark, view, c)) == 0 {
+			return nil // only deletions are not evident from the documents
+		}
+		return confirm(ctx, view, c)
+	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("apply", view)
 	run.SourceRevision = a.Documents.Revision
 	candidate, publication, err := a.Apply(ctx, view)
-	if stale := StaleText(err); stale != "" {
-		return svc.StaleOutcome(run, start, stale), nil
-	}
-	if held := (*HeldError)(nil); errors.As(err, &held) {
-		return svc.HeldOutcome(run, start, held), nil
-	}
 	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return svc.Abort(run, start, err)
 	}
 	if !r.Dry {
 		svc.Tidy(ctx, view)
 	}
-	a.ReportOlder(&run)
+	run.Problems = append(run.Problems, a.Findings()...)
 	run.Result = report.RunUnchanged
 	if publication.Revision != "" {
 		run.Result = publication.Result()
@@ -114,13 +114,17 @@ func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (
 		return nil, err
 	}
 	a := svc.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
-	a.TellUncommitted(ctx)
+	a.Guards.WarnUncommitted(ctx)
 	return a, nil
 }
 
 // New is the applier of documents that were read.
 func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
-	return &Applier{svc: svc, Intake: *svc.Builder.New(s, r, in, p.Promoting), purpose: p, Reported: map[string]string{}}
+	return svc.applier(svc.Builder.New(s, r, in, p.Promoting), p)
+}
+
+func (svc *Service) applier(b *builder.Builder, p Purpose) *Applier {
+	return &Applier{Builder: b, Guards: builder.NewGuards(b), Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}}
 }
 
 // ReadDocuments reads the documents of a request.
@@ -140,7 +144,7 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 
 // StacksOnly makes the applier of progress without documents. It is nil where no Stack is alive.
 func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
-	in, err := svc.Builder.Durable(s, view, r)
+	in, err := svc.Builder.ForStacks(s, view, r)
 	if in == nil || err != nil {
 		return nil, err
 	}
@@ -148,7 +152,7 @@ func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r R
 	purpose.Message = "Advance durable Stack projections in " + s.Environment
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))
-	return &Applier{svc: svc, Intake: *in, purpose: purpose, Reported: map[string]string{}}, nil
+	return svc.applier(in, purpose), nil
 }
 
 // ReadWithView reads the documents of a request and, at the same time, the environment's refs. Faults of the documents are told
@@ -176,6 +180,9 @@ func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
 func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 	if ctx.Err() != nil || view == nil {
 		return
+	}
+	if err := svc.releaseDeleted(ctx, view); err != nil {
+		svc.Report.Emit(report.CleanupFailed{Task: report.ReleaseHold, Cause: err})
 	}
 	if err := svc.Publisher.Tidy(ctx, view); err != nil {
 		svc.Report.Emit(report.Note{Word: "WARN", Text: "candidates that are over were not removed: " + err.Error()})

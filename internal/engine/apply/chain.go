@@ -1,15 +1,15 @@
 package apply
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -73,7 +73,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	switch {
 	case waits && a.Chain != nil:
 		return nil // it is carried as it is
-	case waits && view.Gated() && a.Request.GateCovers == CoversChain && a.Documents.Revision != "":
+	case waits && view.Gated() && a.Request.GateCovers == CoversChain && a.Documents.Revision != "" && a.selected == nil:
 		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Request.Partition, Levels: a.levels(c)}
 		if len(a.Request.Files) > 0 {
@@ -84,7 +84,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 			c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
 		}
 		return err
-	case current != "" && !a.Durable:
+	case current != "" && !a.StacksOnly:
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
@@ -133,8 +133,8 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 
 // CheckCovered refuses a candidate that changes what somebody has changed since the approval: of each Unit the document is still that
 // of the merge, or what the same documents came to, so that only values from references differ.
-func (a *Applier) CheckCovered(view *environment.View, c *desired.Candidate) error {
-	if a.Chain == nil {
+func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *desired.Candidate) error {
+	if a.Chain == nil || c == nil {
 		return nil
 	}
 	if view.Desired.BlobID(resource.ApprovalPath) != a.Chain.Blob {
@@ -151,11 +151,10 @@ func (a *Applier) CheckCovered(view *environment.View, c *desired.Candidate) err
 		for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
 			then += merge.BlobID(path)
 		}
-		now, next := view.State.Unit(name), c.Unit(name)
-		d, given := c.Decision(name)
+		now := view.State.Unit(name)
 		switch {
 		case now != nil && now.Blob == then, now == nil && (then == "" || wasMarked(merge, name)):
-		case !given || d.Disposition == desired.Marked || now == nil || next == nil || !sameButReferences(d.Declaration, now.Unit, next):
+		case !onlyReferencesChange(view, c, name):
 			return Uncovered("%s was changed since the merge of %s", name, report.Abbreviate(merge.Revision()))
 		}
 	}
@@ -172,66 +171,34 @@ func wasMarked(at *gitstate.Snapshot, name string) bool {
 	return u != nil && u.Metadata.Deletion != nil
 }
 
-// sameButReferences tells whether two desired documents of one authored Unit differ in nothing but what its references gave.
-func sameButReferences(d *desired.Declaration, a, b *resource.Unit) bool {
-	if d == nil || a.Kind != b.Kind || a.Metadata.UID != b.Metadata.UID {
-		return false
-	}
-	bare := func(u *resource.Unit) *document.Node {
-		return u.Spec.Without("resolvedInputs").Without("materialization")
-	}
-	if d.Unit == nil {
-		return document.Equal(bare(a), bare(b))
-	}
-	return equalBeside(d.Unit.Spec, bare(a), bare(b))
-}
-
-// equalBeside compares two values where the authored one holds no reference.
-func equalBeside(written, a, b *document.Node) bool {
-	if reference, err := expression.Parse("", written); err == nil && reference != nil {
-		return true
-	}
-	switch {
-	case written == nil || a == nil || b == nil || a.Kind != b.Kind || a.Kind != written.Kind:
-		return document.Equal(a, b)
-	case a.Kind == document.Map:
-		if len(a.Fields()) != len(b.Fields()) {
-			return false
-		}
-		return !slices.ContainsFunc(a.Fields(), func(f document.Field) bool {
-			return !b.Has(f.Key) || !equalBeside(written.Get(f.Key), f.Value, b.Get(f.Key))
-		})
-	case a.Kind == document.List && len(a.Items()) == len(b.Items()) && len(a.Items()) == len(written.Items()):
-		for i := range a.Items() {
-			if !equalBeside(written.Items()[i], a.Items()[i], b.Items()[i]) {
-				return false
-			}
-		}
-		return true
-	}
-	return document.Equal(a, b)
-}
-
 // LevelText is how far a change is with some Units: "level 2 of 5".
 func (c *Chain) LevelText(units []string) string {
 	return fmt.Sprintf("level %d of %d", max(c.Approval.LevelOf(units), 1), len(c.Approval.Levels))
 }
 
-// Progress says of a change that is on its way how far it is, by the Units that still wait.
-func (c *Chain) Progress(blocks resource.TransitionBlocks) string {
-	done := len(c.Approval.Levels)
-	var waits []string
+// Status returns the progress of the chain, judged by the Units that still wait.
+func (c *Chain) Status(blocks resource.TransitionBlocks) report.ChainProgress {
+	p := report.ChainProgress{Merge: c.Merge.Revision(), Levels: len(c.Approval.Levels), Done: len(c.Approval.Levels), Protected: c.Refused}
 	for _, name := range blocks.Units() {
 		if level := c.Approval.LevelOf([]string{name}); level > 0 {
-			done, waits = min(done, level-1), append(waits, name)
+			p.Done, p.Waiting = min(p.Done, level-1), append(p.Waiting, name)
 		}
 	}
-	follow := "without another review"
-	if c.Refused {
-		follow = "as pull requests with the proof of their approval"
+	return p
+}
+
+// advanceChain records the result of pushing a level directly. If the branch is protected, the rest is proposed instead.
+func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p publish.Publication, err error) error {
+	switch {
+	case protected(err):
+		a.Chain.Refused = true
+		a.Emit(report.BranchProtected{Ref: view.Refs.Desired, Level: a.Chain.LevelText(c.ChangedUnits()), Cause: err})
+		return nil
+	case p.Revision != "":
+		a.Chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
+		a.Emit(report.LevelPublished{Level: a.Chain.LevelText(p.Units), Merge: a.Chain.Merge.Revision(), Units: p.Units})
 	}
-	return fmt.Sprintf("%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
-		done, len(c.Approval.Levels), report.Abbreviate(c.Merge.Revision()), wording.List(waits), follow)
+	return err
 }
 
 // protected tells whether a direct push was refused by the branch's protection.

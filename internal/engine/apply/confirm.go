@@ -14,41 +14,40 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Operations that publish and run nothing tell what they publish by the same rule as those that do. Their arguments name it
-// already, so that they ask people on a terminal only: the face decides that by the Consent which it gives.
-
-// Confirmed is build with the question for what it makes. What was approved once covers the builds on newer heads.
-func (svc *Service) Confirmed(ctx context.Context, view *environment.View,
-	build func() (*publish.Change, error)) func() (*publish.Change, error) {
-	var asked *operation.Confirmation
-	var refused error // a no is not asked again when the publication is tried anew
-	return func() (*publish.Change, error) {
-		if refused != nil {
-			return nil, refused
-		}
-		c, err := build()
-		if err != nil || len(c.Edits) == 0 {
-			return c, err
-		}
-		publish := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
-		if view.Configuration.ChangeGate == resource.PullRequestGate {
-			publish.Verb = report.WillPropose
-		}
-		acts := append([]report.Act{publish}, editedActs(view.Desired, c)...)
-		if asked == nil {
-			asked = svc.Confirm.Begin(operationName(c.Operation), view.Environment)
-		}
-		refused = asked.Ask(ctx, acts...)
-		return c, refused
-	}
-}
-
-// PublishChange publishes what an operation without drivers changes, once it is approved; leased Units are refused.
-func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func() (*publish.Change, error)) (publish.Publication, error) {
+// PublishChange publishes a change that is not built from documents, such as a deletion mark or a rollback. Each attempt builds
+// the change, confirms it, runs the extra steps and refuses Units that a lease locks.
+func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func() (*publish.Change, error),
+	steps ...func(*publish.Change) error) (publish.Publication, error) {
+	var confirmation *operation.Confirmation
+	var refused error // a retry does not ask again
 	return svc.Publisher.Publish(ctx, view, publish.Maker{
-		Make: svc.Confirmed(ctx, view, build),
+		Make: func() (*publish.Change, error) {
+			if refused != nil {
+				return nil, refused
+			}
+			c, err := build()
+			if err != nil || len(c.Edits) == 0 {
+				return c, err
+			}
+			if confirmation == nil {
+				confirmation = svc.Confirm.Begin(operationName(c.Operation), view.Environment)
+			}
+			act := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
+			if view.Gated() {
+				act.Verb = report.WillPropose
+			}
+			if refused = confirmation.Ask(ctx, append([]report.Act{act}, editedActs(view.Desired, c)...)...); refused != nil {
+				return nil, refused
+			}
+			for _, step := range steps {
+				if err := step(c); err != nil {
+					return nil, err
+				}
+			}
+			return c, nil
+		},
 		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
-			return c.Edits, svc.RefuseLeased(ctx, view, pinned, c.Edits)
+			return c.Edits, svc.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})
 }
@@ -83,16 +82,8 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 	return acts
 }
 
-// approveMarks asks for an apply that marks Units for deletion; what else an apply publishes, its documents say.
-func (a *Applier) approveMarks(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if len(MarkActs(report.WillMark, view, c)) == 0 {
-		return nil
-	}
-	return a.ApproveAll("apply")(ctx, view, c)
-}
-
-// ApproveAll asks for everything that a candidate publishes.
-func (a *Applier) ApproveAll(operation string) func(context.Context, *environment.View, *desired.Candidate) error {
+// ConfirmAll asks for everything that a candidate publishes.
+func (a *Applier) ConfirmAll(operation string) Guard {
 	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
 	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		acts := append(a.PublicationActs(c), MarkActs(report.WillMark, view, c)...)
@@ -103,7 +94,7 @@ func (a *Applier) ApproveAll(operation string) func(context.Context, *environmen
 // PublicationActs are what publishing a candidate does: the commit, or the proposal. A nil candidate is one that comes later.
 func (a *Applier) PublicationActs(c *desired.Candidate) []report.Act {
 	ref := a.Scope.Refs.Desired
-	if a.Scope.Gated() && !a.PassesGate() {
+	if a.Proposes() {
 		return []report.Act{{Verb: report.WillPropose, On: ref, Reason: editsInWords(c) + ", to be reviewed and merged"}}
 	}
 	return []report.Act{{Verb: report.WillPublish, On: ref, Reason: editsInWords(c)}}

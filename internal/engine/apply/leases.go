@@ -13,37 +13,35 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// besideLeases takes the leased Units out of what a candidate changes. A plain apply is refused then: its caller asked for
-// all of it. A convergence publishes the rest and reports those Units as waiting; its next run changes them.
-func (a *Applier) besideLeases(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
-	c *desired.Candidate) ([]gitstate.Edit, error) {
-	if a.Kept == nil { // what a candidate has kept once, it keeps when the push is repeated
-		a.Kept, a.Stuck = map[string]string{}, map[string]bool{}
-	}
-	edits := c.Edits()
-	leases, err := a.svc.Runner.LeasesOver(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(edits))
-	if err != nil || len(leases) == 0 {
-		return edits, err
-	}
-	for name, l := range leases {
-		a.Kept[name], a.Stuck[name] = a.svc.Runner.HeldReason(ctx, a.Scope, l, ""), a.svc.Runner.Stuck(ctx, l)
-		if a.KeepLeased {
-			c.Keep(name)
-		}
-	}
-	if !a.KeepLeased {
-		return nil, &runner.LeasedError{Ref: a.Scope.Refs.Desired, Reasons: a.Kept}
-	}
-	return c.Edits(), nil
+// A Lock describes the lease that keeps a Unit from being changed.
+type Lock struct {
+	Reason string
+	// Stuck is set if only an operator can release the lease.
+	Stuck bool
 }
 
-// tellKept says of each leased Unit, once a run, that its change was held back.
-func (a *Applier) tellKept() {
-	for _, name := range slices.Sorted(maps.Keys(a.Kept)) {
-		if word := "HELD " + name; a.Reported[word] == "" {
-			a.Reported[word] = a.Kept[name]
-			a.svc.Report.Emit(report.Note{Word: "HELD",
-				Text: name + ": its change is held back, and the next run publishes it: " + a.Kept[name]})
+// unlockedEdits returns the edits of a candidate that leases allow. Unless KeepLeased is set, one locked Unit refuses all.
+func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
+	c *desired.Candidate) ([]gitstate.Edit, error) {
+	if !a.KeepLeased {
+		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
+	}
+	leases, err := a.svc.Runner.LeasesOver(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	for name, l := range leases {
+		a.Locked[name] = Lock{Reason: a.svc.Runner.HeldReason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Stuck(ctx, l)}
+		c.Keep(name)
+	}
+	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool {
+		return e.Path == resource.ApprovalPath && a.Chain != nil && len(a.Locked) > 0 // the chain is not complete yet
+	}), err
+}
+
+// reportLocked logs each locked Unit once per run.
+func (a *Applier) reportLocked() {
+	for _, name := range slices.Sorted(maps.Keys(a.Locked)) {
+		if !a.loggedLocks[name] {
+			a.loggedLocks[name] = true
+			a.Emit(report.ChangeLocked{Unit: name, Holder: a.Locked[name].Reason})
 		}
 	}
 }
@@ -62,8 +60,8 @@ func editedUnits(edits []gitstate.Edit) []string {
 	return slices.Compact(out)
 }
 
-// RefuseLeased refuses edits of Units that somebody holds.
-func (svc *Service) RefuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
+// refuseLeased refuses edits of Units that somebody holds.
+func (svc *Service) refuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
 	edits []gitstate.Edit) error {
 	leases, err := svc.Runner.LeasesOver(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))
 	if err != nil || len(leases) == 0 {

@@ -85,7 +85,7 @@ func DocumentsPurpose(environment string, in *builder.Documents, partition strin
 // change is the change that a candidate of this applier makes.
 func (a *Applier) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
 	out := &publish.Change{Operation: a.purpose.Operation, Context: a.purpose.Context, Edits: c.Edits(), Units: c.ChangedUnits()}
-	if !view.Gated() || a.PassesGate() {
+	if !a.Proposes() {
 		out.Message = a.message(out.Units)
 		return out, nil
 	}
@@ -106,7 +106,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 func (a *Applier) message(units []string) string {
 	m := a.proposal(units)
 	if a.Promoting == nil {
-		m.Source, m.Newest = a.Documents.Revision, a.Older.Newest
+		m.Source, m.Newest = a.Documents.Revision, a.Guards.Older.Newest
 	}
 	return m.String()
 }
@@ -114,7 +114,7 @@ func (a *Applier) message(units []string) string {
 // proposal is what a commit says that other implementations may have to know again: it has no trailer of ours, unless it goes
 // back on purpose.
 func (a *Applier) proposal(units []string) publish.Message {
-	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Older.Than, OlderWhy: a.Older.Why}
+	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Guards.Older.Than, OlderWhy: a.Guards.Older.Why}
 	if a.Chain != nil {
 		m.Approved, m.Level = a.Chain.Merge.Revision(), a.Chain.LevelText(units)
 	}

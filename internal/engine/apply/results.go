@@ -77,21 +77,58 @@ func waitReason(d desired.Decision) string {
 	return strings.Join(parts, "; ")
 }
 
-// describeEdits says in one line what a candidate changes, for a dry run.
-func describeEdits(c *desired.Candidate) string {
-	var parts []string
+// ReportWaits emits what waits and why, each wait once.
+func (a *Applier) ReportWaits(c *desired.Candidate) {
 	for _, d := range c.Decisions {
-		switch {
-		case d.Disposition == desired.Marked:
-			parts = append(parts, d.Unit+" (marked for deletion)")
-		case d.Changed && len(d.Causes) > 0:
-			parts = append(parts, fmt.Sprintf("%s (%s)", d.Unit, strings.Join(d.Causes, ", ")))
-		case d.Changed:
-			parts = append(parts, d.Unit)
+		if d.Reason == "" {
+			delete(a.Reported, d.Unit)
+			continue
+		}
+		if d.Disposition == desired.Untouched || a.Reported[d.Unit] == d.Reason {
+			continue
+		}
+		a.Reported[d.Unit] = d.Reason
+		if d.Fault != nil {
+			for _, problem := range report.Problems(d.Fault) {
+				problem.Unit = d.Unit
+				a.svc.Report.Emit(problem)
+			}
+			continue
+		}
+		a.svc.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d), Position: position(d)})
+	}
+	for _, d := range c.Decisions {
+		for _, r := range d.Fallbacks {
+			a.svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s: /spec%s is the dryFallback of %s", d.Unit, r.At, r)})
 		}
 	}
-	if len(parts) == 0 {
-		return "records beside the Units"
+}
+
+// reportUnpublished logs why a dry run or a no-op publishes nothing.
+func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate) {
+	switch {
+	case a.Request.Dry:
+		a.Emit(DryRunEvent(c, a.Scope))
+	case a.Chain != nil: // its progress is reported instead
+	case view.Gated() && len(c.Waiting()) > 0:
+		a.Emit(report.ProposalDeferred{Ref: view.Refs.Desired})
+	default:
+		a.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
 	}
-	return strings.Join(parts, "; ")
+}
+
+// Findings returns the notices and warnings about the documents, for the run's report.
+func (a *Applier) Findings() []report.Problem {
+	return slices.Concat(a.TemplateNotices(), a.Guards.Warnings())
+}
+
+// DryRunEvent describes what publishing a candidate would change.
+func DryRunEvent(c *desired.Candidate, s *environment.Scope) report.Event {
+	event := report.WouldPublish{Ref: s.Refs.Desired, Changes: len(c.Edits()) > 0}
+	for _, d := range c.Decisions {
+		if d.Changed || d.Disposition == desired.Marked {
+			event.Units = append(event.Units, report.UnitEdit{Unit: d.Unit, Marked: d.Disposition == desired.Marked, Causes: d.Causes})
+		}
+	}
+	return event
 }

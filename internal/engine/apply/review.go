@@ -8,14 +8,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
-
-// PassesGate tells whether people have approved what this applier publishes, and the branch takes it directly.
-func (a *Applier) PassesGate() bool { return a.Chain != nil && !a.Chain.Refused }
 
 // tellCoverage has a pull request show the whole change that its merge approves; or, where it is a part of one that was approved
 // already, the proof of that.
@@ -31,7 +29,7 @@ func (a *Applier) tellCoverage(ctx context.Context, view *environment.View, c *d
 	if len(levels) < 2 {
 		return nil
 	}
-	drafts, err := a.drafted(ctx, view)
+	drafts, err := a.Predict(ctx, view, builder.Predictions{Assumed: nothingAssumed{}})
 	if err != nil {
 		return err
 	}
@@ -66,14 +64,6 @@ func (a *Applier) tellProof(c *desired.Candidate, text *report.Proposal) {
 		"gitopsctr made the approved proposal again and compared it. The branch takes no direct push, so it has to be merged, by a rule or by hand.", on.LevelText(c.ChangedUnits()))
 	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
 	text.Next = "The converge after the merge goes on with the next level. As a required check, gitopsctr check-candidate proves all this again."
-}
-
-// drafted is the candidate with what the authors wrote of the Units that wait.
-func (a *Applier) drafted(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
-	copied := *a
-	copied.Assume(nothingAssumed{})
-	copied.Built = nil
-	return copied.Candidate(ctx, view)
 }
 
 // nothingAssumed implements desired.Assumed: no value stands in for one that is not known.

@@ -9,37 +9,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// StaleText is what a run says that stops because what it applies is old; "" for any other error.
-func StaleText(err error) string {
-	var olderSource *builder.OlderError
-	var superseded *builder.SupersededError
+// Declined returns the result of a run whose documents a guard declined without failing it: RunStale or RunHeld. It returns ""
+// for any other error.
+func Declined(err error) report.Result {
 	switch {
-	case errors.As(err, &olderSource):
-		return olderSource.Error()
-	case errors.As(err, &superseded):
-		return superseded.Error()
+	case errors.As(err, new(*builder.OlderError)), errors.As(err, new(*builder.SupersededError)):
+		return report.RunStale
+	case errors.As(err, new(*HeldError)):
+		return report.RunHeld
 	}
 	return ""
 }
 
-// Stop ends a run as stale.
-func (svc *Service) Stop(run *report.Run, text string) {
-	run.Result = report.RunStale
-	run.Problems = append(run.Problems, report.Problem{Severity: report.Notice, Message: text})
-	svc.Report.Emit(report.Note{Word: "STALE", Text: text})
-}
-
-// StaleOutcome is the outcome of a run that stopped as stale.
-func (svc *Service) StaleOutcome(run report.Run, start time.Time, text string) operation.Outcome {
-	svc.Stop(&run, text)
-	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run}
-}
-
-// ReportOlder notes in the report that older source was applied on purpose, and what changed templates make run again.
-func (a *Applier) ReportOlder(run *report.Run) {
-	run.Problems = append(run.Problems, a.TemplatesTold...)
-	if text := a.OlderText(); text != "" {
-		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: text})
+// Stop records in a run why its documents were declined.
+func (svc *Service) Stop(run *report.Run, cause error) {
+	if run.Result = Declined(cause); run.Result == report.RunHeld {
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.DocumentsHeld{Cause: cause}))
+	} else {
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.SourceStale{Cause: cause}))
 	}
+}
+
+// Abort finishes a run that published nothing because of err. Declined documents are not an error.
+func (svc *Service) Abort(run report.Run, start time.Time, err error) (operation.Outcome, error) {
+	if Declined(err) == "" {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	svc.Stop(&run, err)
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run}, nil
 }

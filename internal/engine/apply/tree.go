@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -21,8 +22,10 @@ type candidateTree struct {
 
 var _ observed.Differing = (*candidateTree)(nil)
 
-func CandidateTree(c *desired.Candidate, current *gitstate.Snapshot) observed.Tree {
-	return &candidateTree{candidate: c, current: current}
+// StateAfter returns the state that publishing a candidate on a view would give. It reuses the unchanged parts of a previous state.
+func StateAfter(previous *observed.State, view *environment.View, c *desired.Candidate) (*observed.State, error) {
+	tree := &candidateTree{candidate: c, current: view.Desired}
+	return observed.Next(previous, observed.Plane{Ref: view.Refs.Desired, Revision: view.Desired.Revision(), Tree: tree}, view.State.Observed)
 }
 
 // Files implements observed.Tree. All files of a desired ref are regular.

@@ -6,10 +6,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -27,25 +26,25 @@ func checkEqualInputs(word runner.EqualInputs) error {
 
 // equalInputs is what to do about a Unit that is to run: EqualInputs of the request if its document says the same as the one that its
 // Receipt is about. Units with artifacts always run, since an artifact names the document that it was made for.
-func (c *convergence) equalInputs(ctx context.Context, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
+func equalInputs(ctx context.Context, store *gitstate.Store, policy runner.EqualInputs, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
 	kind, known := resource.UnitKindOf(u.Kind)
-	if c.request.EqualInputs == "" || c.request.EqualInputs == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
+	if policy == "" || policy == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
 		return runner.RunEqual
 	}
-	before := c.svc.documentOf(ctx, u.Name, receipt)
+	before := documentOf(ctx, store, u.Name, receipt)
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
 		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
 		return runner.RunEqual
 	}
-	return c.request.EqualInputs
+	return policy
 }
 
 // documentOf is the very desired document that a Receipt is about, nil when it cannot be had.
-func (svc *Service) documentOf(ctx context.Context, name string, receipt *observed.Receipt) *resource.Unit {
+func documentOf(ctx context.Context, store *gitstate.Store, name string, receipt *observed.Receipt) *resource.Unit {
 	if receipt.DesiredRevision == "" {
 		return nil
 	}
-	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, receipt.DesiredRevision)
+	snapshot, err := store.SourceSnapshot(ctx, receipt.DesiredRevision)
 	if err != nil {
 		return nil
 	}
@@ -60,12 +59,4 @@ func (svc *Service) documentOf(ctx context.Context, name string, receipt *observ
 		}
 	}
 	return nil
-}
-
-// tellRestamped tells in one line which Units did not have to run.
-func (c *convergence) tellRestamped() {
-	if n := len(c.restamped); n > 0 {
-		c.svc.Report.Emit(report.Note{Word: "SAME",
-			Text: fmt.Sprintf("%s re-stamped, as the values are the same: %s", wording.Count(n, "Unit"), wording.List(c.restamped))})
-	}
 }

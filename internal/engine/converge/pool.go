@@ -1,117 +1,97 @@
 package converge
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A driver that has ended makes room for the next one while its Receipt is published: a push takes as long for many Receipts
-// as for one, so those that become ready meanwhile go out together. The heads are read, and the documents applied again, when
-// there is nothing else to start, or so that it takes a tenth of the run's time at most: each time costs a publication of the
-// desired branch, whose size grows with the environment. What ended but was not taken in yet counts as running, so that what
-// reads from it is held back.
+// minBacklog is the least number of finished drivers whose results may be waiting for a push.
+const minBacklog = 64
 
-// fewestUnpublished bounds the effects whose evidence is not published yet: while the remote cannot be reached, no more start. In a large
-// environment it is a sixteenth of the Units. There a push takes longer, as the server looks at all branches, two for each Stack, and the
-// number of pushes must not grow as well.
-const fewestUnpublished = 64
-
-// pace is what the loop of a convergence knows of its drivers and of the time that it spends.
-type pace struct {
-	working *atomic.Int64 // drivers that run now
-	wake    chan struct{} // has an element when one has ended
-	ended   []completion  // not taken in yet
-
-	lastRefresh time.Time
-	took        time.Duration
+// A pool runs tasks concurrently. A task frees its worker when its driver exits, so the next driver runs while the Receipt is
+// pushed. It stays pending, and blocks its consumers, until its result is collected. Only one goroutine may call the methods.
+type pool struct {
+	size       int
+	maxBacklog int          // keeps drivers from starting while the remote is unreachable
+	pending    int          // started and not collected
+	finished   []completion // not collected
+	working    atomic.Int64 // running drivers
+	freed      chan struct{}
+	done       chan completion
 }
 
-func newPace() pace { return pace{working: &atomic.Int64{}, wake: make(chan struct{}, 1)} }
+type completion struct {
+	unit   string
+	result report.UnitResult
+}
 
-func (p *pace) refreshed(begun, ended time.Time) { p.lastRefresh, p.took = ended, ended.Sub(begun) }
+func newPool(size int) *pool {
+	return &pool{size: size, maxBacklog: minBacklog, freed: make(chan struct{}, 1), done: make(chan completion)}
+}
 
-// launch runs a task in the background; its end comes through done.
-func (c *convergence) launch(t runner.Task, run func(runner.Task) report.UnitResult) {
-	working, wake := c.pace.working, c.pace.wake
-	working.Add(1)
+// scale raises the backlog in large environments, where each push is slower and their number must not grow too.
+func (p *pool) scale(units int) { p.maxBacklog = max(minBacklog, units/16) }
+
+func (p *pool) start(ctx context.Context, t runner.Task, run func(context.Context, runner.Task) report.UnitResult) {
+	p.pending++
+	p.working.Add(1)
 	t.Ended = sync.OnceFunc(func() {
-		working.Add(-1)
+		p.working.Add(-1)
 		select {
-		case wake <- struct{}{}:
+		case p.freed <- struct{}{}:
 		default:
 		}
 	})
 	go func() {
-		result := run(t)
+		result := run(ctx, t)
 		t.Ended()
-		c.done <- completion{unit: t.Unit.Name, result: result}
+		p.done <- completion{unit: t.Unit.Name, result: result}
 	}()
 }
 
-// full tells that no further driver may be started now.
-func (c *convergence) full() bool {
-	return int(c.pace.working.Load()) >= c.svc.Drivers.MaxParallel || c.backlogged()
+func (p *pool) idle() bool       { return p.pending == 0 }
+func (p *pool) hasResults() bool { return len(p.finished) > 0 }
+func (p *pool) room() int        { return p.size - int(p.working.Load()) }
+func (p *pool) backlogged() bool {
+	return p.pending-len(p.finished)-int(p.working.Load()) >= p.maxBacklog
 }
+func (p *pool) full() bool { return p.room() <= 0 || p.backlogged() }
 
-// backlogged tells that too much waits to be published.
-func (c *convergence) backlogged() bool {
-	most := fewestUnpublished
-	if c.standing.Schedule != nil {
-		most = max(most, len(c.standing.Schedule.Order())/16)
-	}
-	return c.running-len(c.pace.ended)-int(c.pace.working.Load()) >= most
-}
+// saturated reports whether the drivers, not the pushes, limit progress.
+func (p *pool) saturated() bool { return p.room() <= 0 && !p.backlogged() }
 
-// wait waits until something has ended. Receipts may gather meanwhile, as long as all drivers are at work: then nobody waits for them.
-func (c *convergence) wait() {
-	busy := int(c.pace.working.Load()) >= c.svc.Drivers.MaxParallel && !c.backlogged()
-	c.svc.Environments.Store.Gather(c.scope.Refs.Observed, busy && !c.contended && c.request.MaxSteps == 0)
+// wait blocks until a worker is free or a task has finished.
+func (p *pool) wait() {
 	select {
-	case d := <-c.done:
-		c.pace.ended = append(c.pace.ended, d)
-	case <-c.pace.wake:
+	case c := <-p.done:
+		p.finished = append(p.finished, c)
+	case <-p.freed:
 	}
 	for {
 		select {
-		case d := <-c.done:
-			c.pace.ended = append(c.pace.ended, d)
+		case c := <-p.done:
+			p.finished = append(p.finished, c)
 		default:
 			return
 		}
 	}
 }
 
-// refreshIsDue tells whether what ended is to be taken in now. The loop has just started what it could.
-func (c *convergence) refreshIsDue() bool {
-	switch {
-	case len(c.pace.ended) == 0:
-		return false
-	case len(c.pace.ended) == c.running, c.request.MaxSteps > 0, c.contended:
-		return true
-	case int(c.pace.working.Load()) < c.svc.Drivers.MaxParallel && !c.backlogged():
-		return true // nothing else may start
-	}
-	return time.Since(c.pace.lastRefresh) >= workset.RefreshShare*c.pace.took
+// collect returns the results that wait has received.
+func (p *pool) collect() []completion {
+	finished := p.finished
+	p.pending, p.finished = p.pending-len(finished), nil
+	return finished
 }
 
-// settleEnded takes in what has ended.
-func (c *convergence) settleEnded() {
-	for _, d := range c.pace.ended {
-		c.settle(d)
+// drain waits for all tasks and collects them.
+func (p *pool) drain() []completion {
+	for len(p.finished) < p.pending {
+		p.wait()
 	}
-	c.pace.ended = nil
-}
-
-// settleAll waits for the end of everything and takes it in.
-func (c *convergence) settleAll() {
-	c.svc.Environments.Store.Gather(c.scope.Refs.Observed, false)
-	c.settleEnded()
-	for c.running > 0 {
-		c.settle(<-c.done)
-	}
+	return p.collect()
 }

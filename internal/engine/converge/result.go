@@ -1,201 +1,158 @@
 package converge
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// lookAtAll brings the schedule up to date.
-func (c *convergence) lookAtAll() error { return c.standing.Update(c.view.State, c) }
-
-func (c *convergence) Limited() bool { return len(c.request.Units) > 0 || c.request.Partition != "" }
-
-func (c *convergence) There(name string) bool {
-	_, waits := c.view.State.Blocks[name]
-	return waits || c.view.State.Unit(name) != nil || c.applier != nil && c.applier.Documents.Given[name]
+// A result turns the final view, source and ledger of a run into its report.
+type result struct {
+	svc    *Service
+	view   *environment.View
+	source *source
+	ledger *ledger
 }
 
-// Stands is how a Unit stands by itself. What is ready, runs, has failed or is held by another run holds back all Units behind
-// it: it is about to change.
-func (c *convergence) Stands(name string) (schedule.State, error) {
-	status, err := c.view.State.Status(name)
+// fill sets the revisions, Units and verdict of a run.
+func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
+	run.DesiredRevision = res.view.Desired.Revision()
+	run.ObservedRevision = cmp.Or(res.ledger.observed, res.view.Observed.Revision())
+	run.DriversRan, run.Result = res.ledger.driversRan, report.RunFailed
+	units, err := res.states(ctx)
 	if err != nil {
-		return schedule.Settled, err
-	}
-	record := c.ran[name]
-	switch {
-	case record != nil && record.running, c.failedHere(name, status), c.heldElsewhere(name, status):
-		return schedule.Busy, nil
-	case status.Condition == observed.Ready:
-		return schedule.Ready, nil
-	}
-	return schedule.Settled, nil
-}
-
-// failedHere tells whether a Unit failed in this run, or its evidence was changed: what is behind it must not start.
-func (c *convergence) failedHere(name string, status observed.Status) bool {
-	if status.Condition == observed.Invalid {
-		return true
-	}
-	record := c.ran[name]
-	return record != nil && !record.running && record.result.Outcome == report.Failed &&
-		(status.Condition != observed.Ready || record.blob == c.blob(name))
-}
-
-// heldElsewhere tells whether another run holds a ready Unit.
-func (c *convergence) heldElsewhere(name string, status observed.Status) bool {
-	record := c.ran[name]
-	return record != nil && !record.running && record.result.Outcome == report.Waiting &&
-		status.Condition == observed.Ready && record.blob == c.blob(name)
-}
-
-func (c *convergence) blob(name string) string {
-	if u := c.view.State.Unit(name); u != nil {
-		return u.Blob
-	}
-	return ""
-}
-
-// finish fills in the run's results: every Unit in scope with what it came to.
-func (c *convergence) finish(ctx context.Context, err error) {
-	c.run.DesiredRevision = c.view.Desired.Revision()
-	if c.applier != nil {
-		c.run.SourceRevision = c.applier.Documents.Revision
-	}
-	if c.run.ObservedRevision == c.run.ObservedBefore {
-		c.run.ObservedRevision = c.view.Observed.Revision()
-	}
-	if c.lookAtAll() != nil {
-		c.run.Result = report.RunFailed
 		return
 	}
-	heldBy, waitsFor := c.heldBack()
-	results, stateErr := c.results(c.standing.Schedule.Order())
-	if stateErr != nil {
-		c.run.Result = report.RunFailed
-		return
-	}
-	if c.applier != nil && c.request.WholeEnvironment() {
-		inspect.MarkUnauthored(results, c.view.State, c.scope.Environment, func(name string) bool { return c.applier.Documents.Given[name] })
-	}
-	if !c.request.Authored && len(c.request.Files) == 0 && !c.Limited() && c.held == nil {
-		if files, err := c.svc.Inspect.UnitFiles(c.scope); err == nil && len(files) == 0 { // else nobody asked for them
-			inspect.MarkUnauthored(results, c.view.State, c.scope.Environment, c.svc.Inspect.Authored(ctx, c.view, files))
-		}
-	}
-	waiting, failed := false, err != nil
-	for i := range results {
-		r := &results[i]
-		record := c.ran[r.Unit]
-		switch {
-		case record != nil:
-			state, reason := r.State, r.Reason
-			producers, position, source, deleteWith := r.Producers, r.Position, r.SourceDir, r.DeleteWith
-			*r = record.result
-			r.State, r.Producers, r.Position, r.SourceDir, r.DeleteWith = state, producers, position, source, deleteWith
-			inReview := c.inReview(r.Unit)
-			if r.Outcome == report.Applied && (state == report.Wait || inReview) {
-				r.Reason += "; now waits: " + reason
-			}
-			if inReview && r.Outcome != report.Failed {
-				r.State = report.Wait
-			}
-		case r.State == report.Invalid: // its error says what to do
-		case c.inReview(r.Unit):
-			r.Outcome = report.Waiting // its reason names the proposal
-		case c.keptReason(r.Unit) != "":
-			r.Outcome, r.Reason = report.Waiting, "its change is held back: "+c.keptReason(r.Unit)
-			r.Stuck = c.applier.Stuck[r.Unit]
-		case waitsFor[r.Unit] != "":
-			r.Outcome, r.Reason = report.Waiting, "its producer "+waitsFor[r.Unit]+" is leased by another run"
-		case c.deleting(r.Unit):
-			r.Reason = c.deletionReason(r.Unit)
-		case heldBy[r.Unit] != "":
-			r.Outcome, r.Reason = report.Skipped, "its producer "+heldBy[r.Unit]+" failed"
-		case r.State == report.Ready:
-			r.Outcome, r.Reason = report.Skipped, "the run ended before it started"
-		}
+	failedProducer, lockedProducer := res.ledger.blockedBy(res.ledger.failed), res.ledger.blockedBy(res.ledger.locked)
+	gone, waiting := maps.Clone(res.ledger.destroyed), false
+	for i := range units {
+		r := &units[i]
+		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit])
+		delete(gone, r.Unit)
 		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting
 		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
 	}
-	c.run.Units = c.withDestroyed(results)
-	for i, r := range c.run.Units {
-		if u := c.view.State.Unit(r.Unit); u != nil {
-			c.run.Units[i].Template = inspect.TemplateOf(c.view.State, u)
-		}
-	}
-	if refused := (*operation.RefusedError)(nil); !errors.As(err, &refused) || refused.Begun {
-		c.tellWaiting()
-		c.svc.Inspect.ReportUnauthored(c.run.Units)
-		c.svc.Report.OutdatedImages(c.view.State, c.run.Units)
-		c.svc.Inspect.ReportInvalid(c.run.Units)
-	}
+	run.Units = slices.AppendSeq(units, maps.Values(gone))
+	slices.SortFunc(run.Units, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
 	switch {
 	case failed:
-		c.run.Result = report.RunFailed
 	case waiting:
-		c.run.Result = report.RunWaiting
+		run.Result = report.RunWaiting
 	default:
-		c.run.Result = report.RunClean
+		run.Result = report.RunClean
 	}
 }
 
-// inReview tells whether this run proposed another document for a Unit: what stands there may be done, but it is not what is authored.
-func (c *convergence) inReview(name string) bool {
-	_, found := slices.BinarySearch(c.proposed, name)
-	return found
-}
-
-// heldBack are the ready Units that a failed producer holds back, and those that wait for one that another run holds.
-func (c *convergence) heldBack() (heldBy, waitsFor map[string]string) {
-	check := func(of func(string, observed.Status) bool) map[string]string {
-		return c.standing.Schedule.Behind(func(name string) bool {
-			status, err := c.view.State.Status(name)
-			return err == nil && of(name, status)
-		})
+// states returns the final state of each covered Unit.
+func (res result) states(ctx context.Context) (units []report.UnitResult, err error) {
+	src, state := res.source, res.view.State
+	set := src.units(state)
+	covered, err := res.ledger.schedule(set)
+	if err != nil {
+		return nil, err
 	}
-	heldBy, waitsFor = check(c.failedHere), check(c.heldElsewhere)
-	for name := range waitsFor {
-		if heldBy[name] != "" {
-			delete(waitsFor, name)
-		}
-	}
-	other := func(name, _ string) bool {
-		state, err := c.Stands(name)
-		return err != nil || state != schedule.Ready
-	}
-	maps.DeleteFunc(heldBy, other)
-	maps.DeleteFunc(waitsFor, other)
-	return heldBy, waitsFor
-}
-
-func (c *convergence) results(names []string) ([]report.UnitResult, error) {
-	var results []report.UnitResult
-	var err error
-	if c.applier != nil && c.candidate != nil {
-		results, err = c.applier.Results(c.view, c.candidate)
+	if src.candidate != nil {
+		units, err = src.applier.Results(res.view, src.candidate)
 	} else {
-		results, err = inspect.Results(c.view.State, names)
+		units, err = inspect.Results(state, covered.Order())
 	}
 	if err != nil {
 		return nil, err
 	}
-	apply.MarkProposed(results, c.candidate, c.publication)
-	covered := make(map[string]bool, len(names))
-	for _, name := range names {
-		covered[name] = true
+	apply.MarkProposed(units, src.candidate, src.publication)
+	units = slices.DeleteFunc(units, func(r report.UnitResult) bool { return !covered.Has(r.Unit) })
+	switch {
+	case src.held != nil:
+	case src.request.WholeEnvironment():
+		inspect.MarkUnauthored(units, state, res.view.Environment, set.Documents.Authors)
+	case !src.request.hasDocuments() && !set.Limited():
+		if files, err := res.svc.Inspect.UnitFiles(res.view.Scope); err == nil && len(files) == 0 {
+			inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.Authored(ctx, res.view, files))
+		}
 	}
-	results = slices.DeleteFunc(results, func(r report.UnitResult) bool { return !covered[r.Unit] })
-	slices.SortFunc(results, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
-	return results, nil
+	return units, nil
+}
+
+// explain adds to a Unit's state what the run did with it, or why it did nothing.
+func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer string) {
+	u := res.view.State.Unit(r.Unit)
+	_, inReview := slices.BinarySearch(res.source.proposed, r.Unit)
+	var lock apply.Lock
+	if res.source.mode != desiredOnly {
+		lock = res.source.applier.Locked[r.Unit]
+	}
+	switch record := res.ledger.records[r.Unit]; {
+	case record != nil:
+		final := *r
+		*r = record.result
+		r.State, r.Producers, r.Position, r.SourceDir, r.DeleteWith = final.State, final.Producers, final.Position, final.SourceDir, final.DeleteWith
+		if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
+			r.Reason += "; now waits: " + final.Reason
+		}
+		if status, err := res.view.State.Status(r.Unit); err == nil && r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
+			r.Outcome, r.Reason = report.Waiting, status.Reason
+		}
+		if inReview && r.Outcome != report.Failed {
+			r.State = report.Wait
+		}
+	case r.State == report.Invalid: // its error has the remedy
+	case inReview:
+		r.Outcome = report.Waiting // its reason names the candidate
+	case lock.Reason != "":
+		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change is held back: "+lock.Reason, lock.Stuck
+	case marked(u):
+		r.Reason = deletion.Pending(u.Metadata, deletion.Blockers(res.view.State, r.Unit))
+	case failedProducer != "":
+		r.Outcome, r.Reason = report.Skipped, "its producer "+failedProducer+" failed"
+	case lockedProducer != "":
+		r.Outcome, r.Reason = report.Waiting, "its producer "+lockedProducer+" is leased by another run"
+	case r.State == report.Ready:
+		r.Outcome, r.Reason = report.Skipped, "the run ended before it started"
+	}
+	if u != nil {
+		r.Template = inspect.TemplateOf(res.view.State, u)
+	}
+}
+
+// emit logs the findings that are only known at the end.
+func (res result) emit(units []report.UnitResult) {
+	state := res.view.State
+	for _, r := range units {
+		if r.Outcome != report.Waiting || res.ledger.records[r.Unit] != nil {
+			continue
+		}
+		// The applier logs waits too, but does not know which dependents block a deletion.
+		if res.source.mode == desiredOnly || res.source.applier.Reported[r.Unit] == "" ||
+			marked(state.Unit(r.Unit)) && len(deletion.Blockers(state, r.Unit)) > 0 {
+			res.svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
+		}
+	}
+	res.svc.Inspect.ReportUnauthored(units)
+	res.svc.Report.OutdatedImages(state, units)
+	res.svc.Inspect.ReportInvalid(units)
+	if len(res.ledger.restamped) > 0 {
+		res.svc.Report.Emit(report.UnitsRestamped{Units: res.ledger.restamped})
+	}
+}
+
+// emitIdleLeases logs leases on clean Units. They will block the next change, and their holder may be dead.
+func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult) {
+	if !res.ledger.foreignLeases {
+		return
+	}
+	clean := map[string]bool{}
+	for _, u := range units {
+		clean[u.Unit] = u.State == report.Clean
+	}
+	if err := res.svc.Drivers.Runner.ReportLeasesOf(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
+		res.svc.Report.Emit(report.CleanupFailed{Task: report.CheckIdleLeases, Cause: err})
+	}
 }

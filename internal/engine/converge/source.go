@@ -4,158 +4,259 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// gated tells whether the documents of this convergence go behind a change gate. Such a run makes the accepted state true
-// first, and proposes the documents once, in the end: every Receipt that arrives would otherwise make another candidate.
-func (c *convergence) gated() bool {
-	return c.applier != nil && c.scope.Gated() && !c.applier.PassesGate()
+// A mode says where new desired state comes from.
+type mode int
+
+const (
+	desiredOnly   mode = iota // nowhere: the desired branch is deployed as it is
+	stacksOnly                // from the Stacks on the desired branch
+	documents                 // from the documents of the request
+	approvedChain             // from the documents that an earlier merge approved
+	superseded                // nowhere any more: another run applied a newer commit
+)
+
+// A source publishes new desired state as Receipts arrive.
+type source struct {
+	apply   *apply.Service
+	gate    *gate.Service
+	request Request
+	confirm *confirmation
+	view    *environment.View
+
+	mode     mode
+	applier  *apply.Applier // nil in desiredOnly
+	deferred *apply.Applier // in approvedChain, the applier to return to
+
+	candidate   *desired.Candidate // the last one applied
+	initial     *desired.Candidate // built before blocking deletions, if there were any
+	publication publish.Publication
+	proposed    []string         // Units that wait for a merge, sorted
+	held        *apply.HeldError // why the documents were set aside
+	problems    []report.Problem
 }
 
-// applyFirst applies the documents before the first driver runs. Behind a gate it only checks them, unless there is no accepted
-// state yet that drivers could work on.
-func (c *convergence) applyFirst(ctx context.Context) (err error) {
-	if err := c.svc.Apply.Publisher.CheckMerged(ctx, c.view); err != nil {
-		return err
+// use switches to an applier, which may be nil, and to its mode.
+func (s *source) use(a *apply.Applier) {
+	s.applier = a
+	switch {
+	case a == nil:
+		s.mode = desiredOnly
+		return
+	case a.Chain != nil:
+		s.mode = approvedChain
+	case a.StacksOnly:
+		s.mode = stacksOnly
+	default:
+		s.mode = documents
 	}
-	if c.gated() && c.view.Desired.Revision() != "" {
-		_, err = c.applier.Candidate(ctx, c.view)
-		return err
-	}
-	return c.advance(ctx)
+	a.Confirm, a.KeepLeased, a.FinishesDeletions = s.confirm.guard(a), true, true
+	a.Guards.Observe(s.view)
 }
 
-// goOn has a convergence carry on the change that is on its way, if there is one, before it comes to its own documents: these are
-// proposed in the end, as ever behind a gate.
-func (c *convergence) goOn(ctx context.Context) error {
-	if !c.scope.Gated() || c.request.GateCovers != apply.CoversChain || len(c.request.Units) > 0 {
+// open reads the branches and the documents.
+func (s *source) open(ctx context.Context, scope *environment.Scope) (err error) {
+	var a *apply.Applier
+	if s.request.hasDocuments() {
+		a, s.view, err = s.apply.ReadWithView(ctx, scope,
+			func() (*apply.Applier, error) { return s.apply.Open(ctx, scope, s.request.ApplyRequest) })
+	} else if s.view, err = s.apply.Environments.Read(ctx, scope); err == nil {
+		a, err = s.apply.StacksOnly(scope, s.view, s.request.ApplyRequest)
+	}
+	if err == nil {
+		s.use(a)
+	}
+	return err
+}
+
+// chooseMode sets the documents aside if they would undo a rollback, or defers them until an approved chain is complete.
+func (s *source) chooseMode(ctx context.Context) error {
+	if s.mode == documents {
+		err := s.applier.Select(ctx, s.view, s.request.selection())
+		if err == nil {
+			err = s.applier.CheckHold(ctx, s.view)
+		}
+		if held, ok := errors.AsType[*apply.HeldError](err); ok {
+			err = s.setAside(held)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if !s.view.Gated() || s.request.GateCovers != apply.CoversChain || len(s.request.Units) > 0 {
 		return nil
 	}
-	err := c.openChain(ctx)
-	var fault *apply.UncoveredError
-	if errors.As(err, &fault) {
-		c.needsApproval(fault)
+	err := s.resumeChain(ctx)
+	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
+		s.note(report.Warning, report.ApprovalNeeded{Ref: s.view.Refs.Desired, Cause: uncovered})
 		return nil
 	}
 	return err
 }
 
-func (c *convergence) openChain(ctx context.Context) error {
-	svc := c.svc
-	on, err := svc.Gate.OpenChain(ctx, c.scope, c.view)
-	if on == nil || err != nil {
+// setAside continues without documents, which deploys the rollback.
+func (s *source) setAside(held *apply.HeldError) error {
+	s.held, s.candidate, s.initial = held, nil, nil
+	a, err := s.apply.StacksOnly(s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition})
+	s.use(a)
+	return err
+}
+
+func (s *source) resumeChain(ctx context.Context) error {
+	chain, err := s.gate.OpenChain(ctx, s.view.Scope, s.view)
+	if chain == nil || err != nil {
 		return err
 	}
-	a, err := svc.Gate.ChainApplier(ctx, c.scope, on)
-	if err != nil {
-		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
-	}
-	a.Approve = c.approvePublication
-	a.KeepLeased, a.FinishesDeletions = true, true
-	candidate, err := a.Candidate(ctx, c.view)
+	a, err := s.gate.ChainApplier(ctx, s.view.Scope, chain)
 	if err == nil {
-		err = errors.Join(a.Admit(ctx, c.view, candidate), a.CheckCovered(c.view, candidate))
+		a.FinishesDeletions = true
+		_, err = a.Check(ctx, s.view, s.view)
 	}
 	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
-	svc.Report.Emit(report.Note{Word: "CHAIN", Text: on.Progress(c.view.State.Blocks)})
-	c.later, c.applier, c.chain = c.applier, a, on
-	a.RememberState(c.view)
+	s.apply.Report.Emit(chain.Status(s.view.State.Blocks))
+	s.deferred = s.applier
+	s.use(a)
 	return nil
 }
 
-// needsApproval tells why what was begun does not go on by itself.
-func (c *convergence) needsApproval(fault *apply.UncoveredError) {
-	text := fmt.Sprintf("what follows from the change on %s needs an approval of its own: %s", c.scope.Refs.Desired, fault)
-	c.run.Problems = append(c.run.Problems, report.Problem{Severity: report.Warning, Message: text})
-	c.svc.Report.Emit(report.Note{Word: "CHAIN", Text: text})
-}
+// proposes reports whether new desired state needs a review.
+func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Proposes() }
 
-// uncoveredBy takes in that what comes next was not approved: it is left for the documents of the run, or for people.
-func (c *convergence) uncoveredBy(err error) bool {
-	var fault *apply.UncoveredError
-	if c.chain == nil || !errors.As(err, &fault) {
-		return false
-	}
-	c.needsApproval(fault)
-	c.chain.Over = true
-	return true
-}
+// proposesLast reports whether the accepted state is deployed first. Otherwise every Receipt would open another pull request.
+func (s *source) proposesLast() bool { return s.proposes() && s.view.Desired.Revision() != "" }
 
-// proposeRest proposes the run's own documents behind a gate, when nothing else is left to do.
-func (c *convergence) proposeRest(ctx context.Context) error {
-	if c.chain != nil {
-		if c.gated() && !c.chain.Over { // the branch takes no direct push
-			if err := c.advance(ctx); err != nil || c.publication.CandidateRef != "" {
-				c.tellChain()
-				return err
-			}
-		}
-		c.tellChain()
-		if c.later == nil {
-			return nil
-		}
-		c.applier, c.later, c.chain = c.later, nil, nil
-		c.applier.RememberState(c.view)
-	}
-	if !c.gated() {
-		return nil
-	}
-	return c.advance(ctx)
-}
-
-// tellChain says how far the approved change is when this run leaves it before its end.
-func (c *convergence) tellChain() {
-	if c.chain.Over || c.view.Desired.BlobID(resource.ApprovalPath) != c.chain.Blob {
-		return
-	}
-	text := c.chain.Progress(c.view.State.Blocks)
-	c.run.Problems = append(c.run.Problems, report.Problem{Severity: report.Notice, Message: text})
-	c.svc.Report.Emit(report.Note{Word: "CHAIN", Text: text})
-}
-
-// withoutHeld puts the documents of a convergence aside when a hold keeps what they would change, before anything is told or
-// done: the run is then one without documents.
-func (c *convergence) withoutHeld(ctx context.Context) error {
-	if c.applier == nil || c.applier.Durable || c.view.Hold == nil || c.request.LiftHold {
-		return nil
-	}
-	candidate, err := c.applier.Candidate(ctx, c.view)
-	if err != nil {
+// advance publishes the desired state that the current Receipts resolve.
+func (s *source) advance(ctx context.Context) error {
+	if err := s.apply.Publisher.CheckMerged(ctx, s.view); err != nil || s.proposesLast() {
 		return err
 	}
-	if !c.heldBackBy(c.applier.CheckHold(c.view, candidate)) {
+	return s.publish(ctx)
+}
+
+// propose opens the pull request of a gated run, after all drivers have finished.
+func (s *source) propose(ctx context.Context) error {
+	if s.proposes() {
+		if err := s.publish(ctx); err != nil {
+			return err
+		}
+	}
+	if s.mode != approvedChain {
 		return nil
 	}
-	c.applier, c.request.Files, c.request.Authored = nil, nil, false
-	return c.readDurable()
+	if chain := s.applier.Chain; !chain.Over && s.view.Desired.BlobID(resource.ApprovalPath) == chain.Blob {
+		s.note(report.Notice, chain.Status(s.view.State.Blocks))
+	}
+	if s.deferred == nil || s.publication.CandidateRef != "" {
+		return nil
+	}
+	s.use(s.deferred)
+	return s.publish(ctx)
 }
 
-// heldBackBy takes in that a hold keeps what the documents would change: the run goes on with what the desired ref holds.
-func (c *convergence) heldBackBy(err error) bool {
-	var held *apply.HeldError
-	if !errors.As(err, &held) {
-		return false
+func (s *source) publish(ctx context.Context) error {
+	if s.mode == desiredOnly || s.mode == superseded || s.mode == approvedChain && s.applier.Chain.Over {
+		return nil
 	}
-	c.superseded, c.candidate, c.held = true, nil, held
-	return true
+	candidate, publication, err := s.applier.Apply(ctx, s.view)
+	if err != nil {
+		return s.refused(ctx, err)
+	}
+	s.candidate = candidate
+	if publication.Revision != "" {
+		publication.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.publication.Units, publication.Units))))
+		s.publication = publication
+	}
+	if publication.CandidateRef != "" {
+		s.proposed = candidate.ChangedUnits()
+	}
+	return nil
 }
 
-// supersededBy takes in that a newer commit was applied by another run: this one goes on with what the desired ref holds, and
-// applies its own documents no more.
-func (c *convergence) supersededBy(err error) bool {
-	var superseded *builder.SupersededError
-	if !errors.As(err, &superseded) {
-		return false
+// refused changes the mode if a guard refused a publication and the run can continue without it. Other errors are returned.
+func (s *source) refused(ctx context.Context, err error) error {
+	if held, ok := errors.AsType[*apply.HeldError](err); ok {
+		if err := s.setAside(held); err != nil {
+			return err
+		}
+		return s.advance(ctx)
 	}
-	c.superseded, c.candidate = true, nil
-	c.svc.Report.Emit(report.Note{Word: "STALE", Text: superseded.Error()})
-	return true
+	if newer, ok := errors.AsType[*builder.SupersededError](err); ok {
+		s.mode, s.candidate = superseded, nil
+		s.apply.Report.Emit(report.SourceStale{Cause: newer})
+		return nil
+	}
+	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
+		s.applier.Chain.Over = true
+		s.note(report.Warning, report.ApprovalNeeded{Ref: s.view.Refs.Desired, Cause: uncovered})
+		return nil
+	}
+	if errors.Is(err, errPostponed) {
+		return nil
+	}
+	return err
+}
+
+// note emits an event and keeps it for the run's report.
+func (s *source) note(severity report.Severity, event report.LogEvent) {
+	s.problems = append(s.problems, s.apply.Report.Problem(severity, event))
+}
+
+// report adds the source's findings to a run.
+func (s *source) report(run *report.Run) {
+	if s.held != nil {
+		s.note(report.Warning, report.DocumentsHeld{Cause: s.held})
+		if run.Result == report.RunClean {
+			run.Result = report.RunHeld
+		}
+	}
+	run.Problems = append(run.Problems, s.problems...)
+	if s.mode != desiredOnly {
+		run.SourceRevision = s.applier.Documents.Revision
+		run.Problems = append(run.Problems, s.applier.Findings()...)
+	}
+}
+
+// units returns the Units that the run covers in a state.
+func (s *source) units(state *observed.State) workset.Set {
+	set := workset.Set{Selection: s.request.selection(), State: state, Documents: &builder.Documents{}}
+	if s.mode != desiredOnly {
+		set.Documents = s.applier.Documents
+	}
+	return set
+}
+
+// checkSelection refuses a --unit or --partition that selects nothing.
+func (s *source) checkSelection(state *observed.State) error {
+	set := s.units(state)
+	if s.mode == desiredOnly && set.Limited() && len(set.Targets()) == 0 {
+		return s.view.UnknownPartition(set.Partition, state)
+	}
+	return set.CheckUnits(s.view.Scope)
+}
+
+// checkNothingDesired decides whether a missing desired branch is an error.
+func (s *source) checkNothingDesired() error {
+	switch {
+	case s.mode != desiredOnly && (s.applier.Documents.Empty() || s.proposes()):
+		return nil // the applier has reported that there are no Units, or that all of them wait
+	case s.mode == desiredOnly && len(s.request.Units) == 0 && workset.Empty(s.view):
+		s.apply.Report.NothingToDo(s.view.Scope, "do")
+		return nil
+	}
+	return s.view.NoDesired()
 }

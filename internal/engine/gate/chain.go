@@ -55,9 +55,7 @@ func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run
 	if c == nil || err != nil {
 		return // the run that carries it on tells what is wrong with it
 	}
-	text := c.Progress(view.State.Blocks)
-	run.Problems = append(run.Problems, report.Problem{Severity: report.Notice, Message: text})
-	svc.Report.Emit(report.Note{Word: "CHAIN", Text: text})
+	run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, c.Status(view.State.Blocks)))
 }
 
 // broughtBy finds the commit on a branch itself, not on what was merged into it, since which a file is as it is now, and the one

@@ -57,6 +57,9 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err != nil {
 		return "", err
 	}
+	if err := view.FetchHold(ctx); err != nil { // it limits the progress of Stacks
+		return "", err
+	}
 	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval}
 	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
 	for _, u := range publish.Units(base, editsBetween(base, head)) {
@@ -117,7 +120,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 		a.FinishesDeletions = finishes
 		candidate, err := a.Candidate(ctx, r.view)
 		if err == nil {
-			err = a.CheckCovered(r.view, candidate)
+			err = a.CheckCovered(ctx, r.view, candidate)
 		}
 		if err != nil {
 			return "", r.missed(ctx, "what follows from an approved change", err)
@@ -227,26 +230,54 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 			}
 			continue
 		}
-		for _, finishes := range []bool{false, true} {
-			a := svc.Apply.New(s, request, in, p)
-			a.FinishesDeletions, a.Proposed = finishes, r.acquired()
-			candidate, err := a.Candidate(ctx, r.view)
-			if err != nil {
-				if err := r.missed(ctx, "", err); err != nil {
-					return false, err
-				}
-				continue
+		if ok, err := r.applies(ctx, func() *apply.Applier { return svc.Apply.New(s, request, in, p) }); err != nil || ok {
+			return ok, err
+		}
+	}
+	if r.approval != nil {
+		return false, nil
+	}
+	return r.applies(ctx, func() *apply.Applier { // converge --unit
+		a := svc.Apply.New(s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, all, p)
+		a.Restrict(r.selection())
+		return a
+	})
+}
+
+// applies reports whether an applier builds the candidate, as apply or as converge. They differ only if Units are being deleted.
+func (r *replay) applies(ctx context.Context, newApplier func() *apply.Applier) (bool, error) {
+	for _, finishes := range []bool{false, true} {
+		a := newApplier()
+		a.FinishesDeletions, a.Proposed = finishes, r.acquired()
+		candidate, err := a.Candidate(ctx, r.view)
+		if err != nil {
+			if err := r.missed(ctx, "", err); err != nil {
+				return false, err
 			}
-			if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
-				return ok, err
-			}
-			if !slices.ContainsFunc(r.view.State.Names(),
-				func(name string) bool { return r.view.State.Unit(name).Metadata.Deletion != nil }) {
-				break // the other way makes no difference
-			}
+			continue
+		}
+		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok || len(r.view.State.Deleting()) == 0 {
+			return ok, err
 		}
 	}
 	return false, nil
+}
+
+// selection returns the Units whose document, Stack or transition block the candidate changes.
+func (r *replay) selection() []string {
+	before, units := r.view.State, slices.Clone(r.changed)
+	after, err := r.svc.Environments.LoadDesired(r.scope, r.head)
+	if err != nil {
+		return units
+	}
+	differs := func(path string) bool { return r.head.BlobID(path) != r.view.Desired.BlobID(path) }
+	for _, name := range slices.Concat(after.Names(), after.Blocks.Units()) {
+		if before.Blocks[name] != after.Blocks[name] ||
+			slices.ContainsFunc(resource.Representations(resource.StacksPath+"/"+resource.StackOf(name)), differs) {
+			units = append(units, name)
+		}
+	}
+	return units
 }
 
 // changedRoots are the files of the Stacks and StackTemplates that the candidate changes, where the source has them.

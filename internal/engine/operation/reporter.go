@@ -89,3 +89,9 @@ func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
 	rep.Emit(report.RunFinished{Run: run})
 	return run
 }
+
+// Problem emits an event and returns it as a finding for the run's report.
+func (rep Reporter) Problem(severity report.Severity, event report.LogEvent) report.Problem {
+	rep.Emit(event)
+	return report.ProblemOf(severity, event)
+}

@@ -22,7 +22,6 @@ func (p *planning) approximate(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	p.certain, p.certainNext, p.assumed = p.candidate, p.next, map[string]*document.Node{}
-	p.applier.Assume(assumption{p})
 	if err := p.rebuild(ctx); err != nil {
 		if ctx.Err() != nil {
 			return false, ctx.Err()
@@ -35,7 +34,7 @@ func (p *planning) approximate(ctx context.Context) (bool, error) {
 
 // anyWaits tells whether a Unit in scope waits for values.
 func (p *planning) anyWaits() bool {
-	scope := p.InScope()
+	scope := p.units().Covered()
 	return slices.ContainsFunc(p.candidate.Decisions, func(d desired.Decision) bool {
 		_, covered := slices.BinarySearch(scope, d.Unit)
 		return covered && len(d.Waits) > 0

@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -76,9 +76,9 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	svc.Report.Refs(view)
 	p := &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
-		plans: map[string]*unitPlan{}, foretold: map[string]*document.Node{}, done: make(chan planned),
+		plans: map[string]*unitPlan{}, foretold: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
 	}
-	a.Foretold, a.FinishesDeletions = p.evidence, true
+	a.FinishesDeletions = true
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
@@ -121,17 +121,16 @@ type planning struct {
 	foretold    map[string]*document.Node // Unit → the result that its plan foretells, as far as it is known
 	assumed     map[string]*document.Node // the same of approximate plans; nil before these
 	ran         []string
-	stale       string // why a converge would stop before anything of this, "" when it would not
+	declined    error // why a converge would not apply the documents
 	// changedLine finds the first line that differs in a Unit's source files.
 	changedLine func(before, now string, u *resource.Unit) (file string, line int)
 	// teardowns are what deletions will remove, as far as drivers tell.
 	teardowns map[string]report.UnitResult
 	running   int
 	done      chan planned
-	standing  workset.Tracker
+	tracker   workset.Tracker
 	news      []string // Units of which something is foretold that the candidate does not have yet
-	rebuilt   time.Time
-	took      time.Duration
+	throttle  workset.Throttle
 }
 
 // unitPlan is what this run did with one Unit.
@@ -146,81 +145,78 @@ type planned struct {
 	foretold *document.Node
 }
 
-// run plans until there is nothing left to plan.
-func (p *planning) run(ctx context.Context) (err error) {
-	if err := p.rebuild(ctx); err != nil {
-		return err
-	}
-	if p.proposed != nil {
-		// What it was made of was admitted when it was.
-	} else if err := p.applier.Admit(ctx, p.view, p.candidate); err != nil {
-		held := (*apply.HeldError)(nil)
-		if p.stale = apply.StaleText(err); errors.As(err, &held) {
-			p.stale = held.Error()
-		}
-		if p.stale == "" {
+// prepare builds the first candidate and runs the guards of a converge.
+func (p *planning) prepare(ctx context.Context) (err error) {
+	if p.proposed == nil {
+		if err := p.applier.Select(ctx, p.view, p.units().Selection); err != nil {
 			return err
 		}
 	}
-	if err := p.checkUnits(); err != nil {
+	if err := p.rebuild(ctx); err != nil {
 		return err
 	}
-	if p.work, err = p.svc.Drivers.OpenSession(p.scope); err != nil {
+	if p.proposed == nil { // a proposed candidate has passed them already
+		if p.declined = p.applier.Admit(ctx, p.view, p.candidate); p.declined != nil && apply.Declined(p.declined) == "" {
+			return p.declined
+		}
+	}
+	if err := p.units().CheckUnits(p.scope); err != nil {
 		return err
 	}
-	for {
-		startErr := p.startReady(ctx)
-		if err = errors.Join(err, startErr); err == nil && ctx.Err() == nil {
-			var again bool
-			if again, err = p.takeIn(ctx); again && err == nil {
-				continue
-			}
-		}
-		if p.running == 0 {
-			if err == nil && ctx.Err() == nil {
-				var again bool
-				if again, err = p.approximate(ctx); again {
-					continue
-				}
-			}
-			if err == nil && ctx.Err() == nil {
-				p.planTeardowns(ctx)
-			}
-			p.hideChanged(ctx)
-			return errors.Join(err, ctx.Err())
-		}
-		p.settle(<-p.done)
-		for more := true; more; {
-			select {
-			case d := <-p.done:
-				p.settle(d)
-			default:
-				more = false
-			}
-		}
-		if err != nil || ctx.Err() != nil {
-			for p.running > 0 {
-				p.settle(<-p.done)
-			}
-			return errors.Join(err, ctx.Err())
-		}
-	}
+	p.work, err = p.svc.Drivers.OpenSession(p.scope)
+	return err
 }
 
-// takeIn builds the candidate with the news of plans when there is nothing else to start, or so that it takes a tenth of the
-// plan's time at most. Until then those plans count as running, so that what reads from them is held back.
-func (p *planning) takeIn(ctx context.Context) (done bool, err error) {
-	if len(p.news) == 0 || p.running >= p.svc.Drivers.MaxParallel && time.Since(p.rebuilt) < workset.RefreshShare*p.took {
-		return false, nil
+// run plans the Units whose values are known, then those whose values can be assumed, then the teardowns.
+func (p *planning) run(ctx context.Context) error {
+	if err := p.prepare(ctx); err != nil {
+		return err
 	}
+	defer p.hideChanged(ctx)
+	for again := true; again; {
+		err := p.planReady(ctx)
+		if err == nil {
+			again, err = p.approximate(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.planTeardowns(ctx)
+	return ctx.Err()
+}
+
+// planReady runs plans until none can start.
+func (p *planning) planReady(ctx context.Context) (err error) {
+	for err == nil {
+		switch err = errors.Join(p.startReady(ctx), ctx.Err()); {
+		case err != nil:
+		case len(p.news) > 0 && (p.running < p.svc.Drivers.MaxParallel || p.throttle.Due()):
+			err = p.useOutputs(ctx)
+		case p.running == 0:
+			return nil
+		default:
+			for p.settle(<-p.done); len(p.done) > 0; {
+				p.settle(<-p.done)
+			}
+		}
+	}
+	for p.running > 0 {
+		p.settle(<-p.done)
+	}
+	return err
+}
+
+// useOutputs rebuilds the candidate with new planned outputs. Until then their plans count as running, which blocks consumers.
+func (p *planning) useOutputs(ctx context.Context) error {
+	defer p.throttle.Done(time.Now())
 	for _, name := range p.news {
 		p.plans[name].running = false
 	}
-	p.standing.Moved, p.news = append(p.standing.Moved, p.news...), nil
-	begun := time.Now()
-	err = p.rebuild(ctx)
-	p.rebuilt, p.took = time.Now(), time.Since(begun)
-	return true, err
+	p.tracker.Touch(p.news...)
+	err := p.rebuild(ctx)
+	p.news = nil
+	return err
 }
 
 // rebuild makes the candidate with what is foretold by now.
@@ -228,31 +224,19 @@ func (p *planning) rebuild(ctx context.Context) error {
 	if p.proposed != nil {
 		return p.takeProposed()
 	}
-	candidate, err := p.applier.Candidate(ctx, p.view)
+	values := builder.Predictions{Planned: p.evidence, Changed: p.news}
+	if p.assumed != nil {
+		values.Assumed = assumption{p}
+	}
+	candidate, err := p.applier.Predict(ctx, p.view, values)
 	if err != nil {
 		return err
 	}
-	before := p.next
-	if before == nil {
-		before = p.view.State
-	}
-	next, err := observed.Next(before, observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(),
-		Tree: apply.CandidateTree(candidate, p.view.Desired)}, p.view.State.Observed)
+	next, err := apply.StateAfter(cmp.Or(p.next, p.view.State), p.view, candidate)
 	if err != nil {
 		return err
 	}
 	p.candidate, p.next = candidate, next
-	return nil
-}
-
-// checkUnits refuses Units that neither the documents nor the desired ref know.
-func (p *planning) checkUnits() error {
-	known := p.names()
-	for _, name := range p.request.Units {
-		if !slices.Contains(known, name) {
-			return p.scope.UnknownUnit(name, known)
-		}
-	}
 	return nil
 }
 
@@ -262,7 +246,7 @@ func (p *planning) settle(d planned) {
 	plan := p.plans[d.unit]
 	plan.running, plan.result = d.foretold != nil, d.result
 	if d.foretold == nil {
-		p.standing.Moved = append(p.standing.Moved, d.unit)
+		p.tracker.Touch(d.unit)
 		return
 	}
 	if p.assumed != nil { // what is planned for certain does not get to know it
@@ -270,7 +254,6 @@ func (p *planning) settle(d planned) {
 	} else {
 		p.foretold[d.unit] = d.foretold
 	}
-	p.applier.Changed = append(p.applier.Changed, d.unit)
 	p.news = append(p.news, d.unit)
 }
 
@@ -306,11 +289,10 @@ func (p *planning) outcome(run report.Run, start time.Time) (operation.Outcome, 
 		}
 	}
 	svc.Report.Emit(apply.DryRunEvent(cmp.Or(p.certain, p.candidate), p.scope))
-	if p.stale != "" {
-		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "converge would stop here: " + p.stale})
-		svc.Report.Emit(report.Note{Word: "STALE", Text: "converge would stop here: " + p.stale})
+	if p.declined != nil {
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
 	}
-	p.applier.ReportOlder(&run)
+	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run}, operation.DriversFailed(run.Units)
 }

@@ -28,7 +28,7 @@ func (p *planning) results() ([]report.UnitResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	scope := p.InScope()
+	scope := p.units().Covered()
 	results = slices.DeleteFunc(results, func(r report.UnitResult) bool {
 		_, covered := slices.BinarySearch(scope, r.Unit)
 		return !covered
@@ -204,12 +204,12 @@ func (p *planning) diff(name string) (text string, changed bool) {
 
 // hideChanged hides the recorded secrets of all that the differences between documents may show.
 func (p *planning) hideChanged(ctx context.Context) {
-	for _, name := range p.InScope() {
+	for _, name := range p.units().Covered() {
 		old, next := p.view.State.Unit(name), p.next.Unit(name)
 		if next == nil || old != nil && old.Blob == next.Blob {
 			continue
 		}
-		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, append(p.Producers(name), name)...)
+		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, append(p.units().Producers(name), name)...)
 	}
 }
 

@@ -3,7 +3,6 @@ package plan
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -19,12 +18,12 @@ import (
 // startReady starts the plans that nothing holds back, as far as the limit allows. A Unit is held back while a producer,
 // direct or not, is still to be planned: its plan may foretell values that the Unit reads.
 func (p *planning) startReady(ctx context.Context) error {
-	if err := p.standing.Update(p.next, p); err != nil {
+	if err := p.tracker.Update(p.units(), p.stateOf); err != nil {
 		return err
 	}
 	for begun := true; begun; { // what is not asked of a driver is done at once, and may let others start
 		begun = false
-		for name := range p.standing.Schedule.Startable() {
+		for name := range p.tracker.Schedule.Startable() {
 			if p.running >= p.svc.Drivers.MaxParallel || ctx.Err() != nil {
 				return nil
 			}
@@ -35,19 +34,19 @@ func (p *planning) startReady(ctx context.Context) error {
 			if err := p.start(ctx, name, status); err != nil {
 				return err
 			}
-			stands, err := p.Stands(name)
+			state, err := p.stateOf(name)
 			if err != nil {
 				return err
 			}
-			p.standing.Schedule.Set(name, stands)
+			p.tracker.Schedule.Set(name, state)
 			begun = true
 		}
 	}
 	return nil
 }
 
-// Stands is how a Unit stands by itself: it holds back others until it is planned.
-func (p *planning) Stands(name string) (schedule.State, error) {
+// stateOf is how a Unit stands by itself: it holds back others until it is planned.
+func (p *planning) stateOf(name string) (schedule.State, error) {
 	if plan := p.plans[name]; plan != nil && plan.running {
 		return schedule.Busy, nil
 	} else if plan != nil {
@@ -60,13 +59,6 @@ func (p *planning) Stands(name string) (schedule.State, error) {
 	return schedule.Settled, err
 }
 
-func (p *planning) Limited() bool { return len(p.request.Units) > 0 || p.request.Partition != "" }
-
-func (p *planning) There(name string) bool {
-	_, waits := p.next.Blocks[name]
-	return waits || p.next.Unit(name) != nil || p.applier.Documents.Given[name]
-}
-
 // start plans one Unit from its candidate document, or notes why its driver is not asked.
 func (p *planning) start(ctx context.Context, name string, status observed.Status) error {
 	u := p.next.Unit(name)
@@ -74,7 +66,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if err != nil {
 		return err
 	}
-	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: p.reason(name, status),
+	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
 		Images: p.next.ImagePins(name)}
 	if t.Payload, t.Published, err = p.payloads(name); err != nil {
 		return err
@@ -145,14 +137,6 @@ func foretell(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docum
 	return document.NewMap(document.NewField("outputs", outputs))
 }
 
-// reason says why a Unit would run: the causes that the candidate found, else its state.
-func (p *planning) reason(name string, status observed.Status) string {
-	if d := p.decision(name); d != nil && len(d.Causes) > 0 {
-		return strings.Join(d.Causes, ", ")
-	}
-	return status.Reason
-}
-
 func (p *planning) decision(name string) *desired.Decision {
 	d, ok := p.candidate.Decision(name)
 	if !ok {
@@ -161,46 +145,8 @@ func (p *planning) decision(name string) *desired.Decision {
 	return &d
 }
 
-// names are all Units that are known: desired, blocked or among the documents; sorted.
-func (p *planning) names() []string {
-	names := append(workset.Names(p.next, p.applier.Documents.Declarations), p.next.Blocks.Units()...)
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-// Producers are the Units that a Unit reads from, by its candidate document and by its authored one.
-func (p *planning) Producers(name string) []string {
-	var out []string
-	if u := p.next.Unit(name); u != nil {
-		out = u.Producers()
-	}
-	out = append(out, p.applier.Documents.Producers[name]...)
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// inPartition tells whether a Unit belongs to the partition that is planned: by its candidate document, by its present one,
-// or as one of the documents given.
-func (p *planning) inPartition(name string) bool {
-	for _, state := range []*observed.State{p.next, p.view.State} {
-		if u := state.Unit(name); u != nil && state.PartitionOf(u) == p.request.Partition {
-			return true
-		}
-	}
-	d := p.decision(name)
-	return d != nil && d.Declaration != nil
-}
-
-// InScope are the Units that this plan covers: those asked for and, transitively, their producers; sorted.
-func (p *planning) InScope() []string {
-	all := p.names()
-	targets := p.request.Units
-	switch {
-	case len(targets) > 0:
-	case p.request.Partition != "":
-		targets = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !p.inPartition(name) })
-	default:
-		return all
-	}
-	return workset.Covered(all, targets, p.Producers, p.request.WithoutDependencies)
+// units returns the selection in the planned state.
+func (p *planning) units() workset.Set {
+	selection := workset.Selection{Units: p.request.Units, Partition: p.request.Partition, WithoutDependencies: p.request.WithoutDependencies}
+	return workset.Set{Selection: selection, State: p.next, Documents: p.applier.Documents}
 }

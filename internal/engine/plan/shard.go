@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // Shards splits the Units of an environment, desired and among the documents, into at most n groups that share no
@@ -27,16 +27,20 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if err != nil {
 		return nil, err
 	}
-	producers := map[string][]string{}
-	for _, name := range workset.Names(view.State, a.Documents.Declarations) {
-		producers[name] = nil
-		if u := view.State.Unit(name); u != nil {
-			producers[name] = u.Producers()
-		}
+	if err := a.Expand(ctx, view); err != nil {
+		return nil, err
 	}
-	for i := range a.Documents.Declarations {
-		if d := &a.Documents.Declarations[i]; d.Unit != nil {
-			producers[d.Name()] = append(producers[d.Name()], desired.Producers(d.Unit)...)
+	set, producers := workset.Set{State: view.State, Documents: a.Documents}, map[string][]string{}
+	templateOf, first := map[string]string{}, map[string]string{}
+	for _, stack := range a.Documents.Stacks {
+		templateOf[stack.Name] = stack.Spec.Get("template").Str()
+	}
+	for _, name := range workset.Names(view.State, a.Documents.Declarations) {
+		producers[name] = set.Producers(name)
+		// Behind a gate each shard proposes its own Units, and those of one template can only be proposed together.
+		if template := templateOf[resource.StackOf(name)]; template != "" && view.Gated() {
+			first[template] = cmp.Or(first[template], name)
+			producers[name] = append(producers[name], first[template])
 		}
 	}
 	return balance(components(producers), n), nil

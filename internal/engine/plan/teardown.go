@@ -17,7 +17,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		return
 	}
 	var names []string
-	for _, name := range p.InScope() {
+	for _, name := range p.units().Covered() {
 		u := p.next.Unit(name)
 		if u == nil || u.Metadata.Deletion == nil || u.Source() == nil {
 			continue

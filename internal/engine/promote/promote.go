@@ -3,7 +3,6 @@ package promote
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -81,8 +80,8 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	run := operation.NewRun("promote", view)
 	run.SourceRevision = t.revision
 	base := view.Desired
-	approve := a.ApproveAll("promote")
-	a.Approve = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	approve := a.ConfirmAll("promote")
+	a.Confirm = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if err := t.checkProven(ctx, r, c); err != nil {
 			return err
 		}
@@ -92,19 +91,13 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if err == nil && r.Dry { // then nobody is asked
 		err = t.checkProven(ctx, r, candidate)
 	}
-	if stale := apply.StaleText(err); stale != "" {
-		return svc.Apply.StaleOutcome(run, start, stale), nil
-	}
-	if held := (*apply.HeldError)(nil); errors.As(err, &held) {
-		return svc.Apply.HeldOutcome(run, start, held), nil
-	}
 	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return svc.Apply.Abort(run, start, err)
 	}
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
 	}
-	a.ReportOlder(&run)
+	run.Problems = append(run.Problems, a.Findings()...)
 	for _, text := range t.carried {
 		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "not proven in " + r.From + ": " + text})
 		svc.Report.Emit(report.Note{Word: "UNPROVEN", Text: text})

@@ -3,7 +3,6 @@ package restore
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -43,30 +42,53 @@ func (svc *Service) LiftHold(ctx context.Context, r LiftRequest) (operation.Outc
 	return operation.Outcome{Run: run, Reconciled: &moved}, nil
 }
 
-// placeHold leaves the hold of a rollback, before it is published: a run that dies in between leaves one hold too many, which says
-// itself how it is lifted, and not a rollback that the next push takes back.
-func (svc *Service) placeHold(ctx context.Context, view *environment.View, b *rollback.Rollback, reason string,
-	c *publish.Change) (*holds.Hold, error) {
-	h := &holds.Hold{
-		Environment: view.Environment, Desired: view.Refs.Desired, From: b.Head.Revision(), Target: b.Target.Revision(),
-		Reason: reason, Units: c.Units, At: svc.Report.Now(), By: svc.Runner.Controller.By,
+// A holder places the hold of one rollback. The hold comes first: if the run dies in between, it leaves a needless hold, which
+// explains how to lift it, and not a rollback that the next push undoes.
+type holder struct {
+	svc    *Service
+	view   *environment.View
+	reason string
+	// placed is nil until the hold is pushed. earlier is the hold that was in force before.
+	placed, earlier *holds.Hold
+}
+
+// place pushes the hold, unless an earlier attempt did and nothing has changed since.
+func (h *holder) place(ctx context.Context, b *rollback.Rollback, c *publish.Change) error {
+	store, view := h.svc.Environments.Store, h.view
+	if h.placed == nil || h.placed.Revision != view.HoldRevision {
+		h.earlier = view.Hold
 	}
+	if h.placed != nil && h.placed.From == b.Head.Revision() &&
+		(view.Gated() || view.Hold != nil && len(view.Hold.Keeps(c.Units)) == len(c.Units)) {
+		return nil
+	}
+	hold := &holds.Hold{Environment: view.Environment, Desired: view.Refs.Desired, From: b.Head.Revision(), Target: b.Target.Revision(),
+		Reason: h.reason, Units: c.Units, At: h.svc.Report.Now(), By: h.svc.Runner.Controller.By}
 	if view.Gated() {
-		tree, err := svc.Environments.Store.BuildTree(view.Desired, c.Edits)
+		tree, err := store.BuildTree(view.Desired, c.Edits)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		h.Tree = tree.ID()
+		hold.Tree = tree.ID()
 	}
-	placed, err := holds.Place(ctx, svc.Environments.Store, h)
+	placed, err := holds.Place(ctx, store, hold)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	text := "no run applies documents that change " + wording.Some(c.Units,
-		5) + " until it is lifted (gitopsctr lift-hold --environment " + h.Environment + ")"
-	if h.Tree != "" {
-		text = "when the rollback is merged, " + text
+	h.placed = placed
+	h.svc.Report.Emit(report.HoldPlaced{Environment: view.Environment, Units: c.Units, AfterMerge: view.Gated()})
+	return nil
+}
+
+// withdraw restores the earlier hold after a failed rollback. If the desired branch has moved, the push may have succeeded
+// despite the error, so the hold stays.
+func (h *holder) withdraw(ctx context.Context) error {
+	if h.placed == nil {
+		return nil
 	}
-	svc.Report.Emit(report.Note{Word: "HOLD", Text: text})
-	return placed, nil
+	store := h.svc.Environments.Store
+	if head, _, err := store.Head(ctx, h.view.Refs.Desired); err != nil || head != h.view.Desired.Revision() {
+		return err
+	}
+	return holds.Replace(ctx, store, h.placed, h.earlier)
 }

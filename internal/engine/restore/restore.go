@@ -15,11 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // A Service rolls environments back.
@@ -86,8 +84,11 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 	if r.Dry {
 		_, err = build()
 	} else {
-		outcome.Publication, err = svc.publishRollback(ctx, view, build,
-			func(c *publish.Change) (*holds.Hold, error) { return svc.placeHold(ctx, view, b, r.Reason, c) })
+		hold := holder{svc: svc, view: view, reason: r.Reason}
+		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, func(c *publish.Change) error { return hold.place(ctx, b, c) })
+		if err != nil {
+			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx)))
+		}
 	}
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
@@ -116,29 +117,6 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, nil
-}
-
-// publishRollback publishes what a rollback makes, and its hold, once both are approved. Without the one there is not the other.
-func (svc *Service) publishRollback(ctx context.Context, view *environment.View, build func() (*publish.Change, error),
-	place func(*publish.Change) (*holds.Hold, error)) (publish.Publication, error) {
-	var held *holds.Hold
-	approved := svc.Apply.Confirmed(ctx, view, build)
-	publication, err := svc.Apply.Publisher.Publish(ctx, view, publish.Maker{
-		Make: func() (*publish.Change, error) {
-			c, err := approved()
-			if err == nil && len(c.Edits) > 0 {
-				held, err = place(c)
-			}
-			return c, err
-		},
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
-			return c.Edits, svc.Apply.RefuseLeased(ctx, view, pinned, c.Edits)
-		},
-	})
-	if err != nil && held != nil {
-		err = errors.Join(err, holds.Lift(context.WithoutCancel(ctx), svc.Environments.Store, held))
-	}
-	return publication, err
 }
 
 // maxReason bounds a rollback's reason, in characters.

@@ -2,61 +2,55 @@ package workset
 
 import (
 	"slices"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Tracker is how the Units in scope stand: which may start, and what holds back the others. A convergence and a plan keep one.
+// A Tracker keeps a schedule up to date at a cost proportional to the change.
 type Tracker struct {
+	// Schedule is nil before the first Update.
 	Schedule *schedule.Schedule
-	State    *observed.State // that the schedule is about
-	Moved    []string        // Units that were started, or settled, since it was brought up to date
+	state    *observed.State
+	touched  []string
 }
 
-// A Walk is what a schedule is made of.
-type Walk interface {
-	// InScope are the Units that the walk covers, sorted; limited tells that these are not all there are.
-	InScope() []string
-	Limited() bool
-	// There tells whether there is such a Unit, desired, waiting or among the documents; producers are those that it reads from.
-	There(name string) bool
-	Producers(name string) []string
-	// Stands is how a Unit stands by itself.
-	Stands(name string) (schedule.State, error)
-}
+// Touch notes Units whose driver started or finished.
+func (t *Tracker) Touch(names ...string) { t.touched = append(t.touched, names...) }
 
-// Update brings the schedule up to date with the present state and with what the walk did. Only the Units that may stand
-// otherwise than before are looked at, unless the scope or what reads from what has changed.
-func (s *Tracker) Update(state *observed.State, w Walk) error {
-	touched, known := state.Touched(s.State)
-	names := slices.Concat(touched, s.Moved)
-	otherwise := func(name string) bool {
-		there := w.There(name)
-		return there != s.Schedule.Has(name) || there && !s.Schedule.SameProducers(name, w.Producers(name))
+// Update evaluates the Units that changed since the last call, or all of them if membership or dependencies changed.
+func (t *Tracker) Update(set Set, stateOf func(name string) (schedule.State, error)) error {
+	changed, known := set.State.Touched(t.state)
+	names := slices.Concat(changed, t.touched)
+	rewired := func(name string) bool {
+		has := set.has(name)
+		return has != t.Schedule.Has(name) || has && !t.Schedule.SameProducers(name, set.Producers(name))
 	}
-	if s.Schedule == nil || !known || len(touched) > 0 && w.Limited() || slices.ContainsFunc(touched, otherwise) {
-		names = w.InScope()
-		producers := make(map[string][]string, len(names))
-		for _, name := range names {
-			producers[name] = w.Producers(name)
-		}
-		s.Schedule = schedule.New(producers)
+	if t.Schedule == nil || !known || len(changed) > 0 && set.Limited() || slices.ContainsFunc(changed, rewired) {
+		t.Schedule = set.Schedule()
+		names = t.Schedule.Order()
 	}
 	for _, name := range names {
-		if !s.Schedule.Has(name) {
+		if !t.Schedule.Has(name) {
 			continue
 		}
-		stands, err := w.Stands(name)
+		state, err := stateOf(name)
 		if err != nil {
-			s.Schedule = nil
+			t.Schedule = nil
 			return err
 		}
-		s.Schedule.Set(name, stands)
+		t.Schedule.Set(name, state)
 	}
-	s.State, s.Moved = state, nil
+	t.state, t.touched = set.State, nil
 	return nil
 }
 
-// RefreshShare is how many times longer than a refresh took a run with other work goes on before the next one.
-const RefreshShare = 9
+// A Throttle limits rebuilding the desired state to a tenth of the time of a run that has other work.
+type Throttle struct{ next time.Time }
+
+// Due reports whether enough time has passed since the last rebuild.
+func (t *Throttle) Due() bool { return !time.Now().Before(t.next) }
+
+// Done records a rebuild that began at start and has just ended.
+func (t *Throttle) Done(start time.Time) { t.next = time.Now().Add(9 * time.Since(start)) }

@@ -2,65 +2,140 @@
 package workset
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Covered are those of all Units, which are sorted, that a run for its targets covers: with their producers, transitively, unless it
-// leaves them out.
-func Covered(all, targets []string, producers func(name string) []string, withoutDependencies bool) []string {
+// A Selection limits a run to some Units. The zero value selects all.
+type Selection struct {
+	Units     []string
+	Partition string
+	// WithoutDependencies leaves out the producers of the selected Units.
+	WithoutDependencies bool
+}
+
+// Limited reports whether the selection may leave Units out.
+func (s Selection) Limited() bool { return len(s.Units) > 0 || s.Partition != "" }
+
+// A Set is a selection applied to one state and the documents of a run. Membership changes with each publication, so a Set is
+// made again for each state.
+type Set struct {
+	Selection
+	State     *observed.State
+	Documents *builder.Documents
+}
+
+// Known returns all Units that are desired, blocked or authored, sorted.
+func (s Set) Known() []string {
+	return sorted(append(Names(s.State, s.Documents.Declarations), s.State.Blocks.Units()...))
+}
+
+func (s Set) has(name string) bool {
+	_, blocked := s.State.Blocks[name]
+	return blocked || s.State.Unit(name) != nil || s.Documents.Given[name]
+}
+
+// CheckUnits refuses selected Units that never existed.
+func (s Set) CheckUnits(scope *environment.Scope) error {
+	for _, name := range s.Units {
+		if !s.has(name) && !Finalized(s.State, name) {
+			return scope.UnknownUnit(name, s.Known())
+		}
+	}
+	return nil
+}
+
+// Producers returns the Units that a Unit's desired or authored document reads from, sorted.
+func (s Set) Producers(name string) []string {
+	var names []string
+	if u := s.State.Unit(name); u != nil {
+		names = u.Producers()
+	}
+	return sorted(append(names, s.Documents.Producers[name]...))
+}
+
+// Targets returns the Units of a limited selection, without their producers.
+func (s Set) Targets() []string {
+	if len(s.Units) > 0 {
+		return s.Units
+	}
+	return slices.DeleteFunc(s.Known(), func(name string) bool {
+		u := s.State.Unit(name)
+		return !s.Documents.Given[name] && (u == nil || s.State.PartitionOf(u) != s.Partition)
+	})
+}
+
+// Covered returns the selected Units and, unless the selection leaves them out, their transitive producers, sorted.
+func (s Set) Covered() []string {
+	if !s.Limited() {
+		return s.Known()
+	}
 	seen := map[string]bool{}
-	var visit func(name string)
-	visit = func(name string) {
-		if _, known := slices.BinarySearch(all, name); !known || seen[name] {
-			return
-		}
-		seen[name] = true
-		if withoutDependencies {
-			return
-		}
-		for _, producer := range producers(name) {
-			visit(producer)
+	for queue := slices.Clone(s.Targets()); len(queue) > 0; queue = queue[1:] {
+		if name := queue[0]; s.has(name) && !seen[name] {
+			seen[name] = true
+			if !s.WithoutDependencies {
+				queue = append(queue, s.Producers(name)...)
+			}
 		}
 	}
-	for _, name := range targets {
-		visit(name)
-	}
-	return slices.DeleteFunc(all, func(name string) bool { return !seen[name] })
+	return slices.Sorted(maps.Keys(seen))
 }
 
-// Empty tells that an environment has neither desired state nor documents of Units or Stacks in the worktree: it is new, or
-// its last Unit is gone for good. Then there is nothing to do in it, and nothing wrong with it.
-func Empty(view *environment.View) bool {
-	if view.Desired.Revision() != "" {
-		return false
+// Schedule returns the dependency order of the covered Units.
+func (s Set) Schedule() *schedule.Schedule {
+	producers := map[string][]string{}
+	for _, name := range s.Covered() {
+		producers[name] = s.Producers(name)
 	}
-	for _, collection := range authored.Collections(view.Project.EnvironmentsPath, view.Environment) {
-		if files, err := authored.Documents(view.Tree, collection); err != nil || len(files) > 0 {
-			return false
-		}
-	}
-	return true
+	return schedule.New(producers)
 }
 
-// Finalized tells whether a Unit of the name was deleted at some time.
+// Names returns the desired and the declared Units, sorted.
+func Names(state *observed.State, declarations []desired.Declaration) []string {
+	names := state.Names()
+	for i := range declarations {
+		if name := declarations[i].Name(); state.Unit(name) == nil {
+			names = append(names, name)
+		}
+	}
+	return sorted(names)
+}
+
+// Finalized reports whether a Unit of this name was ever deleted.
 func Finalized(state *observed.State, name string) bool {
 	return slices.ContainsFunc(resource.UnitKinds(), func(kind string) bool { return len(state.FinalizedUIDs(kind, name)) > 0 })
 }
 
-// Names are the Units that a report covers: the desired ones and the documents given.
-func Names(state *observed.State, documents []desired.Declaration) []string {
-	names := state.Names()
-	for i := range documents {
-		if name := documents[i].Name(); state.Unit(name) == nil {
-			names = append(names, name)
-		}
+// Empty reports whether an environment has neither a desired branch nor authored Units or Stacks.
+func Empty(view *environment.View) bool {
+	if view.Desired.Revision() != "" {
+		return false
 	}
+	return !slices.ContainsFunc(authored.Collections(view.Project.EnvironmentsPath, view.Environment), func(dir string) bool {
+		files, err := authored.Documents(view.Tree, dir)
+		return err != nil || len(files) > 0
+	})
+}
+
+// Reason explains why a Unit runs: by the changes of the candidate, which may be nil, or else by its status.
+func Reason(c *desired.Candidate, name string, status observed.Status) string {
+	if d, _ := c.Decision(name); len(d.Causes) > 0 {
+		return strings.Join(d.Causes, ", ")
+	}
+	return status.Reason
+}
+
+func sorted(names []string) []string {
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -47,6 +47,10 @@ type Input struct {
 	Promotion *Promotion
 	// Partition is the partition that owns the documents, "" for none.
 	Partition string
+	// Partial is set if Declarations are a selection of the documents. The transition blocks of the others stay.
+	Partial bool
+	// Frozen are Units that keep their current document and do not wait. Previous must be nil with them.
+	Frozen []string
 	// FinishesDeletions lets Units that are being deleted wait, since the caller carries the deletions out; else they are faults.
 	FinishesDeletions bool
 	// Runnable refuses a Unit that this program could not run once it is desired; nil refuses none. It is asked before
@@ -132,6 +136,9 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	if len(faults) > 0 {
 		return nil, errors.Join(faults...)
 	}
+	if err := b.freeze(); err != nil {
+		return nil, err
+	}
 	for _, name := range b.order {
 		if err := b.resolve(b.inputs[name]); err != nil {
 			faults = append(faults, b.inputs[name].doc.Placed(err))
@@ -157,7 +164,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	slices.SortFunc(b.decisions, byUnit)
 	b.candidate.Decisions, b.decisions = b.decisions, nil
 	b.candidate.compare()
-	if !b.unstable {
+	if !b.unstable && !b.Partial {
 		b.candidate.built = b
 	}
 	return b.candidate, nil
@@ -232,6 +239,11 @@ func (b *builder) carryRest() error {
 			}
 		}
 	}
+	for name, reason := range b.State.Blocks {
+		if b.Partial && b.inputs[name] == nil {
+			b.candidate.Blocks[name] = reason
+		}
+	}
 	for _, prefix := range rootDirs {
 		for _, f := range b.State.Desired.Tree.Files(prefix) {
 			b.candidate.carry(f)
@@ -256,7 +268,7 @@ func (b *builder) carryOther(name string) error {
 		b.candidate.setFor(name, u.Path, File{Blob: u.Blob})
 	}
 	b.carryPayload(name)
-	if reason, blocked := b.State.Blocks[name]; blocked {
+	if reason, blocked := b.State.Blocks[name]; blocked && !slices.Contains(b.Frozen, name) {
 		decision.Reason = reason
 		b.candidate.Blocks[name] = reason
 	}

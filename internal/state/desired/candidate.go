@@ -36,6 +36,8 @@ type Decision struct {
 	Disposition Disposition
 	// Document is the authored document, nil for an untouched Unit.
 	Declaration *Declaration
+	// Source is the source that the Unit has once it is resolved; nil without one.
+	Source *resource.Source
 	// Waits are the references without evidence, in document order; Reason is what is stored in the block.
 	Waits  []*expression.Unavailable
 	Reason string
@@ -230,8 +232,11 @@ func (c *Candidate) WrittenBlocks(blob string) (resource.TransitionBlocks, bool)
 	return c.Blocks, f.Content != nil && f.Blob == blob
 }
 
-// Decision is what the candidate does with a Unit; false when it has no such Unit.
+// Decision is what the candidate does with a Unit; false when it has no such Unit or is nil.
 func (c *Candidate) Decision(unit string) (Decision, bool) {
+	if c == nil {
+		return Decision{}, false
+	}
 	i, ok := slices.BinarySearchFunc(c.Decisions, unit, func(d Decision, name string) int { return strings.Compare(d.Unit, name) })
 	if !ok {
 		return Decision{}, false

@@ -16,7 +16,7 @@ func (b *builder) settle(in *unitInput) error {
 	for _, w := range slices.Concat(in.waits, in.ahead, in.assumed) {
 		w.Hint = b.hint(in, w)
 	}
-	d := Decision{Unit: in.name, Declaration: in.doc, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
+	d := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
 		Next: in.next, Fault: in.refused, Assumed: in.assumed, Draft: in.draft}
 	stored := true
 	switch {

@@ -16,10 +16,11 @@ type View struct {
 	*Scope
 	Desired, Observed *gitstate.Snapshot
 	State             *observed.State
-	// Hold keeps what a rollback brought back; nil when nothing is held. It is read with the branches, once.
-	Hold       *holds.Hold
-	Cache      *observed.Cache
-	repository *Repository
+	// Hold freezes the Units of a rollback; nil if none is in force. HoldRevision is the head of its branch, "" without one.
+	Hold         *holds.Hold
+	HoldRevision string
+	Cache        *observed.Cache
+	repository   *Repository
 }
 
 // Read reads the heads of the environment's branches, as one consistent view, and refuses branches that are something else.
@@ -49,17 +50,28 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 	return v, v.checkLost(ctx)
 }
 
-// readHold reads the hold on the environment, if there is one in force.
-func (v *View) readHold(ctx context.Context, head *gitstate.Snapshot) error {
-	h, err := holds.Read(head)
-	if h == nil || err != nil {
+// readHold sets the hold that is in force, given the head of the hold branch.
+func (v *View) readHold(ctx context.Context, head *gitstate.Snapshot) (err error) {
+	v.HoldRevision = orEmpty(head).Revision()
+	v.Hold, err = holds.InForce(ctx, v.repository.Store, head, v.Desired.Revision())
+	return err
+}
+
+// HoldRef returns the branch of the environment's hold.
+func (v *View) HoldRef() string { return holds.Ref(v.Refs.Desired) }
+
+// FetchHold reads the current hold into a view that ReadAt returned.
+func (v *View) FetchHold(ctx context.Context) error {
+	heads, err := v.repository.Heads(ctx, v.HoldRef())
+	if err != nil {
 		return err
 	}
-	began, err := h.Began(ctx, v.repository.Store, v.Desired.Revision())
-	if began {
-		v.Hold = h
-	}
-	return err
+	return v.readHold(ctx, heads[v.HoldRef()])
+}
+
+// At reports whether the view was read at these heads of the desired and the hold branch. A missing branch is nil.
+func (v *View) At(desired, hold *gitstate.Snapshot) bool {
+	return v.Desired.Revision() == orEmpty(desired).Revision() && v.HoldRevision == orEmpty(hold).Revision()
 }
 
 // ReadAt is the view of the environment at two commits; nil is a branch that is not there.
@@ -78,7 +90,7 @@ func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
 // MoveOn moves the view on to the present heads, and refuses a desired branch that is gone. published is the desired head where
 // the caller has just published it or was shown it by a publication, nil to ask for it.
 func (v *View) MoveOn(ctx context.Context, published *gitstate.Snapshot) error {
-	refs := []string{v.Refs.Observed}
+	refs := []string{v.Refs.Observed, v.HoldRef()}
 	if published == nil {
 		refs = append(refs, v.Refs.Desired)
 	}
@@ -91,6 +103,9 @@ func (v *View) MoveOn(ctx context.Context, published *gitstate.Snapshot) error {
 	}
 	v.Desired, v.Observed = orEmpty(published), orEmpty(heads[v.Refs.Observed])
 	if err := v.load(); err != nil {
+		return err
+	}
+	if err := v.readHold(ctx, heads[v.HoldRef()]); err != nil {
 		return err
 	}
 	return v.checkLost(ctx)

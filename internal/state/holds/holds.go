@@ -35,8 +35,10 @@ type Hold struct {
 	// At is when the rollback was made, By who or which run made it.
 	At time.Time
 	By string
-	// Revision is the commit of the branch that says so.
+	// Revision is the head of the hold branch.
 	Revision string
+	// shadowed is set if that head is the hold of a later rollback that is not merged yet.
+	shadowed bool
 }
 
 // Ref is the branch of the hold on a desired branch, both by their short names.
@@ -99,8 +101,7 @@ func Place(ctx context.Context, store *gitstate.Store, h *Hold) (*Hold, error) {
 			slices.Sort(next.Units)
 			next.Units = slices.Compact(next.Units)
 		}
-		return []gitstate.Change{{Message: "Hold " + h.Environment + ": " + h.Reason,
-			Edits: []gitstate.Edit{{Path: file, Content: next.encode()}}}}, nil
+		return next.commit(), nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("hold %s: %w", h.Environment, err)
@@ -121,26 +122,72 @@ func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
 	return err
 }
 
-// Began tells whether a hold is in force: from the start, or since the candidate that proposes the rollback was merged, which
-// shows by a commit of the desired branch with its tree.
-func (h *Hold) Began(ctx context.Context, store *gitstate.Store, desired string) (bool, error) {
-	if h.Tree == "" {
-		return true, nil
+// InForce returns the hold that applies at a desired commit, or nil. A proposed rollback takes effect when it is merged; until then
+// the hold before it applies.
+func InForce(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, desired string) (*Hold, error) {
+	for at := head; ; {
+		h, err := Read(at)
+		if h == nil || err != nil {
+			return nil, err
+		}
+		if began, err := h.began(ctx, store, desired); began || err != nil {
+			h.Revision, h.shadowed = head.Revision(), at != head
+			return h, err
+		}
+		if len(at.Parents()) == 0 {
+			return nil, nil
+		}
+		if at, err = store.SourceSnapshot(ctx, at.Parents()[0]); err != nil {
+			return nil, err
+		}
 	}
-	const most = 200 // commits since
-	merged, n := false, 0
-	if desired == "" {
-		return false, nil
+}
+
+// began reports whether the rollback was published directly, or its tree is in the history of a desired commit.
+func (h *Hold) began(ctx context.Context, store *gitstate.Store, desired string) (bool, error) {
+	if h.Tree == "" || desired == "" {
+		return h.Tree == "", nil
 	}
+	merged := false
 	err := store.History(ctx, desired, func(s *gitstate.Snapshot) (bool, error) {
-		n++
 		merged = s.TreeID() == h.Tree && s.Revision() != h.Target
-		return !merged && s.Revision() != h.From && n < most, nil
+		return !merged && s.Revision() != h.From, nil
 	})
 	if err != nil {
 		return false, fmt.Errorf("look for the merge of the rollback of %s: %w", h.Environment, err)
 	}
 	return merged, nil
+}
+
+// Replace exchanges a hold for another, or lifts it if next is nil. A hold that another run has placed since stays.
+func Replace(ctx context.Context, store *gitstate.Store, h, next *Hold) error {
+	if next == nil {
+		return Lift(ctx, store, h)
+	}
+	_, err := store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		if current.Revision() != h.Revision {
+			return nil, nil
+		}
+		return next.commit(), nil
+	})
+	return err
+}
+
+// Release removes Units from a hold, and lifts it with the last one.
+func Release(ctx context.Context, store *gitstate.Store, h *Hold, units []string) error {
+	if len(units) == 0 || h.shadowed {
+		return nil
+	}
+	next := *h
+	next.Units = slices.DeleteFunc(slices.Clone(h.Units), func(name string) bool { return slices.Contains(units, name) })
+	if len(next.Units) == 0 {
+		return Lift(ctx, store, h)
+	}
+	return Replace(ctx, store, h, &next)
+}
+
+func (h *Hold) commit() []gitstate.Change {
+	return []gitstate.Change{{Message: "Hold " + h.Environment + ": " + h.Reason, Edits: []gitstate.Edit{{Path: file, Content: h.encode()}}}}
 }
 
 // Keeps are the Units among those named that the hold keeps, sorted.

@@ -16,33 +16,39 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// What a Unit alone may manage, a Terraform state for example, is its claim. Two Units with one claim destroy each other's
-// resources: each takes what the other made for something that its own source does not have any more. So a claim is looked for
-// among the documents of a run, the desired Units of its environment and those of all other environments of the Project,
-// before anything is published or run, and again by the driver, which knows it for certain, before it does anything.
+// An ownershipCheck keeps two Units from managing the same thing, such as a Terraform state: each would destroy the other's
+// resources. It compares the documents with the Units of all environments before anything is published. The driver checks again.
+type ownershipCheck struct {
+	*Inputs
+	passed     map[string]bool // by desired revision
+	lastState  *observed.State
+	others     []*ownership.Claimant // of other environments
+	othersRead bool
+}
 
-// checkClaims refuses documents that claim what another Unit claims. It looks once for each desired head; the other environments
+// check refuses documents that claim what another Unit claims. It looks once for each desired head; the other environments
 // are asked only when a claim is new, so that a run without news asks nobody.
-func (a *Intake) checkClaims(ctx context.Context, p *environment.View, candidate *desired.Candidate) error {
-	if len(a.surveyed) == 0 || a.claimsChecked[p.Desired.Revision()] {
+func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Survey) error {
+	if len(analyses) == 0 || o.passed[view.Desired.Revision()] {
 		return nil
 	}
-	if a.noNewClaims(p) {
-		a.claimsState = p.State
+	if o.noNewClaims(view) {
+		o.lastState = view.State
 		return nil
 	}
-	byKey := make(map[string][]*ownership.Claimant, len(a.surveyed))
-	fresh := make(map[string]bool, len(a.surveyed)) // keys that no desired Unit of the same name has
-	mine := make([]*ownership.Claimant, 0, len(a.surveyed))
-	for i := range a.Documents.Declarations {
-		d := &a.Documents.Declarations[i]
-		c := a.surveyed[d.Name()].Claim
+	byKey := make(map[string][]*ownership.Claimant, len(analyses))
+	fresh := make(map[string]bool, len(analyses)) // keys that no desired Unit of the same name has
+	mine := make([]*ownership.Claimant, 0, len(analyses))
+	for i := range o.Documents.Declarations {
+		d := &o.Documents.Declarations[i]
+		c := analyses[d.Name()].Claim
 		if c == nil {
 			continue
 		}
-		m := &ownership.Claimant{Environment: a.Scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
+		m := &ownership.Claimant{Environment: o.Scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
 		mine = append(mine, m)
 		fresh[c.Key] = true
 	}
@@ -54,12 +60,12 @@ func (a *Intake) checkClaims(ctx context.Context, p *environment.View, candidate
 	for _, m := range mine {
 		given[m.Unit] = true
 		byKey[m.Claim.Key] = append(byKey[m.Claim.Key], m)
-		if u := p.State.Unit(m.Unit); u != nil && u.Metadata.Deletion == nil && candidate.Keeps(u) {
+		if u := view.State.Unit(m.Unit); u != nil && u.Metadata.Deletion == nil && candidate.Keeps(u) {
 			same[m.Unit] = true
 			delete(fresh, m.Claim.Key)
 		}
 	}
-	desiredHere, err := a.desiredClaimants(ctx, p, same)
+	desiredHere, err := o.desiredClaimants(ctx, view, same)
 	if err != nil {
 		return err
 	}
@@ -76,7 +82,7 @@ func (a *Intake) checkClaims(ctx context.Context, p *environment.View, candidate
 		byKey[c.Claim.Key] = append(byKey[c.Claim.Key], c)
 	}
 	if len(fresh) > 0 {
-		others, err := a.otherClaimants(ctx)
+		others, err := o.otherClaimants(ctx)
 		if err != nil {
 			return err
 		}
@@ -97,31 +103,31 @@ func (a *Intake) checkClaims(ctx context.Context, p *environment.View, candidate
 	if err := errors.Join(faults...); err != nil {
 		return err
 	}
-	if a.claimsChecked == nil {
-		a.claimsChecked = map[string]bool{}
+	if o.passed == nil {
+		o.passed = map[string]bool{}
 	}
-	a.claimsChecked[p.Desired.Revision()] = true
-	a.claimsState = p.State
+	o.passed[view.Desired.Revision()] = true
+	o.lastState = view.State
 	return nil
 }
 
 // noNewClaims tells whether the desired state differs from the one that was checked last only in Units of the documents, whose
 // claims are those that were checked, and in Units that are gone: as the run's own publications leave it.
-func (a *Intake) noNewClaims(p *environment.View) bool {
-	touched, known := p.State.Touched(a.claimsState)
+func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
+	touched, known := view.State.Touched(o.lastState)
 	return known && !slices.ContainsFunc(touched, func(name string) bool {
-		now, before := p.State.Unit(name), a.claimsState.Unit(name)
-		return !a.Documents.Given[name] && now != nil && (before == nil || before.Blob != now.Blob)
+		now, before := view.State.Unit(name), o.lastState.Unit(name)
+		return !o.Documents.Given[name] && now != nil && (before == nil || before.Blob != now.Blob)
 	})
 }
 
 // desiredClaimants are the desired Units of the run's own environment, but for known ones, that claim something. The source of the run tells for most
 // of them; where it shows a conflict, their own revision is looked at.
-func (a *Intake) desiredClaimants(ctx context.Context, p *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
-	from := ownership.Origin{Environment: a.Scope.Environment, Run: a.Scope.Environment, Ref: a.Scope.Refs.Desired,
-		Present: a.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
-	return a.Surveys.Desired(ctx, from, p.State.Desired.Tree, func(name string) *resource.Unit {
-		if u := p.State.Unit(name); u != nil {
+func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
+	from := ownership.Origin{Environment: o.Scope.Environment, Run: o.Scope.Environment, Ref: o.Scope.Refs.Desired,
+		Present: o.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
+	return o.Surveys.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
+		if u := view.State.Unit(name); u != nil {
 			return u.Unit
 		}
 		return nil
@@ -130,49 +136,49 @@ func (a *Intake) desiredClaimants(ctx context.Context, p *environment.View, know
 
 // otherClaimants are the Units of the Project's other environments, as the source of this run has them and as they are on their
 // desired refs.
-func (a *Intake) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
-	if !a.othersRead {
-		desiredThere, err := a.Surveys.Elsewhere(ctx, a.Scope, a.Scope.Environment, a.Documents.tree.FileSystem(), "")
+func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
+	if !o.othersRead {
+		desiredThere, err := o.Surveys.Elsewhere(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}
-		a.othersRead = true
+		o.othersRead = true
 		// The documents come first: they are what people can change.
-		a.others = append(a.authoredElsewhere(), desiredThere...)
+		o.others = append(o.authoredElsewhere(), desiredThere...)
 	}
-	return a.others, nil
+	return o.others, nil
 }
 
 // authoredElsewhere are the Units of the other environments' documents in the source of this run, as far as they can be read.
-func (a *Intake) authoredElsewhere() []*ownership.Claimant {
-	p := a.Scope.Project
-	tree := a.Documents.tree.FileSystem()
+func (o *ownershipCheck) authoredElsewhere() []*ownership.Claimant {
+	p := o.Scope.Project
+	tree := o.Documents.tree.FileSystem()
 	var out []*ownership.Claimant
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
-	files := a.Documents.Source
+	files := o.Documents.Source
 	names, err := environment.Names(files, p)
 	if err != nil {
 		return nil // told where its environments are applied
 	}
 	for _, name := range names {
-		if name == a.Scope.Environment {
+		if name == o.Scope.Environment {
 			continue
 		}
 		documents, _ := authored.Documents(files, authored.UnitsOf(p.EnvironmentsPath, name)) // faults are told where it is applied
 		for _, file := range documents {
 			group.Go(func() error {
 				data, err := files.ReadFile(file)
-				if err != nil || !a.Surveys.MayClaim(data) {
+				if err != nil || !o.Surveys.MayClaim(data) {
 					return nil //nolint:nilerr // told where its environment is applied
 				}
 				u, err := resource.DecodeAuthoredUnit(file, data)
 				if err != nil {
 					return nil //nolint:nilerr // as above
 				}
-				if c := a.Drivers.Survey(u.Kind,
-					driver.Subject{Environment: name, Run: a.Scope.Environment, Spec: u.Spec, Tree: tree}).Claim; c != nil {
+				if c := o.Drivers.Survey(u.Kind,
+					driver.Subject{Environment: name, Run: o.Scope.Environment, Spec: u.Spec, Tree: tree}).Claim; c != nil {
 					mu.Lock()
 					defer mu.Unlock()
 					out = append(out, &ownership.Claimant{Environment: name, Unit: u.Name, Kind: u.Kind, Where: file, Claim: *c, Authored: u})

@@ -1,0 +1,104 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// startAnalysis begins analyze, and returns what waits for its end and gives its error.
+func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
+	done := make(chan struct{})
+	var err error
+	go func() {
+		defer close(done)
+		err = b.analyze(ctx)
+	}()
+	return func() error {
+		<-done
+		return err
+	}
+}
+
+// analyze surveys the documents of this apply once. The error are the faults of all of them.
+func (b *Builder) analyze(ctx context.Context) error {
+	if b.cache.analyses != nil || b.Documents.Snapshot == nil {
+		return b.cache.analysisErr
+	}
+	b.cache.analyses = make(map[string]driver.Survey, len(b.Documents.Declarations))
+	// On all CPUs: there may be thousands. The faults come in the order of the documents.
+	surveys, faults := make([]*driver.Survey, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
+	trees := make([]*source.Index, len(b.Documents.Declarations))
+	for i := range b.Documents.Declarations {
+		d := &b.Documents.Declarations[i]
+		if d.Unit == nil || d.Unit.Source() == nil || d.Owner == nil && d.SourceRevision() != "" {
+			continue // the last are refused where documents are admitted
+		}
+		if err := b.Documents.openTree(); err != nil {
+			return err
+		}
+		var err error
+		if trees[i], err = b.sourceOf(ctx, d); err != nil {
+			return err
+		}
+	}
+	parallel.Each(len(trees), func(i int) {
+		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
+			survey := b.Drivers.Survey(d.Kind(), b.subject(d, tree))
+			surveys[i], faults[i] = &survey, ownership.FaultsAt(d.Unit, survey)
+		}
+	})
+	for i, survey := range surveys {
+		if survey != nil {
+			b.cache.analyses[b.Documents.Declarations[i].Name()] = *survey
+		}
+	}
+	b.cache.analysisErr = errors.Join(faults...)
+	return b.cache.analysisErr
+}
+
+// sourceOf is the tree that a declaration's files are in, documents included: at the revision that it names, or at that of the run.
+func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
+	if revision := d.SourceRevision(); revision != "" {
+		x, err := in.Surveys.Index(ctx, revision)
+		if err != nil {
+			return nil, fmt.Errorf("Unit %s: its source: %w", d.Name(), err)
+		}
+		return x, nil
+	}
+	err := in.Documents.openTree()
+	return in.Documents.tree, err
+}
+
+// renderer is the one of this apply.
+func (b *Builder) renderer() *runner.Renderer {
+	if b.cache.renderer == nil {
+		b.cache.renderer = b.Effects.NewRenderer(b.Scope.Environment, b.Request.Stranger, b.Surveys.Index)
+	}
+	return b.cache.renderer
+}
+
+// changedExternalInputs names the parts beside a document's source that differ between a revision and that of this run.
+func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declaration, revision string) ([]string, error) {
+	if err := in.Documents.openTree(); err != nil {
+		return nil, err
+	}
+	return in.Surveys.ChangedParts(ctx, in.externalInputs(d, in.Documents.tree), in.Documents.tree, revision)
+}
+
+// externalInputs are the parts of a tree outside of a document's source that its Unit depends on.
+func (in *Inputs) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
+	return append(in.Drivers.Beside(d.Kind(), in.subject(d, tree)), ownership.LinkTargets(tree, d.Unit.Source())...)
+}
+
+// subject is a document as drivers survey it.
+func (in *Inputs) subject(d *desired.Declaration, tree *source.Index) driver.Subject {
+	return driver.Subject{Environment: in.Scope.Environment, Run: in.Scope.Environment, Spec: d.Unit.Spec, Tree: tree.FileSystem()}
+}

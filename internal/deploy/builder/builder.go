@@ -1,0 +1,264 @@
+// Package builder reads the documents of one request and builds candidates from them: it acquires templates, expands Stacks and
+// analyzes sources. It publishes nothing and runs no driver.
+//
+// A run reads its Inputs once. A Builder then builds a candidate for each new view, with a cache that makes the cost proportional
+// to the change, and Guards decide whether it may be published.
+package builder
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Request says which documents to take in (chapter B), and what may be done for their sake.
+type Request struct {
+	environment.Target
+	// Files are paths of documents and directories, or "-" for standard input.
+	Files []string
+	// Authored adds the environment's own units and stacks directories to Files, and the StackTemplates of those Stacks.
+	Authored bool
+	// SourceRevision is a git revision to read everything from; "" reads the worktree.
+	SourceRevision string
+	// Partition is the partition that the documents are all of; "" is none.
+	Partition string
+	// AllowOlderSource applies a source revision that is older than what is applied.
+	AllowOlderSource bool
+	// AllowEmpty deletes all members of Partition when there are no documents.
+	AllowEmpty bool
+	// AllowUnpushed publishes what was made of a commit, or of documents, that the remote does not have.
+	AllowUnpushed bool
+	// ForcedBranch is the branch that a push set back to SourceRevision, "" for none: as long as it is there, that is
+	// applied although it is older.
+	ForcedBranch string
+	// LiftHold applies although a rollback holds what changes, and lifts that hold.
+	LiftHold bool
+	// GateCovers is what the merge of a proposal approves: "chain" is also what follows from the same documents as values become known,
+	// "step" or "" the proposal alone. Without a change gate it means nothing.
+	GateCovers string
+	// Dry resolves with fallbacks and publishes nothing.
+	Dry bool
+	// Stranger says why the documents are a stranger's, "" when they are not: then no other repository is asked for their sake.
+	Stranger string
+}
+
+// WholeEnvironment tells whether a request is about all documents of its environment.
+func (r Request) WholeEnvironment() bool {
+	return r.Authored && r.Partition == "" && len(r.Files) == 0
+}
+
+// A Reader is where documents are read, and with what.
+type Reader struct {
+	Store        *gitstate.Store
+	Environments *environment.Repository
+	Surveys      *ownership.Surveys
+	Drivers      driver.Registry
+	// Effects renders payloads.
+	Effects *runner.Executor
+	Masker  *driver.Masker
+	Emit    func(report.Event)
+	// Root is the worktree's directory, and Work the files in it; Directory is what relative paths start at.
+	Root, Directory string
+	Work            *authored.Tree
+	Stdin           io.Reader
+	// Worktree lists the worktree's non-ignored files.
+	Worktree func(context.Context) (source.Tree, error)
+	// Commit is the one that the workflow runs on, "" outside of one: the remote has it, or had it.
+	Commit string
+
+	// warned is the set of findings that were emitted.
+	warned sync.Map
+}
+
+func (r *Reader) promotions() promotion.Reader { return promotion.Reader{Store: r.Store, Emit: r.Emit} }
+
+// Promoting is the promotion that an Builder is made for.
+type Promoting struct {
+	// From is the state that fromPromotion reads.
+	From *desired.Promotion
+	// Document is what the Promotion document says.
+	Document *document.Node
+}
+
+// Inputs are the fixed part of all candidates of one request. They must not be changed after the first Build.
+type Inputs struct {
+	*Reader
+	Scope     *environment.Scope
+	Request   Request
+	Documents *Documents
+	// Promoting is nil except in a promotion.
+	Promoting *Promoting
+	// FinishesDeletions is set if the run carries deletions out. A document of a marked Unit then waits instead of failing.
+	FinishesDeletions bool
+	// Proposed are the StackTemplates of a candidate that is replayed, by name.
+	Proposed map[string]*observed.Root
+	// StacksOnly re-expands the Stacks on the desired branch instead of reading documents. stacksOf limits them to a partition.
+	StacksOnly bool
+	stacksOf   string
+	partial    bool // see Restrict
+}
+
+// Predictions stand in for Receipts in a plan.
+type Predictions struct {
+	// Planned returns a producer's planned outputs. Changed are the Units whose answer differs from the last Build.
+	Planned func(unit string) (expression.Evidence, bool)
+	Changed []string
+	// Assumed supplies the values that no plan knows.
+	Assumed desired.Assumed
+}
+
+// A Builder builds the candidates of one request.
+type Builder struct {
+	*Inputs
+	cache     cache
+	ownership ownershipCheck
+
+	reviewed        bool             // the documents passed review
+	templateNotices []report.Problem // nil until they are emitted
+}
+
+// A cache keeps the results that later builds can reuse.
+type cache struct {
+	last     *desired.Candidate
+	hasher   *source.Hasher
+	hashes   *desired.InputHashes
+	usable   map[string]bool // by source revision
+	renderer *runner.Renderer
+
+	analyses    map[string]driver.Survey // by Unit; nil until the documents are analyzed
+	analysisErr error
+
+	projection   *desired.Projection
+	projectedFor string // see projectionKey
+
+	recorded           promotion.Recorded
+	recordedPromotions map[string]*desired.Promotion // of Stack contexts, by digest
+}
+
+// New returns a Builder for documents. promoting is nil except in a promotion.
+func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
+	in := &Inputs{Reader: r, Scope: s, Request: request, Documents: documents, Promoting: promoting}
+	return &Builder{Inputs: in, ownership: ownershipCheck{Inputs: in}, cache: cache{
+		recorded: promotion.NewRecorded(documents.Declarations), hasher: &source.Hasher{}, hashes: &desired.InputHashes{}, usable: map[string]bool{},
+	}}
+}
+
+// Build makes the candidate for an environment as it is.
+func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+	candidate, err := b.buildCandidate(ctx, view, values)
+	if err := b.review(ctx, view, err); err != nil {
+		return nil, err
+	}
+	return candidate, nil
+}
+
+func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+	promoted, err := b.promoted(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	projection, err := b.project(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	if projection != nil {
+		b.reportTemplates(projection)
+	}
+	surveyed := b.startAnalysis(ctx) // beside the build, of which one CPU does the larger part
+	input := desired.Input{
+		Project:        b.Scope.Project.Project,
+		Environment:    b.Scope.Configuration,
+		Declarations:   b.Documents.Declarations,
+		Projection:     projection,
+		Source:         b.Documents.Index,
+		SourceRevision: b.Documents.Revision,
+		Sources:        b.Surveys.Index,
+		Materializer:   b.renderer(),
+		Hasher:         b.cache.hasher,
+		InputHashes:    b.cache.hashes,
+		State:          view.State,
+		Usable:         b.revisionUsable,
+		Beside:         b.changedExternalInputs,
+		Partition:      b.Request.Partition,
+
+		FinishesDeletions: b.FinishesDeletions,
+		Runnable: func(d *desired.Declaration, marked bool) error {
+			_ = surveyed() // its faults are told below
+			return b.runnable(d, marked)
+		},
+
+		Dry:       b.Request.Dry,
+		DryPlan:   b.Request.Dry,
+		Promotion: promoted,
+		Foretold:  values.Planned,
+		Assumed:   values.Assumed,
+		Previous:  b.cache.last,
+		Changed:   values.Changed,
+		Partial:   b.partial,
+	}
+	var candidate *desired.Candidate
+	if b.StacksOnly && view.Hold != nil {
+		candidate, err = b.buildFrozen(ctx, view, input)
+	} else {
+		candidate, err = desired.Build(ctx, input)
+		b.cache.last = candidate
+	}
+	if err = errors.Join(err, surveyed()); err != nil && projection != nil {
+		return nil, desired.Once(err)
+	}
+	if err == nil {
+		err = b.ownership.check(ctx, view, candidate, b.cache.analyses)
+	}
+	if err != nil {
+		return nil, err
+	}
+	view.Cache.Know(candidate)
+	return candidate, nil
+}
+
+// promoted is what fromPromotion reads: the promotion that is being made, else the one that the desired ref records.
+func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desired.Promotion, error) {
+	if b.Promoting != nil {
+		return b.Promoting.From, nil
+	}
+	return b.cache.recorded.Load(ctx, b.promotions(), view.Desired)
+}
+
+// revisionUsable tells whether a Unit may stay pinned to revision (chapter B, 3.4 step 6).
+func (b *Builder) revisionUsable(ctx context.Context, revision string) (bool, error) {
+	if revision == b.Documents.Revision {
+		return true, nil
+	}
+	if usable, known := b.cache.usable[revision]; known {
+		return usable, nil
+	}
+	var usable bool
+	var err error
+	if b.Scope.Project.SourceRevisionPolicy.UnavailableWhen == resource.Missing {
+		_, resolveErr := b.Store.SourceSnapshot(ctx, revision)
+		usable = resolveErr == nil
+	} else {
+		usable, err = b.Store.IsAncestor(ctx, revision, b.Documents.Revision)
+	}
+	if err != nil {
+		return false, err
+	}
+	b.cache.usable[revision] = usable
+	return usable, nil
+}

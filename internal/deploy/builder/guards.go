@@ -1,0 +1,31 @@
+package builder
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Guards decide whether the candidates of one request may be published. All take the same arguments; the candidate is nil if it
+// could not be built.
+type Guards struct {
+	*Inputs
+	// Older describes a deliberate return to an older commit.
+	Older Older
+
+	ancestors map[string]bool // caches inHistory
+	pushed    bool            // the remote is known to have the documents
+	seen      *observed.State // as this run last read or published it
+	firstHold *holds.Hold     // in force when the run started
+}
+
+// NewGuards returns the guards for the candidates of a builder.
+func NewGuards(b *Builder) *Guards { return &Guards{Inputs: b.Inputs, ancestors: map[string]bool{}} }
+
+// Observe records a view as known to this run. Later differences are the work of other runs.
+func (g *Guards) Observe(view *environment.View) {
+	if g.seen == nil {
+		g.firstHold = view.Hold
+	}
+	g.seen = view.State
+}

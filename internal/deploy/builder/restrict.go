@@ -1,0 +1,34 @@
+package builder
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Expand adds the Units of the Stacks to the documents, without building a candidate.
+func (b *Builder) Expand(ctx context.Context, view *environment.View) error {
+	_, err := b.project(ctx, view)
+	return err
+}
+
+// Restrict drops all documents but those of the named Units, their Stacks and the templates of those. Input hashes stay those of
+// the full set. Call it before the first Build.
+func (b *Builder) Restrict(units []string) {
+	names, stacks, templates := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, name := range units {
+		names[name], stacks[resource.StackOf(name)] = true, true
+	}
+	docs := b.Documents
+	docs.Units = slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return !names[d.Name()] })
+	docs.Stacks = slices.DeleteFunc(slices.Clone(docs.Stacks), func(s desired.StackInput) bool { return !stacks[s.Name] })
+	for _, s := range docs.Stacks {
+		templates[s.Spec.Get("template").Str()] = true
+	}
+	docs.Templates = slices.DeleteFunc(slices.Clone(docs.Templates), func(t desired.TemplateInput) bool { return !templates[t.Name] })
+	docs.Set(docs.Units)
+	b.partial, b.cache.projection = true, nil
+}

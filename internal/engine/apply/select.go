@@ -1,0 +1,55 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Select limits the documents to those of the selected Units, so that a hotfix releases nothing else. It applies behind a change
+// gate, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
+func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
+	if len(selection.Units) == 0 || !view.Gated() && !selection.WithoutDependencies {
+		return nil
+	}
+	if err := a.Expand(ctx, view); err != nil {
+		return err
+	}
+	set := workset.Set{Selection: selection, State: view.State, Documents: a.Documents}
+	if err := set.CheckUnits(view.Scope); err != nil {
+		return err
+	}
+	a.selected = set.Covered()
+	a.Restrict(a.selected)
+	return nil
+}
+
+// onlySelected refuses a proposal that edits unselected Units. That happens if they share a Stack or template with a selected one.
+func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *desired.Candidate) error {
+	if a.selected == nil || c == nil || !view.Gated() {
+		return nil
+	}
+	others := slices.DeleteFunc(c.ChangedUnits(), func(name string) bool {
+		_, selected := slices.BinarySearch(a.selected, name)
+		return selected || onlyReferencesChange(view, c, name)
+	})
+	if len(others) == 0 {
+		return nil
+	}
+	return fmt.Errorf("cannot propose %s alone: the change to the Stack or its template also changes %s; select those Units too",
+		wording.Some(a.selected, 5), wording.Some(others, 10))
+}
+
+// onlyReferencesChange reports whether a candidate changes nothing of a Unit but the values of its references.
+func onlyReferencesChange(view *environment.View, c *desired.Candidate, name string) bool {
+	current, next := view.State.Unit(name), c.Unit(name)
+	d, _ := c.Decision(name)
+	return current != nil && next != nil && d.Declaration != nil && current.Kind == next.Kind && current.Metadata.UID == next.Metadata.UID &&
+		d.Declaration.EqualExcept(current.Spec, next.Spec, func(*expression.Reference) bool { return true })
+}

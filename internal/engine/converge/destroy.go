@@ -1,0 +1,124 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never overlap in one
+// run: the old and the new Unit may manage the same resource under two names, and only the tool could tell.
+func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool, err error) {
+	if l.workers.pending > l.ledger.destroying {
+		return len(due) > 0, nil
+	}
+	for _, name := range due {
+		if l.workers.full() {
+			break
+		}
+		if l.ledger.tried(name) {
+			continue
+		}
+		if err := l.startDestroy(ctx, l.view.State.Unit(name)); err != nil {
+			return true, err
+		}
+	}
+	return l.ledger.destroying > 0, nil
+}
+
+func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
+	act := report.Act{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
+	if confirmed, err := l.confirm.try(ctx, act); !confirmed {
+		return err
+	}
+	t, err := l.newTask(ctx, u.Name, act.Reason)
+	if err != nil {
+		return err
+	}
+	if t.Evidence, err = deletion.Evidence(l.view.Observed, u); err != nil {
+		return fmt.Errorf("read %s: %w", l.view.Refs.Observed, err)
+	}
+	t.Mended = l.source.fallback(u)
+	l.ledger.begin(u)
+	l.workers.start(ctx, t, l.session.Destroy)
+	return nil
+}
+
+// destroyBlocking finishes the blocking deletions, so that the first publication recreates those Units. If one fails, only that
+// Unit waits.
+func (l *loop) destroyBlocking(ctx context.Context) error {
+	for {
+		started, err := l.startDeletions(ctx, dueDeletions(blockingDeletions(l.source.units(l.view.State)), l.ledger))
+		l.drain()
+		if err = errors.Join(err, ctx.Err()); err != nil || !started {
+			return err
+		}
+		if err := l.view.MoveOn(ctx, nil); err != nil {
+			return err
+		}
+	}
+}
+
+// finalizeRoots replaces marked roots without Units by tombstones. Other roots are finalized with their last Unit.
+func (l *loop) finalizeRoots(ctx context.Context) error {
+	roots, err := finalizableRoots(l.source.units(l.view.State))
+	if err != nil || len(roots) == 0 {
+		return err
+	}
+	if err := l.view.RequireLiveDesired(); err != nil {
+		return err
+	}
+	for _, root := range roots {
+		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
+		result, err := l.svc.Environments.Store.Update(ctx, l.view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+			if current.BlobID(root.Path) != root.Blob {
+				return nil, nil
+			}
+			edits, err := deletion.Bury(current, root, "")
+			return []gitstate.Change{{Message: message, Edits: edits}}, err
+		})
+		if err != nil {
+			return fmt.Errorf("finalize the deletion of %s %s: %w", root.Kind, root.Name, err)
+		}
+		if len(result.Commits) > 0 {
+			l.ledger.progressed = true
+			l.svc.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view.Refs.Desired, Old: result.Before.Revision(),
+				New: result.After.Revision(), Message: message})
+		}
+		if err := l.view.MoveOn(ctx, result.After); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fallback returns a marked Unit with the source of this run, for a teardown whose pinned source is broken. It is nil if there is
+// no other source that may be used without review.
+func (s *source) fallback(u *observed.Unit) *observed.Unit {
+	pinned, revision := u.Source(), s.units(s.view.State).Documents.Revision
+	if s.proposes() || pinned == nil || revision == "" || revision == pinned.Revision || s.view.State.SourceRepository(u) != "." {
+		return nil
+	}
+	current, spec := *pinned, u.Spec
+	current.Revision = revision
+	for _, candidate := range []*desired.Candidate{s.candidate, s.initial} {
+		d, _ := candidate.Decision(u.Name)
+		if next := d.Declaration; next != nil && next.Unit != nil && next.Kind() == u.Kind && next.Unit.Source() != nil {
+			current.Path = next.Unit.Source().Path
+			if d.Next != nil {
+				spec = resource.TeardownSpec(u.Unit, d.Next)
+			}
+			break
+		}
+	}
+	copied, unit := *u, *u.Unit
+	unit.Spec, copied.Unit = spec.With("source", current.Node()), &unit
+	return &copied
+}

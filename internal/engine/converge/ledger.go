@@ -1,0 +1,154 @@
+package converge
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A ledger records what this run did with each Unit, and derives from that which Units may start.
+type ledger struct {
+	view    *environment.View
+	tracker workset.Tracker
+
+	records    map[string]*record
+	destroyed  map[string]report.UnitResult
+	driversRan []string
+	restamped  []string // Units whose last result was recorded for a new document
+	steps      int
+	destroying int    // running deletions
+	observed   string // the commit of the last Receipt
+
+	progressed    bool
+	contended     bool // another run works on the same Units
+	foreignLeases bool // other runs held leases at the start
+}
+
+// A record describes the last task of a Unit.
+type record struct {
+	blob              string // of the desired document
+	times             int
+	running, destroys bool
+	result            report.UnitResult
+}
+
+func newLedger(view *environment.View) *ledger {
+	return &ledger{view: view, records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
+}
+
+// begin records the start of a task.
+func (l *ledger) begin(u *observed.Unit) {
+	r := &record{blob: u.Blob, times: 1, running: true, destroys: u.Metadata.Deletion != nil}
+	if r.destroys {
+		l.destroying++
+	} else if last := l.records[u.Name]; last != nil {
+		r.times += last.times
+	}
+	l.records[u.Name] = r
+	l.steps++
+	l.driversRan = append(l.driversRan, u.Name)
+	l.tracker.Touch(u.Name)
+}
+
+// settle records the results of tasks.
+func (l *ledger) settle(finished []completion) {
+	for _, c := range finished {
+		name, result, r := c.unit, c.result, l.records[c.unit]
+		l.tracker.Touch(name)
+		r.running, r.result = false, result
+		if r.destroys {
+			l.destroying--
+		}
+		switch {
+		case result.Restamped:
+			l.restamped = append(l.restamped, name)
+			l.noDriverRan(name)
+		case result.Action == "": // another run has locked or finished the Unit
+			r.times--
+			l.steps--
+			l.contended = l.contended || result.Outcome == report.Waiting || result.Outcome == report.Unchanged
+			l.noDriverRan(name)
+		}
+		switch {
+		case result.Outcome == report.Destroyed:
+			l.progressed, l.destroyed[name] = true, result
+			delete(l.records, name) // a later Unit of this name is a different one
+		case result.Outcome == report.Applied || result.Restamped:
+			l.progressed, l.observed = true, cmp.Or(result.ReceiptRevision, l.observed)
+		}
+	}
+}
+
+func (l *ledger) noDriverRan(name string) {
+	if i := slices.Index(l.driversRan, name); i >= 0 {
+		l.driversRan = slices.Delete(l.driversRan, i, i+1)
+	}
+}
+
+// schedule returns the up-to-date schedule of a set.
+func (l *ledger) schedule(set workset.Set) (*schedule.Schedule, error) {
+	err := l.tracker.Update(set, l.stateOf)
+	return l.tracker.Schedule, err
+}
+
+// stateOf classifies one Unit. Ready and busy Units block their consumers.
+func (l *ledger) stateOf(name string) (schedule.State, error) {
+	status, err := l.view.State.Status(name)
+	switch r := l.records[name]; {
+	case err != nil:
+	case r != nil && r.running, l.failed(name, status), l.locked(name, status):
+		return schedule.Busy, nil
+	case status.Condition == observed.Ready:
+		return schedule.Ready, nil
+	}
+	return schedule.Settled, err
+}
+
+// failed reports whether a Unit failed in this run or has an invalid Receipt.
+func (l *ledger) failed(name string, status observed.Status) bool {
+	r := l.records[name]
+	return status.Condition == observed.Invalid ||
+		r != nil && r.result.Outcome == report.Failed && (status.Condition != observed.Ready || r.blob == l.blob(name))
+}
+
+// locked reports whether another run works on a ready Unit: it holds the lease, or started an attempt after this run's success.
+func (l *ledger) locked(name string, status observed.Status) bool {
+	r := l.records[name]
+	if r == nil || r.result.Outcome == report.Failed || status.Condition != observed.Ready || r.blob != l.blob(name) {
+		return false
+	}
+	attempt, err := l.view.State.Attempt(name)
+	return r.result.Outcome == report.Waiting || err == nil && attempt.Invalidates()
+}
+
+// tried reports whether a Unit is running or has already run with its current document.
+func (l *ledger) tried(name string) bool {
+	r := l.records[name]
+	return r != nil && (r.running || r.blob == l.blob(name))
+}
+
+// blockedBy maps each ready Unit to a transitive producer for which blocks is true.
+func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string]string {
+	producers := l.tracker.Schedule.Behind(func(name string) bool {
+		status, err := l.view.State.Status(name)
+		return err == nil && blocks(name, status)
+	})
+	maps.DeleteFunc(producers, func(name, _ string) bool {
+		state, err := l.stateOf(name)
+		return err != nil || state != schedule.Ready
+	})
+	return producers
+}
+
+func (l *ledger) blob(name string) string {
+	if u := l.view.State.Unit(name); u != nil {
+		return u.Blob
+	}
+	return ""
+}

@@ -1,0 +1,131 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A loop is one converge in progress.
+type loop struct {
+	svc     *Service
+	request Request
+	view    *environment.View
+	source  *source
+	workers *pool
+	confirm *confirmation
+	ledger  *ledger
+
+	session   *runner.Session
+	deletions deletionQueue
+	throttle  workset.Throttle
+}
+
+// run starts drivers and takes in their results until nothing is ready.
+func (l *loop) run(ctx context.Context) error {
+	defer l.drain()
+	for {
+		if err := errors.Join(l.startReady(ctx), ctx.Err()); err != nil {
+			return err
+		}
+		switch {
+		case l.workers.idle() && !l.confirm.postponed:
+			return l.source.propose(ctx)
+		case l.workers.idle() || l.refreshDue():
+			if err := l.refresh(ctx); err != nil {
+				return err
+			}
+		default:
+			// While all workers are busy nothing waits for Receipts, so they may be batched.
+			l.batchReceipts(l.workers.saturated() && !l.lockstep())
+			l.workers.wait()
+		}
+	}
+}
+
+// converge previews the run, publishes the documents, cleans up after earlier runs and enters the loop.
+func (l *loop) converge(ctx context.Context) (err error) {
+	if l.session, err = l.svc.Drivers.OpenSession(l.view.Scope); err != nil {
+		return err
+	}
+	if err := l.source.chooseMode(ctx); err != nil {
+		return err
+	}
+	abandoned, err := l.confirmRun(ctx)
+	if err != nil {
+		return err
+	}
+	if err := l.destroyBlocking(ctx); err != nil {
+		return err
+	}
+	if err := l.source.advance(ctx); err != nil {
+		return err
+	}
+	if l.view.Desired.Revision() == "" {
+		return l.source.checkNothingDesired()
+	}
+	released, err := l.svc.Drivers.Runner.ReleaseAll(ctx, l.view.Scope, abandoned)
+	l.ledger.progressed = l.ledger.progressed || released
+	if err != nil {
+		return err
+	}
+	if err := l.source.checkSelection(l.view.State); err != nil {
+		return err
+	}
+	if err := l.finalizeRoots(ctx); err != nil {
+		return err
+	}
+	return l.run(ctx)
+}
+
+// confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that finished runs left.
+func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
+	p, err := l.source.preview(ctx)
+	if err != nil || p.candidate == nil && l.view.Desired.Revision() == "" {
+		return nil, err
+	}
+	if err := l.source.checkSelection(p.next.State); err != nil {
+		return nil, err
+	}
+	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.EndedLeases(ctx, l.view); err != nil {
+		return nil, err
+	}
+	acts, err := p.actions(abandoned, l.svc.Inspect.TearsDown)
+	if err != nil {
+		return nil, err
+	}
+	return abandoned, l.confirm.Ask(ctx, acts...)
+}
+
+// lockstep reports whether each result has to be taken in at once.
+func (l *loop) lockstep() bool { return l.request.MaxSteps > 0 || l.ledger.contended }
+
+// refreshDue reports whether to take in finished tasks now. A refresh costs a publication, so it is throttled while there is
+// other work.
+func (l *loop) refreshDue() bool {
+	return l.workers.hasResults() && (!l.workers.saturated() || l.lockstep() || l.throttle.Due())
+}
+
+// refresh takes in finished tasks, reads the branches again and publishes the documents that no longer wait.
+func (l *loop) refresh(ctx context.Context) error {
+	defer l.throttle.Done(time.Now())
+	l.ledger.settle(l.workers.collect())
+	l.confirm.postponed = false
+	if err := l.view.MoveOn(ctx, nil); err != nil {
+		return err
+	}
+	return l.source.advance(ctx)
+}
+
+// drain waits for all tasks and takes in their results.
+func (l *loop) drain() {
+	l.batchReceipts(false)
+	l.ledger.settle(l.workers.drain())
+}
+
+func (l *loop) batchReceipts(on bool) { l.svc.Environments.Store.Gather(l.view.Refs.Observed, on) }

@@ -1,0 +1,118 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// startReady starts due deletions or else ready Units, in dependency order, while the pool has room.
+func (l *loop) startReady(ctx context.Context) error {
+	if ctx.Err() != nil || l.workers.full() {
+		return nil
+	}
+	set := l.source.units(l.view.State)
+	if deleting, err := l.startDeletions(ctx, l.deletions.due(set, l.ledger)); deleting || err != nil {
+		return err
+	}
+	order, err := l.ledger.schedule(set)
+	if err != nil {
+		return err
+	}
+	l.workers.scale(len(order.Order()))
+	acts, err := l.confirmStarts(ctx, order)
+	if err != nil {
+		return err
+	}
+	if l.ledger.contended {
+		// Competing runs each take their own order, or they would all race for the same lease.
+		rank := func(a report.Act) string {
+			return document.SHA256Hex([]byte(l.svc.Environments.LeaseOwner + "\x00" + a.On))
+		}
+		slices.SortFunc(acts, func(a, b report.Act) int { return cmp.Compare(rank(a), rank(b)) })
+	}
+	for _, act := range acts {
+		if l.workers.full() {
+			break
+		}
+		if err := l.checkRepeat(set, act.On, len(order.Order())); err != nil {
+			return err
+		}
+		if err := l.startApply(ctx, act.On, act.Reason); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// confirmStarts returns the confirmed applies that can start. Those that the preview did not cover are confirmed together.
+func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.Act, error) {
+	var acts []report.Act
+	room := l.workers.room()
+	for name := range order.Startable() {
+		status, err := l.view.State.Status(name)
+		if err != nil {
+			return nil, err
+		}
+		acts = append(acts, report.Act{Verb: report.WillApply, On: name, Kind: l.view.State.Unit(name).Kind,
+			Reason: workset.Reason(l.source.candidate, name, status)})
+		if len(acts) == room && !l.ledger.contended && l.confirm.covers(acts...) {
+			return acts, nil
+		}
+	}
+	_, err := l.confirm.try(ctx, acts...)
+	return slices.DeleteFunc(acts, func(a report.Act) bool { return !l.confirm.covers(a) }), err
+}
+
+// checkRepeat stops a run that would apply a Unit over and over.
+func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
+	switch record := l.ledger.records[name]; {
+	case record == nil:
+	case record.blob == l.ledger.blob(name):
+		return fmt.Errorf("Unit %s is to run again for the document that was just applied: its Receipt did not stay on %s; look for another writer of that branch", name, l.view.Refs.Observed)
+	case l.request.FailOnRepeat && record.times > 0:
+		return fmt.Errorf("Unit %s is to run a second time in this run, and --fail-on-repeat is set", name)
+	case record.times > limit:
+		return fmt.Errorf("Unit %s ran %d times without settling: what it reads changes with each run; look for a cycle through %s", name, record.times, wording.OrNone(set.Producers(name)))
+	}
+	return nil
+}
+
+// newTask returns the part of a task that applies and deletions share. It fails at the limit of driver runs.
+func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, error) {
+	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit {
+		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
+	}
+	l.svc.Drivers.Runner.HideRecorded(ctx, l.view.State, name)
+	receipt, err := l.view.State.Receipt(name)
+	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Receipt: receipt, Reason: reason}, err
+}
+
+func (l *loop) startApply(ctx context.Context, name, reason string) error {
+	t, err := l.newTask(ctx, name, reason)
+	if err != nil {
+		return err
+	}
+	if t.Payload, err = l.view.State.Payload(name); err != nil {
+		return err
+	}
+	if t.Earlier, err = l.view.State.LastRecorded(name); err != nil {
+		return err
+	}
+	t.Contended, t.Images = l.ledger.contended, l.view.State.ImagePins(name)
+	t.Equal = equalInputs(ctx, l.svc.Environments.Store, l.request.EqualInputs, t.Unit, t.Receipt)
+	if attempt, err := l.view.State.Attempt(name); err != nil || attempt != nil {
+		t.Equal = runner.RunEqual // the Receipt no longer describes the live infrastructure
+	}
+	l.ledger.begin(t.Unit)
+	l.workers.start(ctx, t, l.session.Apply)
+	return nil
+}

@@ -1,0 +1,65 @@
+package report
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// ApprovalNeeded reports that an approved chain cannot continue without another review.
+type ApprovalNeeded struct {
+	Ref   string
+	Cause error
+}
+
+func (ApprovalNeeded) event() {}
+func (e ApprovalNeeded) note() Note {
+	return notef("CHAIN", "what follows from the change on %s needs an approval of its own: %s", e.Ref, e.Cause)
+}
+
+// ChainProgress reports how many levels of an approved chain are published.
+type ChainProgress struct {
+	Merge        string
+	Done, Levels int
+	Waiting      []string
+	Protected    bool // the desired branch refuses direct pushes
+}
+
+func (ChainProgress) event() {}
+func (e ChainProgress) note() Note {
+	follow := "without another review"
+	if e.Protected {
+		follow = "as pull requests with the proof of their approval"
+	}
+	return notef("CHAIN", "%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
+		e.Done, e.Levels, Abbreviate(e.Merge), wording.List(e.Waiting), follow)
+}
+
+// BranchProtected reports that a level of an approved chain has to be proposed instead of pushed.
+type BranchProtected struct {
+	Ref, Level string
+	Cause      error
+}
+
+func (BranchProtected) event() {}
+func (e BranchProtected) note() Note {
+	return notef("PROTECTED", "%s takes no direct push (%s), so %s of the approved change will be proposed with the proof of its approval",
+		e.Ref, e.Cause, e.Level)
+}
+
+// LevelPublished reports a level of an approved chain that was published without another review.
+type LevelPublished struct {
+	Level, Merge string
+	Units        []string
+}
+
+func (LevelPublished) event() {}
+func (e LevelPublished) note() Note {
+	return notef("APPROVED", "%s, by the merge of %s: %s", e.Level, Abbreviate(e.Merge), wording.List(e.Units))
+}
+
+// ProposalDeferred reports that there is nothing to review while Units wait.
+type ProposalDeferred struct{ Ref string }
+
+func (ProposalDeferred) event() {}
+func (e ProposalDeferred) note() Note {
+	return notef("KEEP", "nothing is proposed for %s until what its Units wait for is there", e.Ref)
+}

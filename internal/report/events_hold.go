@@ -1,0 +1,46 @@
+package report
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// HoldPlaced reports that a rollback froze Units.
+type HoldPlaced struct {
+	Environment string
+	Units       []string
+	AfterMerge  bool
+}
+
+func (HoldPlaced) event() {}
+func (e HoldPlaced) note() Note {
+	when := ""
+	if e.AfterMerge {
+		when = "when the rollback is merged, "
+	}
+	return notef("HOLD", "%sno run applies documents that change %s until it is lifted (gitopsctr lift-hold --environment %s)",
+		when, wording.Some(e.Units, 5), e.Environment)
+}
+
+// HoldLifted reports that the hold of a rollback was removed.
+type HoldLifted struct{ Environment, Reason string }
+
+func (HoldLifted) event() {}
+func (e HoldLifted) note() Note {
+	return notef("LIFTED", "the hold on %s (%s)", e.Environment, e.Reason)
+}
+
+// DocumentsHeld reports documents that were not applied because they would undo a rollback.
+type DocumentsHeld struct{ Cause error }
+
+func (DocumentsHeld) event() {}
+func (e DocumentsHeld) note() Note {
+	return notef("HELD", "%s", e.Cause)
+}
+
+// ChangeLocked reports a Unit that was left out of a publication because of its lease.
+type ChangeLocked struct{ Unit, Holder string }
+
+func (ChangeLocked) event() {}
+func (e ChangeLocked) note() Note {
+	return notef("HELD", "%s: its change is held back, and the next run publishes it: %s", e.Unit, e.Holder)
+}
