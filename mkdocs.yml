@@ -64,6 +64,7 @@ nav:
       - how-it-works.md
       - glossary.md
       - documents.md
+      - unit-settings.md
       - references.md
       - stacks.md
       - source-revisions.md
