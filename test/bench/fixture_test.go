@@ -148,6 +148,10 @@ type cost struct {
 	peak      int64 // KiB, of the process itself
 }
 
+func (c cost) String() string {
+	return fmt.Sprintf("%.2f s (%.2f s CPU, %d MiB)", c.wall.Seconds(), c.cpu.Seconds(), c.peak>>10)
+}
+
 // measure runs a command to its end.
 func measure(tb testing.TB, c *exec.Cmd) cost {
 	tb.Helper()

@@ -26,17 +26,19 @@ func sizes() []int {
 //
 //	go test -run - -bench Engine -benchtime 1x -timeout 60m ./test/bench
 func BenchmarkEngine(b *testing.B) {
+	benchmark(b, func(e environment, command string) *exec.Cmd { return engineCommand(b, e, command) }, nil)
+}
+
+// engineCommand runs one operation in a copy of this process; see TestMain.
+func engineCommand(b *testing.B, e environment, command string) *exec.Cmd {
+	b.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		b.Fatal(err)
 	}
-	run := func(e environment, command string) *exec.Cmd {
-		c := exec.Command(self)
-		c.Dir = e.clone
-		c.Env = append(os.Environ(), childCommand+"="+command)
-		return c
-	}
-	benchmark(b, run, nil)
+	c := exec.Command(self)
+	c.Dir, c.Env = e.clone, append(os.Environ(), childCommand+"="+command)
+	return c
 }
 
 // BenchmarkTool measures the built program with a stub in the place of terraform: five processes a Unit that do nothing.
@@ -112,7 +114,7 @@ func benchmark(b *testing.B, run func(environment, string) *exec.Cmd, stub func(
 func commands(b *testing.B, e environment, n int, run func(environment, string) *exec.Cmd, stub func(*testing.B) time.Duration) {
 	measured := func(name, command string, first bool) {
 		b.Run(name, func(b *testing.B) {
-			var walls, cpus, floors, stubs []time.Duration // of which the median counts: the machine has bad moments
+			var walls, cpus, stubs []time.Duration // of which the median counts: the machine has bad moments
 			var peak int64
 			for b.Loop() {
 				var own time.Duration
@@ -121,8 +123,6 @@ func commands(b *testing.B, e environment, n int, run func(environment, string) 
 				}
 				if first {
 					e.reset(b)
-				} else {
-					floors = append(floors, gitFloor(b, e))
 				}
 				c := measure(b, run(e, command))
 				walls, cpus, peak = append(walls, c.wall), append(cpus, c.cpu), max(peak, c.peak)
@@ -135,9 +135,6 @@ func commands(b *testing.B, e environment, n int, run func(environment, string) 
 			b.ReportMetric(float64(median(cpus).Milliseconds()), "cpu-ms")
 			b.ReportMetric(float64(wall.Microseconds())/float64(n), "µs/Unit")
 			b.ReportMetric(float64(peak)/1024, "MiB-peak")
-			if len(floors) > 0 {
-				b.ReportMetric(float64(wall)/float64(median(floors)), "x/git")
-			}
 			if len(stubs) > 0 {
 				b.ReportMetric(float64(median(stubs).Milliseconds()), "stub-ms")
 				b.ReportMetric(float64(wall)/float64(median(stubs)), "x/stub")
@@ -167,18 +164,4 @@ func commands(b *testing.B, e environment, n int, run func(environment, string) 
 func median(all []time.Duration) time.Duration {
 	slices.Sort(all)
 	return all[len(all)/2]
-}
-
-// gitFloor lists and prints both trees as git does it: ls-tree -r, then one cat-file --batch over all blobs.
-func gitFloor(b *testing.B, e environment) time.Duration {
-	b.Helper()
-	start := time.Now()
-	for _, ref := range []string{"gitopsctr/desired/dev", "gitopsctr/observed/dev"} {
-		out, err := exec.Command("sh", "-c", "git --git-dir '"+e.remote+"' ls-tree -r --format='%(objectname)' "+ref+
-			" | git --git-dir '"+e.remote+"' cat-file --batch >/dev/null").CombinedOutput()
-		if err != nil {
-			b.Fatalf("git: %v\n%s", err, out)
-		}
-	}
-	return time.Since(start)
 }
