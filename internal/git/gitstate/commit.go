@@ -52,3 +52,8 @@ func identityText(text string) string {
 		return r
 	}, text))
 }
+
+// EmptyCommit creates a commit without files.
+func (s *Store) EmptyCommit(ctx context.Context, message string, parents ...string) (*Snapshot, error) {
+	return s.Commit(ctx, Tree{s.objects.withChunks(nil)}, parents, message)
+}

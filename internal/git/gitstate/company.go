@@ -11,37 +11,6 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 )
 
-// A Company says which other branches a publication of a branch moves in the same atomic push: all move, or none does. It is
-// given the commit that is about to be published, and may look at [Store.Branches] for where the others are.
-type Company func(ctx context.Context, head *Snapshot) ([]RefUpdate, error)
-
-// Accompany makes every publication of a branch, by whatever method, move the branches that company tells of too. Others may
-// have moved one of those meanwhile: that is a lost race like one for the branch itself.
-func (s *Store) Accompany(ref string, company Company) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.companies[ref] = company
-}
-
-// company are the updates that go with the publication of a commit.
-func (s *Store) company(ctx context.Context, ref, head string) ([]RefUpdate, error) {
-	s.mu.Lock()
-	company := s.companies[ref]
-	s.mu.Unlock()
-	if company == nil {
-		return nil, nil
-	}
-	snapshot, err := s.objects.snapshot(plumbing.NewHash(head))
-	if err != nil {
-		return nil, err
-	}
-	updates, err := company(ctx, snapshot)
-	if err != nil {
-		return nil, fmt.Errorf("publish %s: %w", ref, err)
-	}
-	return updates, nil
-}
-
 // Branches are the branches whose short names begin with a prefix, with their heads, as the last session told of them and as
 // this store has left them since. The remote is asked only when there was no session yet.
 func (s *Store) Branches(ctx context.Context, prefix string) (map[string]string, error) {
@@ -57,11 +26,6 @@ func (s *Store) Branches(ctx context.Context, prefix string) (map[string]string,
 		}
 	}
 	return out, nil
-}
-
-// EmptyCommit makes a commit without files and without parents, which stands for nothing but itself.
-func (s *Store) EmptyCommit(ctx context.Context, message string) (*Snapshot, error) {
-	return s.Commit(ctx, Tree{s.objects.withChunks(nil)}, nil, message)
 }
 
 // Secure makes sure that a publication can put a branch on a commit: either the remote has it, or the store has it with its

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -80,10 +81,11 @@ type Store struct {
 	mu     sync.Mutex
 	queues map[string]*queue // by branch name
 	// heads are the branches as they were seen or left last: the zero hash is one that does not exist.
-	heads  map[string]plumbing.Hash
-	shared map[string]bool // branches that others publish too
-	// companies are what moves with the publications of a branch.
-	companies map[string]Company
+	heads      map[string]plumbing.Hash
+	shared     map[string]bool               // branches that others publish too
+	additional map[string]AdditionalRefsFunc // by branch name
+	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
+	restricted atomic.Bool
 
 	credentials, elsewhereCredentials Credentials
 	elsewheres                        map[string]*Elsewhere // by address
@@ -96,7 +98,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	s := &Store{
 		identity: o.Identity, now: o.Now, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
 		heads: map[string]plumbing.Hash{}, shared: map[string]bool{},
-		companies: map[string]Company{}, credentials: o.Credentials, elsewhereCredentials: o.ElsewhereCredentials,
+		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, elsewhereCredentials: o.ElsewhereCredentials,
 		elsewheres: map[string]*Elsewhere{},
 	}
 	if s.now == nil {

@@ -8,7 +8,8 @@ var phrases = [...]struct {
 }{
 	{Protected, []string{
 		"gh006", "gh013", "protected branch", "protected ref", "rule violations", "push rule", "branch is protected",
-		"not allowed to push code to protected", "cannot force-push to this",
+		"not allowed to push code to protected", "cannot force-push to this", "not update more than",
+		"create or update workflow", "if workflow can be created or updated",
 	}},
 	{Quota, []string{
 		"gh001", "file size limit", "large files detected", "disk quota", "no space left", "size limit", "exceeded your quota",

@@ -32,11 +32,7 @@ func (s *Store) publishExpecting(ctx context.Context, ref, head, expected string
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
 		}
 	}
-	company, err := s.company(ctx, ref, head)
-	if err != nil {
-		return "", err
-	}
-	return s.publish(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), company, others...)
+	return s.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), others)
 }
 
 // Push moves several branches atomically: all, or none. It succeeds too when afterwards all are where they should be.

@@ -13,22 +13,22 @@ import (
 // KeepPins makes every publication of a branch with desired state of the environment, the desired one or a candidate of it, pin the
 // source commits that its Stacks name (chapter E 9).
 func (r *Repository) KeepPins(s *Scope, branch string) {
-	r.Store.Accompany(branch, func(ctx context.Context, head *gitstate.Snapshot) ([]gitstate.RefUpdate, error) {
-		updates, err := r.pinsOf(ctx, s, branch, head)
-		if len(updates) > 0 && branch == s.Refs.Desired {
+	r.Store.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
+		refs, err := r.pinsOf(ctx, s, branch, head)
+		if len(refs.Updates) > 0 && branch == s.Refs.Desired {
 			r.pinned.Store(branch, true)
 		}
-		return updates, err
+		return refs, err
 	})
 }
 
 // pinsOf are the updates that go with a commit on a branch of the environment.
-func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) ([]gitstate.RefUpdate, error) {
+func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 	required, err := r.requiredPins(s, head)
 	if err != nil {
-		return nil, err
+		return gitstate.AdditionalRefs{}, err
 	}
-	return r.keeper(s).With(ctx, branch, head.Revision(), required)
+	return r.keeper(s).ForPublication(ctx, branch, head.Revision(), required)
 }
 
 func (r *Repository) requiredPins(s *Scope, head *gitstate.Snapshot) ([]pins.Pin, error) {

@@ -2,8 +2,6 @@ package pins
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,42 +29,26 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("the branch %s is at %s, not at %s as its name says: somebody moved it; put it back, or delete it", e.Ref, e.Revision, e.Want)
 }
 
-// With are the updates that go with the publication of a commit on a branch, desired or candidate, whose tree needs these pins:
-// the pins that are missing, the owner refs of this publication in place of those of the commit that it replaces, and a new lock
-// (chapter E 9). None are needed where there are no pins and never were.
-//
-// The server reads all branches for every push, of a Receipt too. A run that publishes its desired branch ten times must not leave
-// ten times as many for it.
-func (k *Keeper) With(ctx context.Context, branch, revision string, required []Pin) ([]gitstate.RefUpdate, error) {
+// ForPublication returns the refs to push atomically with a commit of a desired or candidate branch: missing pins, the
+// commit's owner refs and a new lock. The owner refs of the previous commit are deleted, because every ref slows down every
+// later push. The fallback is a single retaining lock.
+func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, required []Pin) (gitstate.AdditionalRefs, error) {
+	var none gitstate.AdditionalRefs
 	refs, err := k.Store.Branches(ctx, "")
-	if err != nil {
-		return nil, err
+	if err != nil || len(required) == 0 && refs[lockRef(branch)] == "" {
+		return none, err
 	}
-	lock := Locks + escape(branch)
-	if len(required) == 0 && refs[lock] == "" {
-		return nil, nil
+	if required, err = k.secured(ctx, refs, required); err != nil {
+		return none, err
 	}
 	var updates []gitstate.RefUpdate
-	add := func(ref, at string) error {
-		switch refs[ref] {
-		case at:
-			return nil
-		case "":
-			updates = append(updates, gitstate.RefUpdate{Ref: ref, New: at})
-			return nil
-		}
-		return &ConflictError{Ref: ref, Revision: refs[ref], Want: at}
-	}
-	required, err = k.secured(ctx, refs, required)
-	if err != nil {
-		return nil, err
-	}
 	for _, pin := range required {
-		if err := add(Pins+pin.Name, pin.Revision); err != nil {
-			return nil, err
-		}
-		if err := add(ownerRef(branch, revision, pin.Name), pin.Revision); err != nil {
-			return nil, err
+		for _, ref := range []string{Pins + pin.Name, ownerRef(branch, revision, pin.Name)} {
+			if refs[ref] == "" {
+				updates = append(updates, gitstate.RefUpdate{Ref: ref, New: pin.Revision})
+			} else if refs[ref] != pin.Revision {
+				return none, &ConflictError{Ref: ref, Revision: refs[ref], Want: pin.Revision}
+			}
 		}
 	}
 	for _, ref := range slices.Sorted(maps.Keys(refs)) {
@@ -75,12 +57,12 @@ func (k *Keeper) With(ctx context.Context, branch, revision string, required []P
 			updates = append(updates, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 		}
 	}
-	sum := sha256.Sum256([]byte(branch + "\x00" + revision)) // another one for each publication
-	fence, err := k.Store.EmptyCommit(ctx, "publication fence "+hex.EncodeToString(sum[:16]))
+	plain, err := k.newLock(ctx, refs, branch, revision, nil)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	return append(updates, gitstate.RefUpdate{Ref: lock, New: fence.Revision(), Expected: refs[lock]}), nil
+	retaining, err := k.newLock(ctx, refs, branch, revision, required)
+	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{retaining}}, err
 }
 
 // secured are the pins whose commits the remote has or will be sent.

@@ -30,11 +30,11 @@ func (k *Keeper) Complete(ctx context.Context, desired, head string, required []
 			return k.Tidy(ctx, desired, head, required)
 		}
 	}
-	updates, err := k.missing(ctx, refs, required)
+	updates, err := k.missing(ctx, refs, desired, required)
 	if err != nil || len(updates) == 0 {
 		return err
 	}
-	return k.push(ctx, append(updates, still(desired, head)))
+	return ignoreRace(k.update(ctx, refs, desired, required, updates, nil))
 }
 
 // Tidy removes what the accepted tree of the desired branch does not need: owner refs of its former heads, pins that nobody
@@ -46,7 +46,7 @@ func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin)
 	if err != nil || refs[desired] != head {
 		return err
 	}
-	updates, err := k.missing(ctx, refs, required)
+	updates, err := k.missing(ctx, refs, desired, required)
 	if err != nil {
 		return err
 	}
@@ -55,19 +55,46 @@ func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin)
 	if err != nil || len(updates)+len(doomed) == 0 {
 		return err
 	}
+	var deletions []gitstate.RefUpdate
 	for _, ref := range doomed {
-		updates = append(updates, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
+		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 	}
-	updates = append(updates, still(desired, head))
-	if lock := Locks + escape(desired); refs[lock] != "" {
-		updates = append(updates, still(lock, refs[lock]))
-	}
-	return k.push(ctx, updates)
+	return ignoreRace(k.update(ctx, refs, desired, required, updates, deletions))
 }
 
-// push leaves it to another run that is at it.
-func (k *Keeper) push(ctx context.Context, updates []gitstate.RefUpdate) error {
-	err := k.Store.Push(ctx, updates)
+// deletionsPerPush keeps a push, with its checks of the desired branch and the lock, within GitHub's suggested five refs.
+const deletionsPerPush = 3
+
+// update creates and deletes refs, provided that the desired branch and its lock have not moved. If the repository rejects
+// the single push, a retaining lock replaces the new pins, and the deletions follow in small pushes.
+func (k *Keeper) update(
+	ctx context.Context, refs map[string]string, desired string, required []Pin, creations, deletions []gitstate.RefUpdate,
+) error {
+	push := func(updates []gitstate.RefUpdate) error {
+		updates = append(slices.Clone(updates), still(desired, refs[desired]))
+		if lock := lockRef(desired); refs[lock] != "" {
+			updates = append(updates, still(lock, refs[lock]))
+		}
+		return k.Store.Push(ctx, updates)
+	}
+	if err := push(slices.Concat(creations, deletions)); !gitstate.Rejected(err) {
+		return err
+	}
+	if len(creations) > 0 {
+		if err := k.retain(ctx, refs, desired, required); err != nil {
+			return err
+		}
+	}
+	for batch := range slices.Chunk(deletions, deletionsPerPush) {
+		if err := push(batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ignoreRace leaves the cleanup to the run that won a race.
+func ignoreRace(err error) error {
 	var push *gitstate.PushError
 	if errors.As(err, &push) && push.Kind == gitstate.Moved {
 		return nil
@@ -110,11 +137,21 @@ func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []P
 	if len(required) == 0 {
 		return nil
 	}
-	updates, err := k.With(ctx, branch, candidate, required)
-	if err != nil || len(updates) <= 1 { // the lock alone
+	additional, err := k.ForPublication(ctx, branch, candidate, required)
+	if err != nil || len(additional.Updates) <= 1 { // only the lock
 		return err
 	}
-	return k.Store.Push(ctx, append(updates, still(branch, candidate)))
+	refs, err := k.Store.Branches(ctx, Locks)
+	if err != nil {
+		return err
+	}
+	if open, err := k.unretained(ctx, refs, branch, required); err != nil || len(open) == 0 {
+		return err
+	}
+	if err := k.Store.Push(ctx, append(additional.Updates, still(branch, candidate))); !gitstate.Rejected(err) {
+		return err
+	}
+	return k.Store.Push(ctx, append(additional.Fallback, still(branch, candidate)))
 }
 
 // still is the update that moves nothing, and fails the whole push when the branch is elsewhere.
@@ -123,7 +160,7 @@ func still(branch, at string) gitstate.RefUpdate {
 }
 
 // missing are the creations of canonical pins.
-func (k *Keeper) missing(ctx context.Context, refs map[string]string, required []Pin) ([]gitstate.RefUpdate, error) {
+func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired string, required []Pin) ([]gitstate.RefUpdate, error) {
 	var open []Pin
 	for _, pin := range required {
 		switch at := refs[Pins+pin.Name]; at {
@@ -134,8 +171,11 @@ func (k *Keeper) missing(ctx context.Context, refs map[string]string, required [
 			return nil, &ConflictError{Ref: Pins + pin.Name, Revision: at, Want: pin.Revision}
 		}
 	}
-	open, err := k.secured(ctx, refs, open)
+	open, err := k.unretained(ctx, refs, desired, open)
 	if err != nil {
+		return nil, err
+	}
+	if open, err = k.secured(ctx, refs, open); err != nil {
 		return nil, err
 	}
 	var updates []gitstate.RefUpdate
