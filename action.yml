@@ -303,6 +303,11 @@ inputs:
       Token that reads the repositories which StackTemplates are taken from, where github-token may not. The command
       line takes it from GITOPSCTR_TEMPLATE_TOKEN.
     default: ""
+  signing-key:
+    description: >-
+      SSH private key, or the path of one, that signs the published commits. The command line takes it from
+      GITOPSCTR_SIGNING_KEY.
+    default: ""
   git-author-name:
     description: >-
       Author of the commits that the step publishes. The command line takes it from GITOPSCTR_GIT_AUTHOR_NAME.

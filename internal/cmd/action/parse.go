@@ -210,6 +210,7 @@ func (p *parser) fields(op Operation, dir string) Request {
 		Author:                gitstate.Identity{Name: text("git-author-name"), Email: text("git-author-email")},
 		Token:                 Secret(text("github-token")),
 		TemplateToken:         Secret(text("template-token")),
+		SigningKey:            Secret(text("signing-key")),
 		WithoutDependencies:   text("with-dependencies") == "false",
 		MaxSteps:              p.count("max-steps", text("max-steps")),
 		FailOnRepeat:          flag("fail-on-repeat"),

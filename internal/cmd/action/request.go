@@ -87,6 +87,8 @@ type Request struct {
 	Token  Secret            // for the forge and for pushes
 	// TemplateToken is for the repositories that StackTemplates are taken from.
 	TemplateToken Secret
+	// SigningKey is the SSH private key that signs commits, or its path.
+	SigningKey Secret
 	// Terraform is the path of the tool to use, "" leaves that to the Unit.
 	Terraform, TerraformVersion, OpenTofuVersion string
 	MaxParallel                                  int           // 0: the default

@@ -52,6 +52,10 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
+	key, err := signingKey(s, settings)
+	if err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
 	templateToken := first(settings.TemplateToken, s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
 	masker := driver.NewMasker(append(driver.SecretsFromEnv(s.Environ), token, templateToken)...)
 	e, err := engine.Open(ctx, engine.Config{
@@ -62,11 +66,12 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Git: gitstate.Options{
 			RemoteName:  settings.Remote,
 			Credentials: credentials(s, token),
-			ElsewhereCredentials: gitstate.Credentials{
+			ExternalCredentials: gitstate.Credentials{
 				Token: templateToken, TokenURLs: []string{first(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
 				SSHKeyFile: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY"), SSHKeyPassphrase: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY_PASSPHRASE"),
 			},
-			Identity: identity(s, settings),
+			Identity:   identity(s, settings),
+			SigningKey: key,
 			// Credential helpers of the user may want the forge's token; Git gets nothing else of what is withheld.
 			Environ: driver.Environment(s.Environ, "GITHUB_TOKEN", "GH_TOKEN", "GITHUB_ENTERPRISE_TOKEN",
 				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),

@@ -34,7 +34,7 @@ func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*eng
 			Terraform: tool(s, req), TerraformVersion: req.TerraformVersion, OpenTofuVersion: req.OpenTofuVersion,
 			LockTimeout: req.LockTimeout, PlanBuild: req.BuildImages, DriverEnv: req.DriverEnv,
 			Token: req.Token.Reveal(), TemplateToken: req.TemplateToken.Reveal(), AuthorName: req.Author.Name,
-			AuthorEmail: req.Author.Email, Sink: sink,
+			AuthorEmail: req.Author.Email, SigningKey: req.SigningKey.Reveal(), Sink: sink,
 		})
 	}
 }

@@ -37,7 +37,9 @@ type Settings struct {
 	// TemplateToken is for the repositories that StackTemplates are taken from; "" takes it from the environment.
 	TemplateToken           string
 	AuthorName, AuthorEmail string
-	Sink                    report.Sink
+	// SigningKey is the SSH private key that signs commits, or its path; "" takes it from the environment.
+	SigningKey string
+	Sink       report.Sink
 	// Consent asks before anything moves; nil is a yes.
 	Consent func(ctx context.Context, intent report.Intent) error
 	// Offline reads the refs as the clone last saw them.

@@ -160,6 +160,8 @@ var Inputs = []Input{
 		Text: "Token for the Git remote and for pull requests. It needs contents write, and pull-requests write for gated environments. The command line takes it from GITOPSCTR_TOKEN, GH_TOKEN or GITHUB_TOKEN."},
 	{Name: "template-token", Users: authoring, Flag: "-",
 		Text: "Token that reads the repositories which StackTemplates are taken from, where github-token may not. The command line takes it from GITOPSCTR_TEMPLATE_TOKEN."},
+	{Name: "signing-key", Users: Operations, Flag: "-",
+		Text: "SSH private key, or the path of one, that signs the published commits. The command line takes it from GITOPSCTR_SIGNING_KEY."},
 	{Name: "git-author-name", Default: "gitopsctr GitHub Action", Users: Operations, Flag: "-",
 		Text: "Author of the commits that the step publishes. The command line takes it from GITOPSCTR_GIT_AUTHOR_NAME."},
 	{Name: "git-author-email", Default: "41898282+github-actions[bot]@users.noreply.github.com", Users: Operations, Flag: "-",

@@ -62,6 +62,8 @@ func (r *remote) causeOf(err error, detail string) (c cause, known bool) {
 			return cause{Denied, "", "on the server, that repository belongs to another user than the one who logs in there; give it to that user, or have that user trust it, there: " + trust}, true
 		}
 		return cause{Denied, "", "that repository belongs to another user; run as that user, or trust it: " + trust}, true
+	case strings.Contains(lower, "must have verified signatures"), strings.Contains(lower, "must have valid signatures"):
+		return cause{Protected, "", "set the signing-key input or GITOPSCTR_SIGNING_KEY, and commit with the email address of the account that owns the key"}, true
 	case strings.Contains(lower, "no space left on device"):
 		return cause{Quota, "", "the server's disk is full; whoever runs it has to make room"}, true
 	}

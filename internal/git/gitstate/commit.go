@@ -33,6 +33,11 @@ func (s *Store) Commit(ctx context.Context, t Tree, parents []string, message st
 		}
 		c.ParentHashes = append(c.ParentHashes, id)
 	}
+	if s.signingKey != nil {
+		if err := s.signingKey.sign(c); err != nil {
+			return nil, fmt.Errorf("sign commit: %w", err)
+		}
+	}
 	encoded := &plumbing.MemoryObject{}
 	if err := c.Encode(encoded); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)

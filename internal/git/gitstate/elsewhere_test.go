@@ -23,7 +23,7 @@ func TestElsewhereIsReadWithItsOwnToken(t *testing.T) {
 		counting := &countingWriter{ResponseWriter: w, n: &sent}
 		next.ServeHTTP(counting, r)
 	})
-	s := open(t, gitstate.Options{RemoteURL: remote, ElsewhereCredentials: tokenFor(url)})
+	s := open(t, gitstate.Options{RemoteURL: remote, ExternalCredentials: tokenFor(url)})
 	publish(t, s, "b", "one", map[string]string{"f": "1"})
 	x, err := s.Elsewhere(t.Context(), url)
 	if err != nil {

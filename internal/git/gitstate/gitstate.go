@@ -55,10 +55,12 @@ type Options struct {
 	// RemoteURL replaces the URL that the clone's configuration has for RemoteName.
 	RemoteURL   string
 	Credentials Credentials
-	// ElsewhereCredentials are for other repositories, see [Store.Elsewhere]: a token for those below its TokenURLs, and a key for
+	// ExternalCredentials are for other repositories, see [Store.Elsewhere]: a token for those below its TokenURLs, and a key for
 	// ssh. Where they say nothing, Credentials count.
-	ElsewhereCredentials Credentials
-	Identity             Identity
+	ExternalCredentials Credentials
+	Identity            Identity
+	// SigningKey, if set, signs every commit.
+	SigningKey *SigningKey
 	// Now tells the time of commits, in the time zone that they record; default time.Now.
 	Now func() time.Time
 	// Timeout is for how long nothing may come or go in a network operation; default 1 minute. What arrives steadily is not cut.
@@ -68,13 +70,14 @@ type Options struct {
 
 // A Store is the Git state of one remote as one run sees it. Its methods are safe for concurrent use.
 type Store struct {
-	workspace *workspace // nil without a clone
-	objects   *objects
-	remote    *remote
-	identity  Identity
-	now       func() time.Time
-	retry     Retry
-	tempDir   string // to remove on Close
+	workspace  *workspace // nil without a clone
+	objects    *objects
+	remote     *remote
+	identity   Identity
+	signingKey *SigningKey
+	now        func() time.Time
+	retry      Retry
+	tempDir    string // to remove on Close
 	// pushElsewhere is set where Git would push to another repository than the one that is read.
 	pushElsewhere *PushURLError
 
@@ -96,9 +99,9 @@ type Store struct {
 // network. Close must be called in the end.
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	s := &Store{
-		identity: o.Identity, now: o.Now, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
+		identity: o.Identity, signingKey: o.SigningKey, now: o.Now, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
 		heads: map[string]plumbing.Hash{}, shared: map[string]bool{},
-		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, elsewhereCredentials: o.ElsewhereCredentials,
+		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, elsewhereCredentials: o.ExternalCredentials,
 		elsewheres: map[string]*Elsewhere{},
 	}
 	if s.now == nil {
