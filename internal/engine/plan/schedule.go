@@ -131,10 +131,15 @@ func foretell(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docum
 			outputs = outputs.With(f.Key, f.Value)
 		}
 	}
+	result := document.NewMap(document.NewField("outputs", outputs))
+	// Units that read this one's state refer to its applied revision. Their plans are exact only if that state will not change.
+	if revision := u.Spec.Path("source", "revision"); u.Kind == "Terraform" && !plan.Changes.Any() && !revision.IsNull() {
+		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision)))
+	}
 	if len(outputs.Fields()) == 0 {
 		return nil
 	}
-	return document.NewMap(document.NewField("outputs", outputs))
+	return result
 }
 
 func (p *planning) decision(name string) *desired.Decision {
