@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
@@ -17,43 +19,98 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An InitRequest asks for the first documents of a repository that has Terraform already.
+// An InitRequest asks for the documents of an existing Terraform repository.
 type InitRequest struct {
-	// Project is the name of the project, Environment that of roots whose directories name none.
+	// Project is the name of the project. Environment applies to roots for which nothing else names one.
 	Project, Environment string
-	// Workflow is where the forge keeps workflows: ".github/workflows", ".gitea/workflows"; "" writes none.
+	Answers              adopt.Answers
+	// Workflow is the forge's workflow directory, such as ".github/workflows". If it is empty, no workflow is written.
 	Workflow string
 	// Dry writes nothing.
 	Dry bool
 }
 
-// A WrittenFile is a file that an initialization writes, or would write.
+// An InitResult lists the files that Init wrote and the questions that remain.
+type InitResult struct {
+	Files []WrittenFile
+	Notes []adopt.Note
+	// Skipped counts the Units that were not written because of an open question.
+	Skipped int
+}
+
+// A WrittenFile is a file that Init writes, or would write.
 type WrittenFile struct {
 	Path string
 	Data []byte
-	// Kept tells that there is one already: it is left as it is, and Data is nil.
+	// Kept is true if the file already exists. Data is then nil.
 	Kept bool
 }
 
-// Init writes a Project, an Environment and a Unit for each root module that the worktree has, and a workflow. Nothing is written over.
-// notes are what a person has to look at.
-func (e *Engine) Init(r InitRequest) (files []WrittenFile, notes []string, err error) {
-	proposal, err := adopt.Look(ownership.Worktree{FS: e.work, Dir: e.root}, r.Project, r.Environment)
-	if err != nil {
-		return nil, nil, err
-	}
-	if len(proposal.Units) == 0 && len(proposal.Notes) > 0 {
-		return nil, proposal.Notes, &UsageError{Message: "there is nothing here yet that could be a Unit"}
-	}
-	if len(proposal.Units) == 0 {
-		return nil, proposal.Notes, &UsageError{Message: "there is no Terraform here that could be run: no directory has a backend, or configures a provider; " +
-			"see gitopsctr create for single documents, or gitopsctr demo for an example"}
-	}
-	documents := []scaffold.Document{scaffold.Project{Name: r.Project}}
+// Init writes the Project, Environments, Units and workflow for the root modules in the worktree. It overwrites nothing.
+// The result holds notes even if there is an error.
+func (e *Engine) Init(r InitRequest) (InitResult, error) {
 	layout := scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
 	if p, err := environment.LoadProject(e.work); err == nil {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
+	proposal, err := adopt.Propose(ownership.Worktree{FS: e.work, Dir: e.root},
+		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: e.existingUnits(layout)})
+	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped}
+	var answer *adopt.AnswerError
+	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
+	case errors.As(err, &answer):
+		return result, &UsageError{Message: answer.Error()}
+	case err != nil:
+		return result, err
+	case empty && len(proposal.Notes) > 0:
+		return result, &UsageError{Message: "no root module can be adopted yet; see the LOOK AT lines"}
+	case empty:
+		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or configures a provider; " +
+			"use gitopsctr create for single documents, or gitopsctr demo for an example"}
+	}
+	if result.Files, err = e.proposedFiles(r.Project, proposal, layout); err != nil {
+		return result, err
+	}
+	if r.Workflow != "" && len(proposal.Environments) > 0 {
+		e.addWorkflow(&result, r.Workflow, proposal.Environments)
+	}
+	for _, f := range result.Files {
+		if !f.Kept && !r.Dry {
+			if err := e.writeDocument(f.Path, f.Data, false); err != nil {
+				return result, err
+			}
+		}
+	}
+	return result, nil
+}
+
+func (e *Engine) existingUnits(layout scaffold.Layout) (existing []adopt.ExistingUnit) {
+	environments, _ := fs.ReadDir(e.work, layout.EnvironmentsPath) // absent before the first run
+	for _, dir := range environments {
+		units := authored.Units(e.work, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
+		for _, name := range slices.Sorted(maps.Keys(units)) {
+			if u := units[name]; u.Kind == "Terraform" {
+				existing = append(existing, adopt.ExistingUnit{Environment: dir.Name(), Name: name,
+					SourcePath: u.Spec.Path("source", "path").Str(), Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
+			}
+		}
+	}
+	return existing
+}
+
+func (e *Engine) addWorkflow(result *InitResult, dir string, environments []string) {
+	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(adopt.Workflow(e.trunk(), environments))}
+	if _, err := fs.Stat(e.work, file.Path); err == nil {
+		file.Data, file.Kept = nil, true
+		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
+			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path}, Text: "add the new environments to this workflow"})
+		}
+	}
+	result.Files = append(result.Files, file)
+}
+
+func (e *Engine) proposedFiles(project string, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
+	documents := []scaffold.Document{scaffold.Project{Name: project}}
 	for _, name := range proposal.Environments {
 		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate)})
 	}
@@ -63,31 +120,14 @@ func (e *Engine) Init(r InitRequest) (files []WrittenFile, notes []string, err e
 	for _, d := range documents {
 		file, err := e.propose(d, layout)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		files = append(files, file)
 	}
-	if r.Workflow != "" {
-		file := WrittenFile{Path: path.Join(r.Workflow, "gitopsctr.yml"), Data: []byte(adopt.Workflow(e.trunk(), proposal.Environments))}
-		if _, err := fs.Stat(e.work, file.Path); err == nil {
-			file.Data, file.Kept = nil, true
-		}
-		files = append(files, file)
-	}
-	if r.Dry {
-		return files, proposal.Notes, nil
-	}
-	for _, f := range files {
-		if !f.Kept {
-			if err := e.writeDocument(f.Path, f.Data, false); err != nil {
-				return nil, nil, err
-			}
-		}
-	}
-	return files, proposal.Notes, nil
+	return files, nil
 }
 
-// propose is the file of a new document, or the one that is there.
+// propose returns the file for a document, or the existing one.
 func (e *Engine) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFile, error) {
 	stem := d.Stem(layout)
 	existing, err := authored.Find(e.work, stem)
@@ -99,7 +139,7 @@ func (e *Engine) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFi
 	return WrittenFile{Path: file, Data: data}, err
 }
 
-// trunk is the branch that people merge into.
+// trunk returns the default branch.
 func (e *Engine) trunk() string {
 	for _, name := range []string{e.store.KnownDefaultBranch("origin"), e.store.CurrentBranch()} {
 		if name != "" {
@@ -109,7 +149,7 @@ func (e *Engine) trunk() string {
 	return "main"
 }
 
-// WorkflowsOf is where the forge at hand keeps its workflows, "" when it is not known.
+// WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
 func (e *Engine) WorkflowsOf() string {
 	for _, dir := range []string{".github", ".gitea", ".forgejo"} {
 		if info, err := fs.Stat(e.work, dir); err == nil && info.IsDir() {
@@ -128,7 +168,7 @@ func (e *Engine) WorkflowsOf() string {
 	return ""
 }
 
-// unitOfSource is a document that fits the Terraform module in a Unit's source; the one that is given for everything else.
+// unitOfSource fits a Terraform Unit to the module at its source path. Other Units are returned unchanged.
 func (e *Engine) unitOfSource(u scaffold.Unit) scaffold.Document {
 	if u.Kind != "Terraform" || !fs.ValidPath(path.Clean(u.SourcePath)) {
 		return u
@@ -142,12 +182,15 @@ func (e *Engine) unitOfSource(u scaffold.Unit) scaffold.Document {
 	return u
 }
 
-// Summary counts what an initialization wrote: "7 files, 2 kept".
-func Summary(files []WrittenFile) string {
-	kept := len(files) - len(slices.DeleteFunc(slices.Clone(files), func(f WrittenFile) bool { return f.Kept }))
-	text := fmt.Sprintf("%d files", len(files)-kept)
-	if kept > 0 {
-		text += fmt.Sprintf(", %d kept as they are", kept)
+// Summary counts the files: "7 files, 2 kept, 1 Unit skipped".
+func (r InitResult) Summary() string {
+	written := len(slices.DeleteFunc(slices.Clone(r.Files), func(f WrittenFile) bool { return f.Kept }))
+	text := wording.Count(written, "file")
+	if kept := len(r.Files) - written; kept > 0 {
+		text += fmt.Sprintf(", %d kept", kept)
+	}
+	if r.Skipped > 0 {
+		text += ", " + wording.Count(r.Skipped, "Unit") + " skipped"
 	}
 	return text
 }

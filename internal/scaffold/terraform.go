@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -9,32 +10,39 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A TerraformUnit is the Unit of a Terraform root module that is there already.
+// A TerraformUnit is the Unit of an existing Terraform root module. Empty fields are omitted from the document.
 type TerraformUnit struct {
 	Environment, Name, SourcePath string
-	// Inputs are patterns below SourcePath; nil is all that is there.
-	Inputs []string
-	// Backend are settings by their names, beside those in the source; nil is none.
-	Backend *document.Node
-	// Variables are those that the module needs and that nothing in its directory gives.
-	Variables []Variable
-	// Suggestions are values that the module reads from the states of others.
-	Suggestions []Suggestion
-	// Outputs are recorded; OtherOutputs could be.
+	// Inputs are patterns below SourcePath; nil selects all files.
+	Inputs                   []string
+	Tool, Version, Workspace string
+	// VarFiles and BackendFiles are relative to SourcePath.
+	VarFiles, BackendFiles []string
+	// Backend holds settings in addition to those in the source.
+	Backend      *document.Node
+	Variables    []Variable
+	DependsOn    []string
+	RemoteStates []RemoteState
+	// Outputs are observed. OtherOutputs are listed in a comment.
 	Outputs, OtherOutputs []string
 }
 
-// A Variable is an input variable: its value, or a reference that gives it; or, where nobody knows one, its type.
+// A Variable is an input variable. One without a value becomes a comment with its Type.
 type Variable struct {
-	Name, Type, Reference string
+	Name, Type string
 	// Value may hold references at any depth.
 	Value *document.Node
-	// Secret tells that the value has to stay out of the document.
+	// IsEnvironment makes the value the name of the environment.
+	IsEnvironment bool
+	// Secret keeps the value out of the document.
 	Secret bool
 }
 
-// A Suggestion is a value that could be read from a Receipt in place of an expression in the source.
-type Suggestion struct{ Name, Unit, Output, Replaces string }
+// A RemoteState is a Unit whose state the module reads, with the observed outputs that it reads.
+type RemoteState struct {
+	Unit    string
+	Outputs []string
+}
 
 // Stem implements Document.
 func (u TerraformUnit) Stem(l Layout) string {
@@ -50,9 +58,17 @@ func (u TerraformUnit) YAML() string {
 	b.WriteString(head(resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"}, resource.Authored, u.Name))
 	fmt.Fprintf(&b, "spec:\n  source:\n    path: %s\n", scalar(u.SourcePath))
 	if u.Inputs != nil {
-		b.WriteString("    # Files whose change makes the Unit new. The other directories are Units of their own.\n    inputs: " + flow(u.Inputs) + "\n")
+		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + flow(u.Inputs) + "\n")
 	}
-	b.WriteString("  terraform:\n    # The backend is the one in the source. Settings here are added, each as one -backend-config of terraform init.\n")
+	writeList(&b, "  dependsOn", u.DependsOn)
+	u.remoteStates(&b)
+	b.WriteString("  terraform:\n")
+	writeString(&b, "    tool", u.Tool)
+	writeString(&b, "    version", u.Version)
+	writeString(&b, "    workspace", u.Workspace)
+	writeList(&b, "    varFiles", u.VarFiles)
+	writeList(&b, "    backendFiles", u.BackendFiles)
+	b.WriteString("    # Additional backend settings, passed to terraform init with -backend-config.\n")
 	if u.Backend == nil || len(u.Backend.Fields()) == 0 {
 		b.WriteString("    backend: {}\n")
 	} else {
@@ -60,7 +76,7 @@ func (u TerraformUnit) YAML() string {
 	}
 	u.variables(&b)
 	if len(u.OtherOutputs) > 0 {
-		b.WriteString("    # Other Units can read the outputs that are listed here. There are also:\n")
+		b.WriteString("    # Other Units can read the outputs listed here. Also available:\n")
 		for _, line := range wrapped(u.OtherOutputs) {
 			b.WriteString("    #   " + line + "\n")
 		}
@@ -70,7 +86,7 @@ func (u TerraformUnit) YAML() string {
 }
 
 func (u TerraformUnit) variables(b *strings.Builder) {
-	var given, missing, suggested strings.Builder
+	var given, missing strings.Builder
 	var secret []string
 	for _, v := range u.Variables {
 		switch {
@@ -78,15 +94,11 @@ func (u TerraformUnit) variables(b *strings.Builder) {
 			secret = append(secret, "TF_VAR_"+v.Name)
 		case v.Value != nil:
 			given.WriteString(indented("      ", document.NewMap(document.NewField(v.Name, v.Value))))
-		case v.Reference != "":
-			fmt.Fprintf(&given, "      %s: {%s}\n", v.Name, v.Reference)
+		case v.IsEnvironment:
+			fmt.Fprintf(&given, "      %s: {fromEnvironment: {pointer: /name}}\n", v.Name)
 		default:
-			fmt.Fprintf(&missing, "      # %s: a value of the type %s\n", v.Name, or(v.Type, "any"))
+			fmt.Fprintf(&missing, "      # %s: %s\n", v.Name, cmp.Or(strings.Join(strings.Fields(v.Type), " "), "any"))
 		}
-	}
-	for _, s := range u.Suggestions {
-		fmt.Fprintf(&suggested, "      # %s: {fromReceipt: {unit: %s, pointer: /outputs/%s}} # for %s\n", s.Name, s.Unit,
-			document.PointerToken(s.Output), s.Replaces)
 	}
 	empty := ""
 	if given.Len() == 0 {
@@ -94,20 +106,45 @@ func (u TerraformUnit) variables(b *strings.Builder) {
 	}
 	b.WriteString("    variables:" + empty + "\n" + given.String())
 	if missing.Len() > 0 {
-		b.WriteString("    # The module has variables without a default. Write their values here, or set TF_VAR_NAME where gitopsctr runs:\n" + missing.String())
+		b.WriteString("    # Required variables without a value. Set them here, or as TF_VAR_NAME in the job:\n" + missing.String())
 	}
 	if len(secret) > 0 {
-		b.WriteString("    # Sensitive values stay out of documents. Set these where gitopsctr runs:\n")
+		b.WriteString("    # Set these secrets in the job. After rotating one, run gitopsctr reconcile --reapply for this Unit:\n")
 		for _, line := range wrapped(secret) {
 			b.WriteString("      # " + line + "\n")
 		}
 	}
-	if suggested.Len() > 0 {
-		b.WriteString("    # The module reads the states of other Units. As variables their order is known, and a change there goes through to here at once:\n" + suggested.String())
+}
+
+// remoteStates refers to each producer's Receipt. The revision creates the dependency even if all outputs are sensitive. It also
+// makes the consumer's plan approximate while the producer has pending changes, which the data source cannot see yet.
+func (u TerraformUnit) remoteStates(b *strings.Builder) {
+	if len(u.RemoteStates) == 0 {
+		return
+	}
+	b.WriteString("  # The module reads the state of these Units. It runs whenever they have run, and is destroyed first.\n  inputs:\n")
+	for _, s := range u.RemoteStates {
+		fmt.Fprintf(b, "    %[1]s: {fromReceipt: {unit: %[1]s, pointer: /applied/sourceRevision}}\n", scalar(s.Unit))
+		for _, output := range s.Outputs {
+			fmt.Fprintf(b, "    %s: {fromReceipt: {unit: %s, pointer: /outputs/%s}}\n",
+				scalar(s.Unit+"."+output), scalar(s.Unit), document.PointerToken(output))
+		}
 	}
 }
 
-// indented is a mapping as a part of a document.
+func writeString(b *strings.Builder, key, value string) {
+	if value != "" {
+		fmt.Fprintf(b, "%s: %s\n", key, scalar(value))
+	}
+}
+
+func writeList(b *strings.Builder, key string, items []string) {
+	if len(items) > 0 {
+		fmt.Fprintf(b, "%s: %s\n", key, flow(items))
+	}
+}
+
+// indented renders a mapping as a nested block.
 func indented(by string, n *document.Node) string {
 	var b strings.Builder
 	for line := range strings.Lines(string(document.InspectionYAML(n))) {
@@ -116,16 +153,18 @@ func indented(by string, n *document.Node) string {
 	return b.String()
 }
 
-// flow is a list in one line.
+// flow renders a list on one line.
 func flow(items []string) string {
 	quoted := make([]string, len(items))
 	for i, item := range items {
-		quoted[i] = scalar(item)
+		if quoted[i] = scalar(item); quoted[i] == item && strings.ContainsAny(item, "{}") {
+			quoted[i] = `"` + item + `"`
+		}
 	}
 	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
-// wrapped joins names in lines that are read without scrolling.
+// wrapped joins names into lines of limited width.
 func wrapped(names []string) []string {
 	const width = 100
 	lines := []string{""}
@@ -144,11 +183,4 @@ func wrapped(names []string) []string {
 		}
 	}
 	return lines
-}
-
-func or(text, fallback string) string {
-	if text == "" {
-		return fallback
-	}
-	return text
 }

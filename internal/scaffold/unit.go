@@ -72,7 +72,7 @@ func (u Unit) source(inputs string) string {
 	return fmt.Sprintf(`  source:
     # Directory of the Unit's files, relative to the repository root.
     path: %s
-    # Files whose change makes the Unit new, relative to path. Without inputs all files of path count.
+    # Files that trigger a run when they change, relative to path. The default is all files.
     inputs: ["%s"]
     # Files outside path that also count, relative to the repository root:
     # extraInputs: [config/common.yaml]

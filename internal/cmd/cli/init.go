@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 )
 
 func newInit(o *globalOptions) *cobra.Command {
@@ -18,16 +19,23 @@ func newInit(o *globalOptions) *cobra.Command {
 	var noWorkflow bool
 	c := &cobra.Command{
 		Use:   "init",
-		Short: "Write the documents of a repository that has Terraform already",
-		Long: `Init looks for the root modules of a repository: directories of Terraform or OpenTofu files with a backend, or with a provider, that no other one
-calls as a module. It writes gitopsctr.yaml, an Environment for each that directories are named after (dev, staging, prod and so on), a
-Unit for each root, and a workflow where the forge is known. Nothing is written over, nothing is run, and nothing is committed.
+		Short: "Write the documents for an existing Terraform repository",
+		Long: `Init finds the Terraform and OpenTofu root modules in the repository. It writes
+gitopsctr.yaml, the Environments, one Unit per state, and a workflow if the
+forge is known. It overwrites nothing, runs nothing and commits nothing.
 
-Roots keep their state: the first plan of one whose state is up to date shows no changes. Where a root reads the state of another with
-terraform_remote_state, the Unit suggests the reference that takes its place.
+Environments come from directories, var files, backend files, workspaces,
+atlantis.yaml and rendered Terragrunt units. A root that reads another root's
+state with terraform_remote_state depends on it.
 
-Units of Terragrunt become Units with their inputs, references and backends, as "terragrunt render --all --json --with-metadata --write" tells them. Where
-atlantis.yaml names workspaces of a root, each becomes a Unit.`,
+If the repository does not determine a root's state or var files, init skips
+the root and prints a LOOK AT line. Answer with a flag and run init again.
+--verbose lists every affected root.
+
+The answer flags can be repeated. Prefix a value with ROOT: or
+ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. Values may
+contain {environment}, {path} (the root's path), {dir} (its last element) and
+{1}, {2}, ... (its elements). Files are relative to the root.`,
 		Example: `  gitopsctr init --dry-run
   gitopsctr init
   gitopsctr validate`,
@@ -41,24 +49,31 @@ atlantis.yaml names workspaces of a root, each becomes a Unit.`,
 				if !noWorkflow {
 					r.Workflow = e.WorkflowsOf()
 				}
-				files, notes, err := e.Init(r)
+				result, err := e.Init(r)
 				if err != nil {
-					o.printNotes(notes)
+					o.printNotes(result.Notes)
 					return err
 				}
-				return o.printInit(files, notes, r.Dry)
+				return o.printInit(result, r.Dry)
 			})
 		},
 	}
 	f := c.Flags()
 	f.StringVar(&r.Project, "name", "", "name of the project (default: that of the directory)")
-	f.StringVarP(&r.Environment, "environment", "e", "production", "environment of roots whose directories name none")
+	f.StringVarP(&r.Environment, "environment", "e", "production", "environment of roots for which nothing else names one")
+	f.StringArrayVar(&r.Answers.Environments, "environments", nil, "comma-separated environment `names`")
+	f.StringArrayVar(&r.Answers.Workspaces, "workspace", nil, "`name` of the workspace, such as '{environment}' or default")
+	f.StringArrayVar(&r.Answers.VarFiles, "var-file", nil, "var `file` to use instead of the detected ones; empty for none")
+	f.StringArrayVar(&r.Answers.BackendConfig, "backend-config", nil, "backend file or `KEY=VALUE` setting")
+	f.StringArrayVar(&r.Answers.Variables, "var", nil, "`NAME=VALUE` for the roots that declare the variable")
+	f.StringArrayVar(&r.Answers.RemoteStates, "remote-state", nil, "`ROOT:PRODUCER` directories, if ROOT reads the state of PRODUCER")
+	f.StringArrayVar(&r.Answers.Exclude, "exclude", nil, "`directory` or pattern to leave out")
 	f.BoolVar(&noWorkflow, "no-workflow", false, "write no workflow")
 	f.BoolVar(&r.Dry, "dry-run", false, "print what would be written, and write nothing")
 	return c
 }
 
-// projectName makes a name of the repository's directory.
+// projectName derives a name from the repository's directory.
 func projectName(root string) string {
 	name := strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(filepath.Base(root)), "-"), "-")
 	if name == "" {
@@ -67,13 +82,13 @@ func projectName(root string) string {
 	return name
 }
 
-// printInit prints the paths that were written, or with a dry run their content, and says what is left to do.
-func (o *globalOptions) printInit(files []engine.WrittenFile, notes []string, dry bool) error {
-	for _, f := range files {
+// printInit prints the written paths, or their contents in a dry run, followed by the next steps.
+func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
+	for _, f := range result.Files {
 		var err error
 		switch {
 		case f.Kept:
-			_, err = fmt.Fprintf(o.io.Err, "    KEEP     %s is there already\n", f.Path)
+			_, err = fmt.Fprintf(o.io.Err, "    KEEP     %s already exists\n", f.Path)
 		case dry:
 			_, err = fmt.Fprintf(o.io.Out, "-- %s --\n%s", f.Path, f.Data)
 		default:
@@ -83,17 +98,24 @@ func (o *globalOptions) printInit(files []engine.WrittenFile, notes []string, dr
 			return err
 		}
 	}
-	o.printNotes(notes)
-	next := "gitopsctr validate; then commit, push, and see what it would do: gitopsctr plan"
-	if dry {
+	o.printNotes(result.Notes)
+	next := "gitopsctr validate; then commit, push, and preview the changes: gitopsctr plan"
+	switch {
+	case result.Skipped > 0:
+		next = "answer the LOOK AT lines with flags and run gitopsctr init again; --verbose lists every root"
+	case dry:
 		next = "gitopsctr init writes these files"
 	}
-	_, err := fmt.Fprintf(o.io.Err, "    DONE     %s\n    NEXT     %s\n", engine.Summary(files), next)
+	_, err := fmt.Fprintf(o.io.Err, "    DONE     %s\n    NEXT     %s\n", result.Summary(), next)
 	return err
 }
 
-func (o *globalOptions) printNotes(notes []string) {
+func (o *globalOptions) printNotes(notes []adopt.Note) {
 	for _, note := range notes {
-		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", strings.Join(report.PlainLines(note), " "))
+		text := note.Short()
+		if o.verbose {
+			text = note.String()
+		}
+		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", strings.Join(report.PlainLines(text), " "))
 	}
 }

@@ -2,83 +2,163 @@ package adopt
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
+	"encoding/json"
+	"io/fs"
 	"path"
-	"path/filepath"
 	"slices"
+	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"sigs.k8s.io/yaml"
 )
 
-const defaultWorkspace = "default"
+const atlantisFile = "atlantis.yaml"
 
-// atlantisWorkspaces are the workspaces in which Atlantis runs a directory, by its path.
-func atlantisWorkspaces(tree config.Tree) map[string][]string {
-	found := map[string][]string{}
-	file, err := read(tree, "atlantis.yaml")
-	if err != nil || file.Get("projects") == nil {
-		return found // without projects Atlantis runs all in the default workspace, as gitopsctr does
-	}
-	for _, p := range file.Get("projects").Items() {
-		dir, workspace := path.Clean(p.Get("dir").Str()), cmp.Or(p.Get("workspace").Str(), defaultWorkspace)
-		if !slices.Contains(found[dir], workspace) {
-			found[dir] = append(found[dir], workspace)
-		}
-	}
-	return found
+// An atlantisProject is an entry of projects in atlantis.yaml.
+type atlantisProject struct {
+	Name, Dir, Workspace, Workflow string
+	DependsOn                      []string `json:"depends_on"`
+	Version                        string   `json:"terraform_version"`
+	Distribution                   string   `json:"terraform_distribution"`
+	// arguments are the extra_args of its workflow's plan stage.
+	arguments []string
 }
 
-// inWorkspaces makes a root of each workspace in which Atlantis runs one.
-func inWorkspaces(tree config.Tree, roots []*root) (all []*root, notes []string) {
-	workspaces := atlantisWorkspaces(tree)
-	for _, r := range roots {
-		if r.terragrunt != nil || len(workspaces[r.dir]) == 0 {
-			all = append(all, r)
-			continue
+// readAtlantis attaches the projects of atlantis.yaml to their roots.
+func (a *adoption) readAtlantis() {
+	data, err := a.tree.ReadFile(atlantisFile)
+	if err != nil {
+		return
+	}
+	var file struct {
+		Projects  []atlantisProject
+		Workflows map[string]struct {
+			Plan struct{ Steps []json.RawMessage }
 		}
-		for _, workspace := range workspaces[r.dir] {
-			u, note := r.in(workspace)
-			u.readValues(path.Join(r.dir, "env", workspace+".tfvars")) // Atlantis passes this file by itself
-			if all = append(all, u); note != "" && !slices.Contains(notes, note) {
-				notes = append(notes, note)
+	}
+	if err := yaml.Unmarshal(data, &file); err != nil {
+		a.notes.add("ignored, so its workspaces and arguments are missing from the Units: "+err.Error(), atlantisFile)
+		return
+	}
+	for _, p := range file.Projects {
+		workflow, defined := file.Workflows[p.Workflow]
+		arguments, complete := extraArguments(workflow.Plan.Steps)
+		p.Workspace, p.arguments = cmp.Or(p.Workspace, defaultWorkspace), arguments
+		for _, r := range filter(a.roots, func(r *root) bool { return r.dir == path.Clean(p.Dir) && r.terragrunt == nil }) {
+			r.atlantis = append(r.atlantis, &p)
+			if p.Workflow != "" && !defined || !complete {
+				a.notes.add("the Atlantis workflow has custom steps or shell variables, or is defined on the server. "+
+					"Pass its arguments with --var-file, --var and --backend-config", r.place(p.Workflow))
 			}
 		}
 	}
-	return all, notes
 }
 
-// in is the root in a workspace. A Unit is in the default one, and has the state of another by a setting of the backend.
-func (r *root) in(workspace string) (u *root, note string) {
-	c := *r
-	if workspace == defaultWorkspace || r.module.Backend == nil {
-		return &c, ""
+// extraArguments returns the literal arguments of the init and plan steps. complete is false if the steps do anything else.
+func extraArguments(steps []json.RawMessage) (arguments []string, complete bool) {
+	complete = true
+	for _, raw := range steps {
+		var step map[string]struct {
+			Arguments []string `json:"extra_args"`
+		}
+		if raw[0] == '"' { // a built-in step without arguments
+			continue
+		}
+		err := json.Unmarshal(raw, &step)
+		found := slices.Concat(step["init"].Arguments, step["plan"].Arguments)
+		if err != nil || len(found) == 0 || strings.Contains(string(raw), "$") {
+			complete = false
+			continue
+		}
+		for _, argument := range found {
+			if flag, value, ok := strings.Cut(argument, " "); ok && strings.HasPrefix(flag, "-") && !strings.Contains(flag, "=") {
+				argument = flag + "=" + value // Atlantis passes the arguments through a shell
+			}
+			arguments = append(arguments, argument)
+		}
 	}
-	c.home = path.Join(r.dir, workspace)
-	name, value := stateOf(r.module.Backend, workspace)
-	if name == "" {
-		return &c, fmt.Sprintf("%s: Atlantis runs it in the workspace %s, and its backend %q has no setting for that: set TF_WORKSPACE=%s in the job that runs this Unit",
-			r.dir, workspace, r.module.Backend.Type, workspace)
-	}
-	c.settings = document.NewMap(document.NewField(name, document.NewString(value)))
-	module, backend := *r.module, *r.module.Backend
-	backend.Settings = maps.Clone(backend.Settings)
-	backend.Settings[name] = value
-	module.Backend, c.module = &backend, &module
-	if module.AsksWorkspace {
-		note = r.dir + ": it asks for terraform.workspace, which is always default here; take a variable in its place, and give each Unit the value that it had"
-	}
-	return &c, note
+	return arguments, complete
 }
 
-// stateOf is the setting by which the default workspace has the state of another one, "" where there is none.
-func stateOf(b *config.Backend, workspace string) (name, value string) {
-	switch {
-	case b.Type == "s3" && b.Settings["key"] != "" && !b.Unknown["workspace_key_prefix"]:
-		return "key", cmp.Or(b.Settings["workspace_key_prefix"], "env:") + "/" + workspace + "/" + b.Settings["key"]
-	case b.Type == "local" && filepath.IsAbs(b.Settings["workspace_dir"]):
-		return "path", path.Join(b.Settings["workspace_dir"], workspace, "terraform.tfstate")
+// flag returns the values of a Terraform flag. A nil project has none.
+func (p *atlantisProject) flag(name string) (values []string) {
+	if p == nil {
+		return nil
 	}
-	return "", ""
+	for i, argument := range p.arguments {
+		flag, value, joined := strings.Cut(argument, "=")
+		if flag != "-"+name && flag != "--"+name {
+			continue
+		}
+		if !joined && i+1 < len(p.arguments) {
+			value = p.arguments[i+1]
+		}
+		if len(value) > 1 && strings.ContainsAny(value[:1], `"'`) {
+			value = strings.TrimSuffix(value[1:], value[:1])
+		}
+		values = append(values, value)
+	}
+	return values
+}
+
+func (p *atlantisProject) variables() []string     { return p.flag("var") }
+func (p *atlantisProject) varFiles() []string      { return p.flag("var-file") }
+func (p *atlantisProject) backendConfig() []string { return p.flag("backend-config") }
+
+// isVariant reports whether the project differs from a plain terraform run in its directory.
+func (p *atlantisProject) isVariant() bool {
+	return p.Workspace != defaultWorkspace || len(p.variables())+len(p.varFiles())+len(p.backendConfig()) > 0
+}
+
+func (p *atlantisProject) sameRun(other *atlantisProject) bool {
+	return p.Workspace == other.Workspace && slices.Equal(p.arguments, other.arguments)
+}
+
+func (a *adoption) atlantisInstances(r *root) (instances []*instance) {
+	for i, p := range r.atlantis {
+		if slices.ContainsFunc(r.atlantis[:i], p.sameRun) {
+			continue
+		}
+		in := a.inEnvironments(r, a.atlantisEnvironment(r, p))[0]
+		in.project, in.workspace, in.varFiles = p, p.Workspace, r.resolve(p.varFiles())
+		automatic := path.Join(r.dir, "env", p.Workspace+".tfvars") // Atlantis passes this file last
+		if _, err := fs.Stat(r.tree, automatic); err == nil {
+			in.varFiles = appendNew(in.varFiles, automatic)
+		}
+		instances = append(instances, in)
+	}
+	return instances
+}
+
+func (a *adoption) atlantisEnvironment(r *root, p *atlantisProject) string {
+	if r.dirEnvironment != "" {
+		return r.dirEnvironment
+	}
+	if p.Workspace != defaultWorkspace {
+		return p.Workspace
+	}
+	used := r.resolve(slices.Concat(p.backendConfig(), p.varFiles()))
+	for _, f := range r.files {
+		if f.selectsEnvironment && slices.Contains(used, f.path) {
+			return f.label[0]
+		}
+	}
+	return cmp.Or(filter(words(p.Name), a.isEnvironment)...)
+}
+
+// projects returns the Atlantis projects that the instance replaces.
+func (in *instance) projects() []*atlantisProject {
+	if in.project == nil {
+		return in.atlantis
+	}
+	return filter(in.atlantis, in.project.sameRun)
+}
+
+func (a *adoption) linkAtlantis(in *instance) {
+	for _, p := range in.projects() {
+		for _, other := range a.instances {
+			if slices.ContainsFunc(other.projects(), func(q *atlantisProject) bool { return slices.Contains(p.DependsOn, q.Name) }) {
+				in.dependOn(other)
+			}
+		}
+	}
 }

@@ -1,48 +1,31 @@
 package adopt
 
-import (
-	"slices"
-	"strings"
-	"testing"
+import "testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-)
-
-// TestStatesOfWorkspaces looks for the state of the workspace qa, which Atlantis runs beside the default one, in the backends of a root.
-func TestStatesOfWorkspaces(t *testing.T) {
+func TestAtlantis(t *testing.T) {
 	t.Parallel()
-	for backend, c := range map[string]struct{ settings, note string }{
-		`"s3" { key = "a/b" }`: {settings: `{"key":"env:/qa/a/b"}`},
-		"\"s3\" {\n key = \"a\"\n workspace_key_prefix = \"w\"\n}": {settings: `{"key":"w/qa/a"}`},
-		`"local" { workspace_dir = "/srv" }`:                       {settings: `{"path":"/srv/qa/terraform.tfstate"}`},
-		`"s3" {}`:                                                  {note: `app: Atlantis runs it in the workspace qa, and its backend "s3" has no setting for that: set TF_WORKSPACE=qa in the job that runs this Unit`},
-		`"gcs" { prefix = "a" }`:                                   {note: `app: Atlantis runs it in the workspace qa, and its backend "gcs" has no setting for that: set TF_WORKSPACE=qa in the job that runs this Unit`},
-	} {
-		t.Run(backend, func(t *testing.T) {
-			t.Parallel()
-			p, err := Look(treeOf(map[string]string{
-				"atlantis.yaml":     "version: 3\nprojects:\n  - {dir: ./app, workspace: qa}\n  - {dir: app}\n  - {dir: app, name: again}\n  - {dir: gone, workspace: qa}\n",
-				"app/main.tf":       "terraform {\n  backend " + backend + "\n}\nvariable \"sizes\" {}\n",
-				"app/env/qa.tfvars": "sizes = [1, \"two\"]\nother = 1\n",
-			}), "shop", "production")
-			if err != nil {
-				t.Fatal(err)
-			}
-			if len(p.Units) != 2 || p.Units[0].Environment != "production" || p.Units[1].Environment != "qa" || p.Units[1].Name != "app" || p.Units[1].SourcePath != "app" {
-				t.Fatalf("the Units are %+v", p.Units)
-			}
-			if p.Units[0].Backend != nil {
-				t.Errorf("the default workspace has %s", document.CanonicalJSON(p.Units[0].Backend))
-			}
-			if u := p.Units[1]; c.settings != "" && string(document.CanonicalJSON(u.Backend)) != c.settings {
-				t.Errorf("want %s, got %s", c.settings, document.CanonicalJSON(u.Backend))
-			}
-			if u := p.Units[1]; len(u.Variables) != 1 || shown(u.Variables[0]) != `[1,"two"]` {
-				t.Errorf("the variables are %+v", u.Variables)
-			}
-			if c.note != "" && !slices.Contains(p.Notes, c.note) {
-				t.Errorf("the notes are %s", strings.Join(p.Notes, "\n"))
-			}
-		})
-	}
+	checkLayouts(t, map[string]layout{
+		"workspaces, order and version": {
+			files: files{"app/main.tf": s3("app") + sized + workspaced, "app/env/qa.tfvars": "size = 2", "net/main.tf": s3("net") + workspaced,
+				"atlantis.yaml": `projects:
+- {dir: ./app, workspace: qa}
+- {dir: app}
+- {dir: app, name: again, depends_on: [network]}
+- {dir: net, name: network, terraform_version: v1.9.0}
+- {dir: gone, workspace: qa}`},
+			units: list("production/app after=net", "production/net terraform=1.9.0", "qa/app workspace=qa vars=env/qa.tfvars"),
+		},
+		"arguments of a workflow": {
+			files: files{"app/main.tf": partial + sized, "app/large.tfvars": "size = 2",
+				"atlantis.yaml": `projects: [{dir: app, name: app-qa, workflow: w}]
+workflows:
+  w:
+    plan:
+      steps:
+      - init: {extra_args: [-backend-config=bucket=b, "-backend-config 'key=k'"]}
+      - plan: {extra_args: [-var-file, large.tfvars, -var, size=3]}
+      - show`},
+			units: list(`qa/app bucket=b key=k vars=large.tfvars size="3"`),
+		},
+	})
 }

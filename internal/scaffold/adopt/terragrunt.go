@@ -1,74 +1,71 @@
 package adopt
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// Terragrunt's files are full of functions, includes and commands, and only Terragrunt knows what comes of them. It writes that beside each
-// terragrunt.hcl when it is asked to.
+// Only Terragrunt can evaluate its configuration, so adoption reads the file that it renders next to each terragrunt.hcl.
 const (
 	renderedFile  = "terragrunt.rendered.json"
 	renderCommand = "terragrunt render --all --json --with-metadata --write"
-	// terragruntStack is the directory of the units that it makes of a terragrunt.stack.hcl.
+	// terragruntStack holds the units that Terragrunt generates from a terragrunt.stack.hcl.
 	terragruntStack = ".terragrunt-stack"
 )
 
-// A terragruntUnit is what Terragrunt says of a root module that it runs in one of its units.
+// A terragruntUnit is the rendered configuration of one Terragrunt unit.
 type terragruntUnit struct {
 	rendered *document.Node
 	backend  string // its type
+	settings *document.Node
 }
 
-// terragruntRoots are the root modules that Terragrunt runs, one for each of its units: several may have one module. Of those that are missing
-// it has not written yet what it knows.
-func terragruntRoots(tree config.Tree, dirs []string, module func(dir string) *config.Module) (roots []*root, missing, notes []string) {
-	for _, dir := range dirs {
-		rendered, err := read(tree, path.Join(dir, renderedFile))
+// findTerragruntRoots adds one root per Terragrunt unit; several may share a module. It reports whether any unit is not rendered yet.
+func (a *adoption) findTerragruntRoots() (unrendered bool) {
+	for _, dir := range filter(a.terragruntDirs, a.included) {
+		rendered, err := read(a.tree, path.Join(dir, renderedFile))
 		if err != nil {
-			ofOthers := slices.ContainsFunc(dirs, func(other string) bool { return below(other, dir) })
-			if !ofOthers { // else it is the configuration of those
-				missing = append(missing, dir)
+			if !slices.ContainsFunc(a.terragruntDirs, func(other string) bool { return below(other, dir) }) { // otherwise it is only included
+				a.notes.add("skipped, because only Terragrunt knows the inputs and the state. Run "+renderCommand+", then init again", dir)
+				unrendered = true
 			}
 			continue
 		}
-		source := told(rendered, "terraform").Get("source").Str()
-		at := moduleOf(tree, dir, source)
-		m := module(at)
-		switch {
+		a.notes.add("these files contain secrets in plain text. Delete them before you commit", renderedFile)
+		source := renderedField(rendered, "terraform").Get("source").Str()
+		switch at := moduleOf(a.tree, dir, source); {
 		case at == "":
-			notes = append(notes, fmt.Sprintf("%s: its module is %s, and a Unit has its files in this repository: copy the module, name the copy in terraform.source, and render and init again", dir, source))
-		case source == "" && !m.Complete: // a configuration for others
-		case !m.Complete:
-			notes = append(notes, fmt.Sprintf("%s: its module %s cannot be read as Terraform; run terraform validate there, and init again", dir, at))
-		default:
-			state := told(rendered, "remote_state")
+			a.notes.add(askExternalModule, dir)
+		case a.moduleAt(at).Complete:
+			state := renderedField(rendered, "remote_state")
 			settings, secret := backendSettings(state.Get("config"))
-			for _, name := range secret {
-				notes = append(notes, fmt.Sprintf("%s: the backend's %s looks like a secret, and documents are in Git: give it to the job, as the variable that the backend knows", dir, name))
+			r := a.root(at)
+			r.home, r.terragrunt = dir, &terragruntUnit{rendered: rendered, backend: state.Get("backend").Str(), settings: settings}
+			a.roots = append(a.roots, r)
+			if len(secret) > 0 {
+				a.notes.add(noteSecretSetting, r.place(secret...))
 			}
-			roots = append(roots, &root{
-				dir: at, home: dir, module: m, tree: tree, settings: settings,
-				terragrunt: &terragruntUnit{rendered: rendered, backend: state.Get("backend").Str()},
-			})
+			a.noteTerragruntFeatures(r)
+		case source != "" || a.moduleDirs[at]:
+			a.notes.add(askUnreadable, at)
 		}
 	}
-	if len(missing) > 0 {
-		notes = append(notes, fmt.Sprintf("%s: Terragrunt knows the inputs and the state, so there is no Unit yet: run %s, and init again", wording.Some(missing, 3), renderCommand))
-	}
-	if len(roots) > 0 {
-		notes = append(notes, renderedFile+" holds values in clear, secrets too: remove these files before you commit")
-	}
-	return roots, missing, append(notes, leftToTerragrunt(roots)...)
+	return unrendered
+}
+
+const askExternalModule = "skipped, because the module is outside this repository. " +
+	"Copy it here, point terraform.source at the copy, then render and init again"
+
+func askGeneratedBackend(backend string) string {
+	return fmt.Sprintf("skipped, because Terragrunt generates the backend block. Add terraform { backend %q {} } to the module", backend)
 }
 
 func read(tree config.Tree, file string) (*document.Node, error) {
@@ -79,8 +76,8 @@ func read(tree config.Tree, file string) (*document.Node, error) {
 	return document.Decode(file, data)
 }
 
-// told is a part of what Terragrunt says. With metadata it comes with the name of the file that it is from.
-func told(n *document.Node, keys ...string) *document.Node {
+// renderedField returns a field of the rendered configuration, without its metadata wrapper.
+func renderedField(n *document.Node, keys ...string) *document.Node {
 	for _, key := range keys {
 		n = n.Get(key)
 		if from := n.Get("metadata"); n.Has("metadata") && n.Has("value") && len(n.Fields()) == 2 &&
@@ -91,14 +88,14 @@ func told(n *document.Node, keys ...string) *document.Node {
 	return n
 }
 
-// moduleOf is the directory of a unit's module, "" when that is not in the repository.
+// moduleOf returns the directory of a unit's module, or "" if it is outside the repository.
 func moduleOf(tree fs.FS, dir, source string) string {
 	source, _, _ = strings.Cut(source, "?")
 	switch {
 	case source == "":
 		return dir
 	case filepath.IsAbs(source):
-		return here(tree, source)
+		return inTree(tree, source)
 	case strings.HasPrefix(source, "."):
 		if at := path.Join(dir, filepath.ToSlash(source)); fs.ValidPath(at) {
 			return at
@@ -107,8 +104,8 @@ func moduleOf(tree fs.FS, dir, source string) string {
 	return ""
 }
 
-// here finds what a path names that is absolute on the machine where Terragrunt ran, which may have another clone.
-func here(tree fs.FS, name string) string {
+// inTree maps an absolute path, possibly in another clone, to a path in the tree.
+func inTree(tree fs.FS, name string) string {
 	for rest := strings.Trim(path.Clean(filepath.ToSlash(name)), "/"); rest != ""; _, rest, _ = strings.Cut(rest, "/") {
 		if _, err := fs.Stat(tree, rest); err == nil {
 			return rest
@@ -117,15 +114,15 @@ func here(tree fs.FS, name string) string {
 	return ""
 }
 
-// backendSettings are those that a Unit gives to terraform init, which reads lists and objects as HCL, of which JSON is a part. Secret ones are
-// left out, and named.
+// backendSettings converts remote_state.config to -backend-config values; lists and objects become JSON, which is valid HCL.
+// Secret settings are omitted and returned by name.
 func backendSettings(config *document.Node) (settings *document.Node, secret []string) {
 	settings = document.NewMap()
-	for _, name := range membersOf(config) {
+	for _, name := range fieldNames(config) {
 		value := config.Get(name)
 		switch {
-		case value.IsNull(), ofTerragrunt[name]:
-		case name != "key" && looksSecret(name, value):
+		case value.IsNull(), terragruntOnly[name]:
+		case isSecretSetting(name, value):
 			secret = append(secret, name)
 		case value.Kind == document.Map, value.Kind == document.List:
 			settings = settings.With(name, document.NewString(string(document.CanonicalJSON(value))))
@@ -136,8 +133,8 @@ func backendSettings(config *document.Node) (settings *document.Node, secret []s
 	return settings, secret
 }
 
-// ofTerragrunt are the settings of remote_state by which Terragrunt makes buckets, tables and accounts. A backend refuses them.
-var ofTerragrunt = map[string]bool{
+// terragruntOnly are the remote_state settings with which Terragrunt creates buckets, tables and accounts. Backends reject them.
+var terragruntOnly = map[string]bool{
 	"s3_bucket_tags": true, "dynamodb_table_tags": true, "accesslogging_bucket_tags": true, "skip_bucket_versioning": true,
 	"skip_bucket_ssencryption":  true,
 	"skip_bucket_accesslogging": true, "skip_bucket_root_access": true, "skip_bucket_enforced_tls": true,
@@ -157,39 +154,57 @@ var ofTerragrunt = map[string]bool{
 	"soft_delete_retention_days": true, "allow_blob_public_access": true, "msi_resource_id": true,
 }
 
-// leftToTerragrunt names what Terragrunt does whenever it runs a module, and gitopsctr does not.
-func leftToTerragrunt(roots []*root) (notes []string) {
-	places := map[string][]string{} // by what is to be done there
-	add := func(place, format string, args ...any) {
-		if what := fmt.Sprintf(format, args...); !slices.Contains(places[what], place) {
-			places[what] = append(places[what], place)
+// noteTerragruntFeatures reports the steps that Terragrunt performs on every run and gitopsctr does not.
+func (a *adoption) noteTerragruntFeatures(r *root) {
+	for _, name := range fieldNames(renderedField(r.terragrunt.rendered, "generate")) {
+		block := renderedField(r.terragrunt.rendered, "generate", name)
+		file := path.Join(r.dir, block.Get("path").Str())
+		disabled := block.Has("disable") && block.Get("disable").Bool
+		if _, err := fs.Stat(r.tree, file); err != nil && !disabled {
+			a.notes.add("Terragrunt generates this file. Add it to the module", file)
 		}
 	}
-	for _, r := range roots {
-		if b := r.terragrunt.backend; b != "" && r.module.Backend == nil {
-			add(r.dir, "Terragrunt generates the backend block; write terraform { backend %q {} } into a file there, the settings are in the Units", b)
-		}
-		for _, name := range membersOf(told(r.terragrunt.rendered, "generate")) {
-			block := told(r.terragrunt.rendered, "generate", name)
-			file := block.Get("path").Str()
-			if _, err := fs.Stat(r.tree, path.Join(r.dir, file)); err != nil && !block.Get("disable").Bool {
-				add(r.dir, "Terragrunt generates %s; write there what the module needs of it", file)
-			}
-		}
-		for _, kind := range []string{"extra_arguments", "before_hook", "after_hook"} {
-			for _, name := range membersOf(told(r.terragrunt.rendered, "terraform").Get(kind)) {
-				add(r.home, "gitopsctr does not do what %s %q says; values belong into the Units, commands into steps of the job", kind, name)
-			}
+	for _, kind := range []string{"extra_arguments", "before_hook", "after_hook"} {
+		for _, name := range fieldNames(renderedField(r.terragrunt.rendered, "terraform").Get(kind)) {
+			a.notes.add(noteTerragruntHook, r.place(kind+" "+name))
 		}
 	}
-	for _, what := range slices.Sorted(maps.Keys(places)) {
-		slices.Sort(places[what])
-		notes = append(notes, wording.List(places[what])+": "+what)
-	}
-	return notes
 }
 
-func membersOf(n *document.Node) (names []string) {
+const noteTerragruntHook = "not converted. Pass values with --var-file or --var, and move commands to prepare or to steps of the job"
+
+// linkTerragrunt preserves the order that dependency and dependencies blocks define.
+func (a *adoption) linkTerragrunt(in *instance) {
+	rendered := in.terragrunt.rendered
+	var paths []string
+	for _, name := range fieldNames(renderedField(rendered, "dependency")) {
+		paths = append(paths, renderedField(rendered, "dependency", name).Get("config_path").Str())
+	}
+	if list := renderedField(rendered, "dependencies"); !list.IsNull() && list.Kind == document.List { // rendered with metadata
+		for _, item := range list.Items() {
+			paths = append(paths, item.Get("value").Str())
+		}
+	} else {
+		paths = append(paths, list.Get("paths").Strs()...)
+	}
+	for _, dir := range paths {
+		if producer := a.terragruntUnitAt(in, dir); producer != nil {
+			in.dependOn(producer)
+		}
+	}
+}
+
+// terragruntUnitAt resolves a config_path of a unit. It returns nil if the target is not adopted.
+func (a *adoption) terragruntUnitAt(from *instance, dir string) *instance {
+	if dir = strings.TrimSuffix(dir, "/terragrunt.hcl"); filepath.IsAbs(dir) {
+		dir = inTree(a.tree, dir)
+	} else {
+		dir = path.Join(from.home, filepath.ToSlash(dir))
+	}
+	return cmp.Or(from.closest(a.instancesAt(dir))...)
+}
+
+func fieldNames(n *document.Node) (names []string) {
 	if n.IsNull() {
 		return nil
 	}

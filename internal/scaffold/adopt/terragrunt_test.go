@@ -10,18 +10,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
-// repository has one unit of Terragrunt, live/dev/app, which reads from live/dev/db and live/prod/dns. Its dependencies and inputs stand in a
-// file that it includes.
-func repository(rendered, inputs string) tree {
+// terragruntTree has the unit live/dev/app, which reads live/dev/db and live/prod/dns. Its inputs are in an included file.
+func terragruntTree(rendered, inputs string) tree {
+	state := func(key string) string {
+		return `{"remote_state": {"backend": "s3", "config": {"bucket": "b", "key": "` + key + `"}}, `
+	}
+	if !strings.Contains(rendered, "remote_state") {
+		rendered = state("app") + rendered[1:]
+	}
 	return treeOf(map[string]string{
 		"common/app.hcl":                          "inputs = " + inputs,
 		"live/dev/app/terragrunt.hcl":             "",
 		"live/dev/app/terragrunt.rendered.json":   rendered,
 		"live/dev/db/terragrunt.hcl":              "",
-		"live/dev/db/terragrunt.rendered.json":    `{"terraform": {"source": "../../../modules//db"}}`,
+		"live/dev/db/terragrunt.rendered.json":    state("db") + `"terraform": {"source": "../../../modules//db"}}`,
 		"live/prod/dns/terragrunt.hcl":            "",
-		"live/prod/dns/terragrunt.rendered.json":  `{"terraform": {"source": "../../../modules//db"}}`,
+		"live/prod/dns/terragrunt.rendered.json":  state("dns") + `"terraform": {"source": "../../../modules//db"}}`,
 		"modules/app/main.tf":                     "terraform {\n  backend \"s3\" {}\n}\nvariable \"in\" {}\n",
+		"modules/bare/main.tf":                    "",
+		"modules/db/backend.tf":                   partial,
+		"live/dev/app/backend.tf":                 partial,
 		"modules/db/main.tf":                      "output \"url\" { value = \"\" }\noutput \"password\" {\n  value     = \"\"\n  sensitive = true\n}\n",
 		"live/prod/terragrunt.hcl":                "", // for those below it
 		".terragrunt-cache/x/live/terragrunt.hcl": "",
@@ -52,22 +60,19 @@ func TestInputsOfTerragrunt(t *testing.T) {
 	} {
 		t.Run(expression, func(t *testing.T) {
 			t.Parallel()
-			tree := repository(`{`+dependencies+`, "inputs": {
+			tree := terragruntTree(`{`+dependencies+`, "inputs": {
 				"in": {"metadata": {"found_in_file": "/ci/clone/common/app.hcl"}, "value": "now"},
 				"undeclared": {"metadata": {"found_in_file": "/ci/clone/root.hcl"}, "value": 1}},
 				"terraform": {"metadata": null, "value": {"source": "/ci/clone/modules//app?x=y"}}}`, `merge({ in = 1 }, { in = `+expression+` })`)
-			p, err := Look(tree, "infra", "production")
-			if err != nil {
-				t.Fatal(err)
-			}
+			p := propose(t, tree, Answers{})
 			u := p.Units[0]
 			if u.Name != "app" || u.Environment != "dev" || u.SourcePath != "modules/app" || len(u.Variables) != 1 {
 				t.Fatalf("the Unit is %+v", u)
 			}
 			got := shown(u.Variables[0])
 			for _, note := range p.Notes {
-				if after, found := strings.CutPrefix(note, "live/dev/app: the input in comes of "); found {
-					of, _, _ := strings.Cut(after, ",")
+				if after, found := strings.CutPrefix(note.String(), "live/dev/app (in from "); found {
+					of, _, _ := strings.Cut(after, ")")
 					got += ", of " + of
 				}
 			}
@@ -82,8 +87,7 @@ func TestInputsOfTerragrunt(t *testing.T) {
 }
 
 func shown(v scaffold.Variable) string {
-	switch {
-	case v.Secret:
+	if v.Secret {
 		return "secret"
 	}
 	return string(document.CanonicalJSON(v.Value))
@@ -92,14 +96,11 @@ func shown(v scaffold.Variable) string {
 // TestTypesOfInputs: Terragrunt passes inputs as variables of the environment. Without a type, true is a text there, and true in a document is not.
 func TestTypesOfInputs(t *testing.T) {
 	t.Parallel()
-	tree := repository(`{"terraform": {"source": "."}, "inputs": {"typed": true, "untyped": true, "version": 1.5, "list": [1], "none": null,
+	tree := terragruntTree(`{"terraform": {"source": "."}, "inputs": {"typed": true, "untyped": true, "version": 1.5, "list": [1], "none": null,
 		"db_password": "hunter22", "url": "https://ada:hunter22@example.test", "kms_key_id": "abcdefgh", "options": {"api_token": "hunter22"}}}`, "{}")
 	tree.MapFS["live/dev/app/main.tf"] = &fstest.MapFile{Data: []byte("variable \"typed\" { type = bool }\nvariable \"untyped\" {}\nvariable \"version\" {}\nvariable \"list\" {}\nvariable \"none\" {}\n" +
 		"variable \"db_password\" {}\nvariable \"url\" {}\nvariable \"kms_key_id\" {}\nvariable \"options\" {}\n")}
-	p, err := Look(tree, "infra", "production")
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := propose(t, tree, Answers{})
 	var got []string
 	for _, v := range p.Units[0].Variables {
 		got = append(got, v.Name+" "+shown(v))
@@ -111,15 +112,12 @@ func TestTypesOfInputs(t *testing.T) {
 
 func TestRemoteStateOfTerragrunt(t *testing.T) {
 	t.Parallel()
-	tree := repository(`{"terraform": {"source": "../../../modules//app"}, "remote_state": {"backend": "s3", "config": {
+	tree := terragruntTree(`{"terraform": {"source": "../../../modules//app"}, "remote_state": {"backend": "s3", "config": {
 		"bucket": "states", "key": "live/dev/app/terraform.tfstate", "encrypt": true, "profile": null, "skip_bucket_versioning": true,
 		"s3_bucket_tags": {"team": "x"}, "secret_key": "abcdefgh", "assume_role": {"role_arn": "arn:aws:iam::1:role/x"}}}}`, "{}")
-	p, err := Look(tree, "infra", "production")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if note := "live/dev/app: the backend's secret_key looks like a secret, and documents are in Git: give it to the job, as the variable that the backend knows"; !slices.Contains(p.Notes, note) {
-		t.Errorf("the notes are %s", strings.Join(p.Notes, "\n"))
+	p := propose(t, tree, Answers{})
+	if note := "live/dev/app (secret_key): " + noteSecretSetting; !hasNote(p, note) {
+		t.Errorf("the notes are %s", p.Notes)
 	}
 	want := `{"assume_role":"{\"role_arn\":\"arn:aws:iam::1:role/x\"}","bucket":"states","encrypt":true,"key":"live/dev/app/terraform.tfstate"}`
 	if got := string(document.CanonicalJSON(p.Units[0].Backend)); got != want {
@@ -132,26 +130,23 @@ func TestLeftToTerragrunt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ rendered, note string }{
 		"a module from elsewhere": {`{"terraform": {"source": "git::https://example.com/modules.git//app?ref=v1"}}`,
-			"live/dev/app: its module is git::https://example.com/modules.git//app?ref=v1, and a Unit has its files in this repository: copy the module, name the copy in terraform.source, and render and init again"},
+			"live/dev/app: " + askExternalModule},
 		"a module above the repository": {`{"terraform": {"source": "../../../../modules//app"}}`,
-			"live/dev/app: its module is ../../../../modules//app, and a Unit has its files in this repository: copy the module, name the copy in terraform.source, and render and init again"},
+			"live/dev/app: " + askExternalModule},
 		"a module that is not there": {`{"terraform": {"source": "../../../modules//gone"}}`,
-			"live/dev/app: its module modules/gone cannot be read as Terraform; run terraform validate there, and init again"},
+			"modules/gone: " + askUnreadable},
 		"half a file": {`{"terraform": `,
-			"live/dev/app: Terragrunt knows the inputs and the state, so there is no Unit yet: run terragrunt render --all --json --with-metadata --write, and init again"},
+			"live/dev/app: skipped, because only Terragrunt knows the inputs and the state. Run " + renderCommand + ", then init again"},
 		"hooks": {`{"terraform": {"source": "../../../modules//app", "before_hook": {"lint": {}}}}`,
-			`live/dev/app: gitopsctr does not do what before_hook "lint" says; values belong into the Units, commands into steps of the job`},
-		"a backend": {`{"terraform": {"source": "../../../modules//db"}, "remote_state": {"backend": "gcs", "config": {"prefix": "x"}}}`,
-			`modules/db: Terragrunt generates the backend block; write terraform { backend "gcs" {} } into a file there, the settings are in the Units`},
+			"live/dev/app (before_hook lint): " + noteTerragruntHook},
+		"a backend": {`{"terraform": {"source": "../../../modules//bare"}, "remote_state": {"backend": "gcs", "config": {"prefix": "x"}}}`,
+			"modules/bare: " + askGeneratedBackend("gcs")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p, err := Look(repository(c.rendered, "{}"), "infra", "production")
-			if err != nil {
-				t.Fatal(err)
-			}
-			if !slices.Contains(p.Notes, c.note) {
-				t.Errorf("the notes are %s", strings.Join(p.Notes, "\n"))
+			p := propose(t, terragruntTree(c.rendered, "{}"), Answers{})
+			if !hasNote(p, c.note) {
+				t.Errorf("the notes are %s", p.Notes)
 			}
 		})
 	}
@@ -160,20 +155,28 @@ func TestLeftToTerragrunt(t *testing.T) {
 // TestInputsThatChangedSinceTheyWereRendered has values of another shape than their expressions.
 func TestInputsThatChangedSinceTheyWereRendered(t *testing.T) {
 	t.Parallel()
-	tree := repository(`{"terraform": {"source": "."}, "inputs": {"longer": [1, 2, 3], "map": {"a": 1}, "list": [1], "text": "x"}}`, "{}")
+	tree := terragruntTree(`{"terraform": {"source": "."}, "inputs": {"longer": [1, 2, 3], "map": {"a": 1}, "list": [1], "text": "x"}}`, "{}")
 	tree.MapFS["live/dev/app/main.tf"] = &fstest.MapFile{Data: []byte(
 		"variable \"longer\" {}\nvariable \"map\" {}\nvariable \"list\" {}\nvariable \"text\" {}\n")}
 	tree.MapFS["live/dev/app/terragrunt.hcl"] = &fstest.MapFile{Data: []byte(
 		"inputs = {\n  longer = [1]\n  map = [1]\n  list = { a = 1 }\n  text = [1]\n  (true ? null : \"x\") = 1\n}\n")}
-	p, err := Look(tree, "infra", "production")
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := propose(t, tree, Answers{})
 	var got []string
 	for _, v := range p.Units[0].Variables {
 		got = append(got, v.Name+" "+shown(v))
 	}
 	if want := []string{"longer [1,2,3]", `map {"a":1}`, "list [1]", `text "x"`}; !slices.Equal(got, want) {
 		t.Errorf("want %v, got %v", want, got)
+	}
+}
+
+func TestTerragruntOrder(t *testing.T) {
+	t.Parallel()
+	for _, order := range []string{dependencies, `"dependencies": {"paths": ["../db"]}`,
+		`"dependencies": [{"metadata": {"found_in_file": "/ci/clone/common/app.hcl"}, "value": "../db"}]`} {
+		p := propose(t, terragruntTree("{"+order+"}", "{}"), Answers{})
+		if got := p.Units[0].DependsOn; !slices.Equal(got, []string{"db"}) {
+			t.Errorf("%s: want a dependency on db, got %v", order, got)
+		}
 	}
 }

@@ -33,8 +33,6 @@ type Module struct {
 	Providers bool
 	// AsksWorkspace tells that an expression has the name of the workspace in it.
 	AsksWorkspace bool
-	// RemoteStates are the states of other modules that this one reads, by the name of the data source.
-	RemoteStates map[string]*RemoteState
 	// Calls are the sources of its local modules as written, "../../modules/m", by the module's name.
 	Calls map[string]string
 	// Paths are files and directories above the module that its texts name.
@@ -183,15 +181,6 @@ func (m *Module) add(text *Module) {
 	for name, from := range text.required {
 		m.Complete = m.Complete && (m.required[name] == "" || m.required[name] == from)
 		put(&m.required, name, from)
-	}
-	for name, read := range text.RemoteStates {
-		s := m.remoteState(name)
-		if read.Backend.Settings != nil { // it has the block, not only expressions that read from it
-			s.Backend = read.Backend
-		}
-		for _, output := range read.Outputs {
-			s.reads(output)
-		}
 	}
 	for _, p := range text.Paths {
 		if !slices.Contains(m.Paths, p) {

@@ -17,8 +17,7 @@ type Path struct {
 	Name     string
 }
 
-// readExpressions gathers what the expressions of a file say: the paths that lead upwards, and what they read of other states and of the
-// workspace. A text that is no path costs a comparison of two ids at most.
+// readExpressions collects the paths that a file's expressions name, and whether they use the workspace.
 func (m *Module) readExpressions(body *hclsyntax.Body) {
 	_ = hclsyntax.VisitAll(body, func(n hclsyntax.Node) hcl.Diagnostics {
 		switch expression := n.(type) {
@@ -27,7 +26,7 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 				m.Paths = append(m.Paths, p)
 			}
 		case *hclsyntax.ScopeTraversalExpr:
-			m.readTraversal(expression.Traversal)
+			m.AsksWorkspace = m.AsksWorkspace || IsWorkspace(expression.Traversal)
 		}
 		return nil
 	})
@@ -63,4 +62,13 @@ func placeOf(expression hclsyntax.Expression) string {
 
 func leadsUp(name string) bool {
 	return !strings.HasPrefix(name, "/") && !strings.ContainsAny(name, "\n\x00") && slices.Contains(strings.Split(name, "/"), "..")
+}
+
+// IsWorkspace reports whether a traversal is terraform.workspace or one of its aliases.
+func IsWorkspace(t hcl.Traversal) bool {
+	if len(t) != 2 || t.RootName() != "terraform" && t.RootName() != "tofu" {
+		return false
+	}
+	attribute, ok := t[1].(hcl.TraverseAttr)
+	return ok && (attribute.Name == "workspace" || attribute.Name == "env")
 }

@@ -135,7 +135,6 @@ func (m *Module) readFile(file *hcl.File) {
 	m.readBackend(file.Body)
 	if native, ok := file.Body.(*hclsyntax.Body); ok {
 		m.Providers = slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })
-		m.readRemoteStates(native)
 		m.readExpressions(native)
 	}
 }

@@ -1,0 +1,135 @@
+package adopt
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/zclconf/go-cty/cty"
+	"github.com/zclconf/go-cty/cty/convert"
+	"github.com/zclconf/go-cty/cty/function"
+	"github.com/zclconf/go-cty/cty/function/stdlib"
+)
+
+// A scope evaluates the expressions of one module from its variables, its locals and the workspace. Everything else is unknown.
+type scope struct {
+	*moduleSyntax
+	workspace, each cty.Value
+	variables       map[string]cty.Value
+	evaluated       map[string]cty.Value // locals
+}
+
+func newScope(m *moduleSyntax, workspace cty.Value, variables map[string]cty.Value) scope {
+	return scope{moduleSyntax: m, workspace: workspace, each: cty.DynamicVal, variables: variables, evaluated: map[string]cty.Value{}}
+}
+
+// functions are those that commonly build the address of a state.
+var functions = map[string]function.Function{
+	"format": stdlib.FormatFunc, "join": stdlib.JoinFunc, "split": stdlib.SplitFunc, "lower": stdlib.LowerFunc, "upper": stdlib.UpperFunc,
+	"lookup": stdlib.LookupFunc, "merge": stdlib.MergeFunc, "trimprefix": stdlib.TrimPrefixFunc, "trimsuffix": stdlib.TrimSuffixFunc,
+	"toset": stdlib.MakeToFunc(cty.Set(cty.DynamicPseudoType)),
+}
+
+func (s scope) evaluate(e hcl.Expression) cty.Value {
+	names, variables, locals := map[string]cty.Value{}, map[string]cty.Value{}, map[string]cty.Value{}
+	for _, traversal := range e.Variables() {
+		names[traversal.RootName()] = cty.DynamicVal
+		switch steps := stepsOf(traversal); {
+		case len(steps) < 2:
+		case steps[0] == "var":
+			variables[steps[1]] = s.variable(steps[1])
+		case steps[0] == "local":
+			locals[steps[1]] = s.local(steps[1])
+		}
+	}
+	names["var"], names["local"], names["each"] = cty.ObjectVal(variables), cty.ObjectVal(locals), s.each
+	names["terraform"] = cty.ObjectVal(map[string]cty.Value{"workspace": s.workspace})
+	value, _ := e.Value(&hcl.EvalContext{Variables: names, Functions: functions}) // the parts that fail are unknown
+	return value
+}
+
+func (s scope) variable(name string) cty.Value {
+	if value, ok := s.variables[name]; ok {
+		return value
+	}
+	if attribute := s.defaults[name]; attribute != nil {
+		value, _ := attribute.Expr.Value(nil) // unknown on failure
+		return value
+	}
+	return cty.DynamicVal
+}
+
+func (s scope) local(name string) cty.Value {
+	if _, ok := s.evaluated[name]; !ok {
+		s.evaluated[name] = cty.DynamicVal // ends a cycle
+		if attribute := s.locals[name]; attribute != nil {
+			s.evaluated[name] = s.evaluate(attribute.Expr)
+		}
+	}
+	return s.evaluated[name]
+}
+
+// argument evaluates an argument of a block. An absent one is null.
+func (s scope) argument(block hcl.Attributes, name string) cty.Value {
+	if block[name] == nil {
+		return cty.NullVal(cty.DynamicPseudoType)
+	}
+	return s.evaluate(block[name].Expr)
+}
+
+// repetitions returns one scope per element of a block's for_each, and none if its count is zero.
+func (s scope) repetitions(block hcl.Attributes) (scopes []scope) {
+	if stringOf(s.argument(block, "count")) == "0" {
+		return nil
+	}
+	elements := s.argument(block, "for_each")
+	if elements.IsNull() || !elements.IsKnown() || !elements.CanIterateElements() {
+		return []scope{s}
+	}
+	for key, value := range elements.Elements() {
+		s.each = cty.ObjectVal(map[string]cty.Value{"key": key, "value": value})
+		scopes = append(scopes, s)
+	}
+	return scopes
+}
+
+// stringOf returns "" for null, and unknown for anything but a known scalar.
+func stringOf(value cty.Value) string {
+	if value.IsNull() {
+		return ""
+	}
+	text, err := convert.Convert(value, cty.String)
+	if err != nil || !text.IsKnown() {
+		return unknown
+	}
+	return text.AsString()
+}
+
+// fieldsOf returns nil for anything but a known map or object.
+func fieldsOf(value cty.Value) map[string]cty.Value {
+	if value.IsNull() || !value.IsKnown() || !value.Type().IsObjectType() && !value.Type().IsMapType() {
+		return nil
+	}
+	return value.AsValueMap()
+}
+
+// workspaceKeys returns the only workspaces in which the root can run: the keys common to the maps that terraform.workspace
+// indexes. It returns nil if they include the default workspace, which may or may not be deployed.
+func (r *root) workspaceKeys() (keys []string) {
+	if !r.usesWorkspaces() {
+		return nil
+	}
+	s := newScope(r.syntaxOf(r.dir), cty.DynamicVal, (&instance{root: r}).values())
+	for _, e := range s.workspaceMaps {
+		switch found := slices.Sorted(maps.Keys(fieldsOf(s.evaluate(e)))); {
+		case keys == nil:
+			keys = found
+		case found != nil:
+			keys = filter(keys, func(key string) bool { return slices.Contains(found, key) })
+		}
+	}
+	if slices.Contains(keys, defaultWorkspace) {
+		return nil
+	}
+	return keys
+}

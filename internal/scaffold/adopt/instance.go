@@ -1,0 +1,212 @@
+package adopt
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+)
+
+const defaultWorkspace = "default"
+
+// An instance is a root with one state. It becomes one Unit.
+type instance struct {
+	*root
+	environment, name string
+	// label selects the root's files. It is empty if nothing names an environment.
+	label label
+	// workspace is empty if nothing names one.
+	workspace string
+	// varFiles and backendFiles are relative to the top of the repository.
+	varFiles, backendFiles []string
+	settings               *document.Node
+	variables              []scaffold.Variable
+	state                  stateAddress
+	dependencies           []*dependency
+	// observed are the outputs that other instances read.
+	observed []string
+	project  *atlantisProject
+	existing *ExistingUnit
+	// questions prevent the Unit from being written; remarks accompany it.
+	questions, remarks notes
+}
+
+func (in *instance) skip(question, place string) { in.questions.add(question, place) }
+
+func (in *instance) skipped() bool { return len(in.questions) > 0 && in.existing == nil }
+
+// place names the root and details in it, for a note.
+func (r *root) place(details ...string) string {
+	return fmt.Sprintf("%s (%s)", r.home, strings.Join(details, ", "))
+}
+
+func (a *adoption) instancesAt(home string) []*instance {
+	return filter(a.instances, func(in *instance) bool { return in.home == path.Clean(home) })
+}
+
+// usesWorkspaces reports whether the source shows that the root may run outside the default workspace.
+func (r *root) usesWorkspaces() bool {
+	b := r.module.Backend
+	if b == nil || r.terragrunt != nil || b.Settings["workspaces.name"] != "" {
+		return false
+	}
+	return b.Type == "cloud" || b.Settings["workspaces.prefix"] != "" || b.Settings["workspace_key_prefix"] != "" ||
+		b.Settings["workspace_dir"] != "" && b.Settings["path"] == "" ||
+		slices.ContainsFunc(r.withLocalModules(r.dir), func(dir string) bool { return r.moduleAt(dir).AsksWorkspace })
+}
+
+// mayUseWorkspaces also covers a root that has var files for several environments and no other way to separate their states.
+func (r *root) mayUseWorkspaces() bool {
+	return r.usesWorkspaces() || r.dirEnvironment == "" && len(r.environmentFiles(true)) == 0 && len(r.varFileEnvironments()) > 1 &&
+		r.module.Backend != nil && r.module.Backend.Settings["workspaces.name"] == ""
+}
+
+// hasVariants reports whether workspaces or the root's own files select its environment.
+func (r *root) hasVariants() bool {
+	return r.usesWorkspaces() || slices.ContainsFunc(r.files, func(f *valueFile) bool { return f.selectsEnvironment && !f.shared })
+}
+
+func (r *root) varFileEnvironments() (names []string) {
+	for _, f := range r.environmentFiles(false) {
+		names = appendNew(names, f.label[0])
+	}
+	return names
+}
+
+// instancesOf returns one instance per environment of a root.
+func (a *adoption) instancesOf(r *root) []*instance {
+	found := a.discoverInstances(r)
+	names := a.Answers.environmentsOf(r)
+	if names == nil {
+		return found
+	}
+	if len(names) == 1 && len(found) == 1 { // the only instance moves, and keeps its files
+		found[0].environment, found[0].label = names[0], appendNew(found[0].label, names[0])
+		return found
+	}
+	chosen := a.inEnvironments(r, names...)
+	for i, in := range chosen {
+		if at := slices.IndexFunc(found, func(other *instance) bool { return other.environment == in.environment }); at >= 0 {
+			chosen[i] = found[at]
+		}
+	}
+	return chosen
+}
+
+// discoverInstances uses the most reliable evidence that the root has.
+func (a *adoption) discoverInstances(r *root) []*instance {
+	declared, answered := a.Answers.declaredEnvironments(), a.Answers.statePerEnvironment(r)
+	switch {
+	case slices.ContainsFunc(r.atlantis, (*atlantisProject).isVariant):
+		return a.atlantisInstances(r)
+	case r.dirEnvironment != "":
+		return a.inEnvironments(r, r.dirEnvironment)
+	case len(r.environmentFiles(true)) > 0:
+		return a.backendFileInstances(r)
+	case answered && len(declared) > 0:
+		return a.inEnvironments(r, declared...)
+	}
+	if workspaces := r.workspaceKeys(); len(workspaces) > 0 {
+		instances := a.inEnvironments(r, workspaces...)
+		for i, in := range instances {
+			if in.workspace = workspaces[i]; !answered {
+				in.remarks.add(noteMapWorkspaces, r.place(workspaces...))
+			}
+		}
+		return instances
+	}
+	if names := r.varFileEnvironments(); len(names) > 0 {
+		return a.inEnvironments(r, names...)
+	}
+	return []*instance{{root: r, environment: a.Environment}}
+}
+
+func (a *adoption) inEnvironments(r *root, names ...string) (instances []*instance) {
+	for _, name := range names {
+		name = resourceName(name, a.Environment)
+		instances = append(instances, &instance{root: r, environment: name, label: label{name}})
+	}
+	return instances
+}
+
+// backendFileInstances returns one instance per label, except for labels that another one extends.
+func (a *adoption) backendFileInstances(r *root) (instances []*instance) {
+	count := map[string]int{}
+	for _, f := range slices.Backward(r.environmentFiles(true)) { // longest labels first
+		if !slices.ContainsFunc(instances, func(in *instance) bool { return in.label.includes(f.label) }) {
+			instances = append(instances, &instance{root: r, environment: resourceName(f.label[0], a.Environment), label: f.label})
+			count[f.label[0]]++
+		}
+	}
+	for _, in := range instances {
+		if count[in.label[0]] > 1 {
+			in.environment = resourceName(strings.Join(in.label, "-"), in.environment)
+		}
+	}
+	return instances
+}
+
+// configure determines the state and the variables of an instance.
+func (a *adoption) configure(in *instance) error {
+	if err := a.configureBackend(in); err != nil {
+		return err
+	}
+	if names := in.answers(scopedUnless(in.mayUseWorkspaces(), a.Answers.Workspaces)); len(names) > 0 {
+		in.workspace = names[len(names)-1]
+	} else if in.workspace == "" && len(in.atlantis) > 0 {
+		in.workspace = defaultWorkspace
+	}
+	in.locateState()
+	if files := in.answers(a.Answers.VarFiles); len(files) > 0 {
+		in.varFiles = in.resolve(files)
+	} else if in.varFiles == nil {
+		in.varFiles = a.selectFiles(in, false)
+	}
+	for _, file := range in.varFiles {
+		if _, ok := in.readVarFile(file); !ok {
+			in.skip(askMissingFile, file)
+		}
+	}
+	for _, assignment := range slices.Concat(in.project.variables(), in.answers(a.Answers.Variables)) {
+		in.assign(assignment)
+	}
+	return nil
+}
+
+func (a *adoption) configureBackend(in *instance) error {
+	in.settings = document.NewMap()
+	if in.terragrunt != nil {
+		in.settings = in.terragrunt.settings
+	}
+	var files []string
+	answers := in.answers(scopedUnless(in.hasPartialBackend(), a.Answers.BackendConfig))
+	for _, entry := range slices.Concat(in.project.backendConfig(), answers) {
+		switch name, value, isSetting := strings.Cut(entry, "="); {
+		case !isSetting:
+			files = append(files, entry)
+		case !isSecretSetting(name, document.NewString(value)):
+			in.settings = in.settings.With(name, document.NewString(value))
+		case slices.Contains(answers, entry):
+			return &AnswerError{"backend-config", name + ": " + noteSecretSetting}
+		default:
+			in.remarks.add(noteSecretSetting, in.place(name))
+		}
+	}
+	if in.backendFiles = in.resolve(files); len(files) == 0 {
+		in.backendFiles = a.selectFiles(in, true)
+	}
+	return nil
+}
+
+// resolve makes paths that are relative to the root relative to the repository. An empty path means no file.
+func (r *root) resolve(files []string) (paths []string) {
+	for _, file := range files {
+		if file != "" {
+			paths = appendNew(paths, path.Join(r.dir, file))
+		}
+	}
+	return paths
+}

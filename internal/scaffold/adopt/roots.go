@@ -1,0 +1,150 @@
+package adopt
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// A root is a directory in which Terraform runs.
+type root struct {
+	*repository
+	// dir holds the module. home is the directory by which users know it; the two differ only for Terragrunt units.
+	dir, home string
+	module    *config.Module
+	// dirEnvironment is the element of home that names an environment, if any.
+	dirEnvironment string
+	// files are the var files and backend files that may apply to the root.
+	files []*valueFile
+	// nested are the directories of other roots below dir.
+	nested     []string
+	terragrunt *terragruntUnit
+	atlantis   []*atlantisProject
+}
+
+// A repository is a tree with an index of its Terraform files.
+type repository struct {
+	tree   config.Tree
+	reader config.Reader
+	// moduleDirs are the directories with Terraform files, tofuDirs those with files that only OpenTofu reads.
+	moduleDirs, tofuDirs       map[string]bool
+	terragruntDirs, valueFiles []string
+	syntax                     map[string]*moduleSyntax
+}
+
+func newRepository(tree config.Tree) *repository {
+	return &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}, syntax: map[string]*moduleSyntax{}}
+}
+
+func (repo *repository) moduleAt(dir string) *config.Module {
+	return repo.reader.Module(repo.tree, dir, repo.tofuDirs[dir])
+}
+
+func (repo *repository) root(dir string) *root {
+	return &root{repository: repo, dir: dir, home: dir, module: repo.moduleAt(dir)}
+}
+
+// withLocalModules returns dir and the directories of the local modules that it calls, directly or not.
+func (repo *repository) withLocalModules(dir string) []string {
+	return append([]string{dir}, repo.reader.LocalModules(repo.tree, dir, repo.tofuDirs[dir])...)
+}
+
+func (r *root) declares(variable string) bool {
+	_, declared := r.module.Variable(variable)
+	return declared
+}
+
+// findRoots finds the Terragrunt units, the directories with a backend, and those that configure a provider and are not called
+// as a module.
+func (a *adoption) findRoots() error {
+	if err := a.index(); err != nil {
+		return fmt.Errorf("search for Terraform files: %w", err)
+	}
+	dirs := slices.Sorted(maps.Keys(a.moduleDirs))
+	for _, pattern := range a.Answers.Exclude {
+		if !slices.ContainsFunc(slices.Concat(dirs, a.terragruntDirs), func(dir string) bool { return matches(pattern, dir) }) {
+			return &AnswerError{"exclude", noSuchRoot(pattern)}
+		}
+	}
+	unrendered := a.findTerragruntRoots()
+	called := map[string]bool{}
+	for _, dir := range dirs {
+		for _, source := range a.moduleAt(dir).Calls {
+			called[path.Join(dir, source)] = true
+		}
+	}
+	for _, dir := range filter(dirs, a.included) {
+		switch m := a.moduleAt(dir); {
+		case slices.Contains(a.terragruntDirs, dir), slices.ContainsFunc(a.roots, func(r *root) bool { return r.dir == dir }):
+		case m.Backend == nil && (called[dir] || slices.Contains(strings.Split(dir, "/"), "modules")):
+		case unrendered && m.Backend != nil && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
+		case !m.Complete:
+			a.notes.add(askUnreadable, dir)
+		case m.Backend != nil || m.Providers:
+			a.roots = append(a.roots, a.root(dir))
+		}
+	}
+	for _, r := range a.roots {
+		for _, other := range a.roots {
+			if below(other.dir, r.dir) && !called[other.dir] {
+				r.nested = append(r.nested, other.dir)
+			}
+		}
+	}
+	return nil
+}
+
+func (a *adoption) included(dir string) bool {
+	return !slices.ContainsFunc(a.Answers.Exclude, func(pattern string) bool { return matches(pattern, dir) })
+}
+
+func (a *adoption) index() error {
+	// The tree's own ReadDir follows symbolic links, which would find a root twice or loop.
+	return fs.WalkDir(struct{ fs.FS }{a.tree}, ".", func(file string, entry fs.DirEntry, err error) error {
+		name, dir := path.Base(file), path.Dir(file)
+		switch extension := path.Ext(strings.TrimSuffix(name, ".json")); {
+		case file == ".":
+			return err
+		case err != nil:
+			a.notes.add(askUnreadable, file)
+		case entry.IsDir() && ignoredDir(name):
+			return fs.SkipDir
+		case entry.IsDir(), strings.HasPrefix(name, "."):
+		case name == "terragrunt.hcl":
+			a.terragruntDirs = append(a.terragruntDirs, dir)
+		case extension == ".tofu":
+			a.moduleDirs[dir], a.tofuDirs[dir] = true, true
+		case extension == ".tf":
+			a.moduleDirs[dir] = true
+		case slices.Contains(valueFileExtensions, extension):
+			a.valueFiles = append(a.valueFiles, file)
+		}
+		return nil
+	})
+}
+
+func ignoredDir(name string) bool {
+	return strings.HasPrefix(name, ".") && name != terragruntStack ||
+		slices.Contains([]string{"node_modules", "vendor", "examples", "testdata"}, name)
+}
+
+// below reports whether dir is strictly inside parent.
+func below(dir, parent string) bool {
+	return dir != parent && (parent == "." || strings.HasPrefix(dir, parent+"/"))
+}
+
+func within(dir, parent string) bool { return dir == parent || below(dir, parent) }
+
+// relative returns the path of file as seen from dir. Both are relative to the top of the repository.
+func relative(dir, file string) string {
+	up := ""
+	for !below(file, dir) && dir != "." {
+		dir, up = path.Dir(dir), up+"../"
+	}
+	return up + strings.TrimPrefix(file, dir+"/")
+}

@@ -1,0 +1,175 @@
+package adopt
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// A backendType lists the settings that address a state, most specific first, and those that have no default or variable.
+type backendType struct{ address, required []string }
+
+func backendWith(address, required string) backendType {
+	return backendType{strings.Fields(address), strings.Fields(required)}
+}
+
+var backendTypes = map[string]backendType{
+	"local":      backendWith("path", "path"),
+	"s3":         backendWith("key bucket", "bucket key"),
+	"gcs":        backendWith("prefix bucket", "bucket"),
+	"azurerm":    backendWith("key container_name storage_account_name", "storage_account_name container_name key"),
+	"http":       backendWith("address", ""),
+	"pg":         backendWith("schema_name table_name conn_str", ""),
+	"consul":     backendWith("path address datacenter", "path"),
+	"kubernetes": backendWith("secret_suffix namespace config_context", "secret_suffix"),
+	"oss":        backendWith("key prefix bucket", "bucket"),
+	"cos":        backendWith("key prefix bucket", "bucket"),
+	"oci":        backendWith("key bucket namespace", "bucket namespace"),
+	"remote":     backendWith("workspaces.name organization", "organization"),
+}
+
+// unknown stands for a value that only Terraform can compute. A string that contains it is unknown too.
+const unknown = "\x00"
+
+func isUnknown(value string) bool { return strings.Contains(value, unknown) }
+
+// A stateAddress identifies a state. Where the backend derives a key from the workspace, the key includes it, because
+// terraform_remote_state may spell the address either way.
+type stateAddress struct {
+	backend, workspace string
+	settings           map[string]string
+}
+
+func newStateAddress(backend string, settings map[string]string, workspace string) stateAddress {
+	s := maps.Clone(settings)
+	if backend == "cloud" {
+		backend = "remote"
+	}
+	s["prefix"] = strings.Trim(s["prefix"], "/")
+	switch {
+	case workspace == "" || workspace == defaultWorkspace:
+	case backend == "s3":
+		s["key"] = cmp.Or(s["workspace_key_prefix"], "env:") + "/" + workspace + "/" + s["key"]
+	case backend == "azurerm":
+		s["key"] += "env:" + workspace
+	case backend == "local":
+		s["path"] = path.Join(s["workspace_dir"], workspace, "terraform.tfstate")
+	case backend == "remote":
+		s["workspaces.name"] = cmp.Or(s["workspaces.name"], s["workspaces.prefix"]+workspace)
+	default:
+		return stateAddress{backend, workspace, s}
+	}
+	return stateAddress{backend, "", s}
+}
+
+// parts returns the values that identify the state, most specific first.
+func (s stateAddress) parts() (values []string) {
+	for _, name := range backendTypes[s.backend].address {
+		values = append(values, s.settings[name])
+	}
+	return append(values, s.backend, s.workspace)
+}
+
+// mayBe reports whether the most specific settings are equal and no other setting is known to differ.
+func (s stateAddress) mayBe(other stateAddress) bool {
+	a, b := s.parts(), other.parts()
+	return len(backendTypes[s.backend].address) > 0 && a[0] == b[0] && !isUnknown(a[0]) &&
+		slices.EqualFunc(a, b, func(x, y string) bool { return x == y || isUnknown(x) || isUnknown(y) })
+}
+
+func (r *root) hasPartialBackend() bool {
+	b := r.module.Backend
+	if b == nil || r.terragrunt != nil || b.Settings["workspace_dir"] != "" || b.Settings["workspaces.prefix"] != "" {
+		return false
+	}
+	t := backendTypes[b.Type]
+	missing := func(name string) bool { return b.Settings[name] == "" && !b.Unknown[name] }
+	return slices.ContainsFunc(t.required, missing) || len(t.address) > 0 && missing(t.address[0])
+}
+
+// locateState sets the state address of an instance, or asks for the missing part.
+func (in *instance) locateState() {
+	b := in.module.Backend
+	switch {
+	case b == nil && in.terragrunt != nil && in.terragrunt.backend != "":
+		in.skip(askGeneratedBackend(in.terragrunt.backend), in.dir)
+		return
+	case b == nil || b.Type == "inmem":
+		in.skip(askLocalState, in.home)
+		return
+	}
+	settings := in.backendSettings()
+	if in.workspace == "" && in.usesWorkspaces() {
+		if len(in.environmentFiles(true)) == 0 {
+			in.skip(askWorkspace, in.home)
+		}
+		in.remarks.add(noteDefaultWorkspace, in.home)
+	}
+	missing := filter(backendTypes[b.Type].required, func(name string) bool { return settings[name] == "" })
+	if len(missing) > 0 && settings["workspace_dir"] == "" {
+		in.skip(askBackend, in.place(missing...))
+	}
+	if len(in.questions) > 0 {
+		return
+	}
+	in.state = newStateAddress(b.Type, settings, in.workspace)
+	if file := in.state.settings["path"]; b.Type == "local" && !filepath.IsAbs(file) && !path.IsAbs(file) && !isUnknown(file) {
+		in.skip(askLocalState, in.home)
+		in.state = stateAddress{}
+	}
+}
+
+// backendSettings merges the backend block, the backend files and the single settings, in that order.
+func (in *instance) backendSettings() map[string]string {
+	settings := maps.Clone(in.module.Backend.Settings)
+	for name := range in.module.Backend.Unknown {
+		settings[name] = unknown
+	}
+	for _, file := range in.backendFiles {
+		data, readErr := in.tree.ReadFile(file)
+		values, err := config.ReadSettings(file, data)
+		if readErr != nil || err != nil {
+			in.skip(askMissingFile, file)
+		}
+		maps.Copy(settings, values)
+	}
+	for _, f := range in.settings.Fields() {
+		if f.Value.Kind == document.String {
+			settings[f.Key] = f.Value.Str()
+		}
+	}
+	return settings
+}
+
+// skipSharedStates skips all instances that have the same state: each would destroy the resources of the others.
+func (a *adoption) skipSharedStates() {
+	for _, in := range a.instances {
+		if slices.ContainsFunc(a.instances, in.sharesState) {
+			in.skip(askSharedState, in.home)
+		}
+	}
+}
+
+func (in *instance) sharesState(other *instance) bool {
+	s := in.state
+	if in == other || !s.mayBe(other.state) || slices.ContainsFunc(append(s.parts(), other.state.parts()...), isUnknown) {
+		return false
+	}
+	// The jobs of different environments can point these backends at different servers.
+	fromJob := slices.Contains([]string{"http", "pg", "consul", "kubernetes"}, s.backend) &&
+		s.settings["address"]+s.settings["conn_str"]+s.settings["config_context"] == ""
+	return !fromJob || in.environment == other.environment || in.root == other.root
+}
+
+const noteSecretSetting = "this backend setting looks like a secret and is kept out of Git. " + //nolint:gosec // a message
+	"Set the backend's own environment variable in the job"
+
+func isSecretSetting(name string, value *document.Node) bool {
+	return !slices.Contains([]string{"key", "workspace_key_prefix", "secret_suffix"}, name) && looksSecret(name, value)
+}

@@ -1,0 +1,134 @@
+package adopt
+
+import (
+	"maps"
+	"path"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclparse"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// moduleSyntax holds the expressions of a module that determine which states it reads.
+type moduleSyntax struct {
+	defaults, locals hcl.Attributes
+	// calls are the arguments of module blocks, by name.
+	calls map[string]hcl.Attributes
+	// states are the arguments of the data sources that read a state, by TYPE.NAME.
+	states map[string]hcl.Attributes
+	// outputs are the outputs that the module reads unconditionally, by TYPE.NAME.
+	outputs map[string][]string
+	// workspaceMaps are the collections that are indexed by terraform.workspace unconditionally.
+	workspaceMaps []hcl.Expression
+}
+
+var moduleSchema = &hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{
+	{Type: "locals"},
+	{Type: "variable", LabelNames: []string{"name"}},
+	{Type: "module", LabelNames: []string{"name"}},
+	{Type: "data", LabelNames: []string{"type", "name"}},
+}}
+
+func (repo *repository) parse(file string) (body hcl.Body, ok bool) {
+	data, err := repo.tree.ReadFile(file)
+	if err != nil {
+		return nil, false
+	}
+	parse := hclparse.NewParser().ParseHCL
+	if strings.HasSuffix(file, ".json") {
+		parse = hclparse.NewParser().ParseJSON
+	}
+	parsed, diagnostics := parse(data, file)
+	if diagnostics.HasErrors() {
+		return nil, false
+	}
+	return parsed.Body, true
+}
+
+func (repo *repository) syntaxOf(dir string) *moduleSyntax {
+	if m := repo.syntax[dir]; m != nil {
+		return m
+	}
+	m := &moduleSyntax{defaults: hcl.Attributes{}, locals: hcl.Attributes{}, calls: map[string]hcl.Attributes{},
+		states: map[string]hcl.Attributes{}, outputs: map[string][]string{}}
+	repo.syntax[dir] = m
+	for _, name := range repo.moduleAt(dir).Files {
+		body, ok := repo.parse(path.Join(dir, strings.Replace(name, ".tf", ".tofu", 1)))
+		if !ok {
+			body, ok = repo.parse(path.Join(dir, name))
+		}
+		if ok {
+			m.add(body)
+		}
+	}
+	return m
+}
+
+func (m *moduleSyntax) add(body hcl.Body) {
+	content, _, _ := body.PartialContent(moduleSchema) // Terraform reports malformed blocks
+	for _, block := range content.Blocks {
+		attributes, _ := block.Body.JustAttributes() // nested blocks are irrelevant here
+		switch name := strings.Join(block.Labels, "."); {
+		case block.Type == "locals":
+			maps.Copy(m.locals, attributes)
+		case block.Type == "variable" && attributes["default"] != nil:
+			m.defaults[name] = attributes["default"]
+		case block.Type == "module":
+			m.calls[name] = attributes
+		case block.Type == "data" && (block.Labels[0] == "terraform_remote_state" || block.Labels[0] == "tfe_outputs"):
+			m.states[name] = attributes
+		}
+	}
+	if native, ok := body.(*hclsyntax.Body); ok {
+		_ = hclsyntax.Walk(native, &readFinder{module: m}) // the walker returns no diagnostics
+	}
+}
+
+// A readFinder collects reads outside conditions. A guarded read may name an output that is null, which cannot be observed.
+type readFinder struct {
+	module *moduleSyntax
+	guards int
+}
+
+func (f *readFinder) Enter(node hclsyntax.Node) hcl.Diagnostics {
+	if isGuard(node) {
+		f.guards++
+	}
+	if f.guards > 0 {
+		return nil
+	}
+	switch e := node.(type) {
+	case *hclsyntax.ScopeTraversalExpr:
+		if steps := stepsOf(e.Traversal); len(steps) >= 5 && steps[0] == "data" && (steps[3] == "outputs" || strings.HasSuffix(steps[3], "values")) {
+			name := steps[1] + "." + steps[2]
+			f.module.outputs[name] = appendNew(f.module.outputs[name], steps[4])
+		}
+	case *hclsyntax.IndexExpr:
+		if key, ok := e.Key.(*hclsyntax.ScopeTraversalExpr); ok && config.IsWorkspace(key.Traversal) {
+			f.module.workspaceMaps = append(f.module.workspaceMaps, e.Collection)
+		}
+	}
+	return nil
+}
+
+func (f *readFinder) Exit(node hclsyntax.Node) hcl.Diagnostics {
+	if isGuard(node) {
+		f.guards--
+	}
+	return nil
+}
+
+func isGuard(node hclsyntax.Node) bool {
+	switch n := node.(type) {
+	case *hclsyntax.ConditionalExpr:
+		return true
+	case *hclsyntax.FunctionCallExpr:
+		return n.Name == "try" || n.Name == "can"
+	case *hclsyntax.Block:
+		return n.Body.Attributes["count"] != nil || n.Body.Attributes["for_each"] != nil
+	}
+	return false
+}
