@@ -33,9 +33,11 @@ type Payload struct {
 	// MediaType and Metadata are members of spec.materialization, in the kind's shape and key order.
 	MediaType string
 	Metadata  *document.Node
+	// Warnings are reported by the run that renders the payload.
+	Warnings []string
 }
 
-// A Comparer shows how one payload differs from another, secrets hidden. It asks nobody.
+// A Comparer shows how Unit.Payload differs from Unit.Published, with secrets hidden. It runs no tool and uses no network.
 type Comparer interface {
 	Compare(before, after map[string][]byte) (Plan, error)
 }

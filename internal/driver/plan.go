@@ -87,6 +87,8 @@ type Result struct {
 	Result *document.Node
 	// Artifacts are the payloads of the declared artifacts by name: the members that follow producer, in order.
 	Artifacts map[string]*document.Node
+	// Inventory, if set, is stored with the Receipt for Unit.Ownership.
+	Inventory *Inventory
 	// Changes is what the applied plan said, Text its own words, and Warnings what the tool warned of, for reports only.
 	Changes  Changes
 	Text     string

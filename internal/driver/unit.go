@@ -45,6 +45,12 @@ type Unit struct {
 	SameAt func(ctx context.Context, revision string) (bool, error)
 	// Previous is status.result of the Unit's last Receipt, nil when there is none.
 	Previous *document.Node
+	// PreviousSpec returns the spec that the last Receipt is about, or nil. It is set for a Unit with a payload and a Receipt.
+	PreviousSpec func(ctx context.Context) *document.Node
+	// Ownership reads the current ownership records, from the remote except in a plan. It is set for a Unit with a payload.
+	Ownership func(ctx context.Context) (Ownership, error)
+	// Reapply is set if the user asked to repair drift.
+	Reapply bool
 	// Recorded are the artifacts of the Unit's last Receipt by their names, when that is about this very document and they are
 	// sound: what others pinned. nil is none.
 	Recorded map[string]*document.Node

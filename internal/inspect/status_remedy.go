@@ -5,7 +5,6 @@ import (
 	"unicode"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -25,7 +24,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 		apply = report.RemedyMerge
 	}
 	switch {
-	case u == nil && state.OpaqueRoot(status.Unit), u != nil && u.Metadata.Deletion != nil && !r.TearsDown(u.Kind):
+	case u == nil && state.OpaqueRoot(status.Unit), u != nil && u.Metadata.Deletion != nil && !r.TearsDown(u):
 		return report.RemedyRecover
 	case u != nil && u.Metadata.Deletion != nil && len(deletion.Blockers(state, u.Name)) > 0:
 		return report.RemedyConsumer
@@ -54,8 +53,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	return ""
 }
 
-// TearsDown tells whether there is a driver that removes what a Unit of the kind made.
-func (r *Reader) TearsDown(kind string) bool {
-	_, can := r.Effects.Drivers[kind].(driver.Destroyer)
-	return can
+// TearsDown reports whether a driver can finish the deletion of a Unit.
+func (r *Reader) TearsDown(u *observed.Unit) bool {
+	return r.Effects.Drivers.Destroys(u.Kind, u.Spec)
 }

@@ -75,7 +75,10 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
 		return err
 	}
-	u.Payload, u.Published = t.Payload, t.Published
+	u.Reapply = t.Reapply
+	if err := w.attachPayload(ctx, t, &u); err != nil {
+		return err
+	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if t.Receipt != nil {
 		u.Previous = t.Receipt.Result

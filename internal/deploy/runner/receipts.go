@@ -67,6 +67,11 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			if change.Edits, err = t.journal.succeed(current, existing, out.moved); err != nil {
 				return nil, err
 			}
+			inventory, err := inventoryEdits(current, t.Unit, evidence.Inventory)
+			if err != nil {
+				return nil, err
+			}
+			change.Edits = append(change.Edits, inventory...)
 			sound := existing != nil && existing.UnitBlob == t.Unit.Blob
 			if sound && len(existing.Artifacts) > 0 {
 				// Evidence that somebody changed proves nothing any more: it is written anew (specification README, decision 13).

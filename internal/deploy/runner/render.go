@@ -57,6 +57,9 @@ func (r *Renderer) Materialize(ctx context.Context, asked desired.Rendering) (de
 	if err != nil {
 		return desired.Payload{}, renderFault(asked, err)
 	}
+	for _, warning := range payload.Warnings {
+		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: asked.Unit, Message: warning})
+	}
 	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
 	r.last[asked.Unit] = rendered{asked.Spec, out}
 	return out, nil

@@ -11,10 +11,11 @@ import (
 
 // Session prepares what drivers need: the Unit's source at its pinned revision, private directories, a transcript.
 type Session struct {
-	executor  *Executor
-	scope     *environment.Scope
-	checkouts *source.Checkouts
-	claims    ClaimChecker
+	executor    *Executor
+	scope       *environment.Scope
+	checkouts   *source.Checkouts
+	claims      ClaimChecker
+	inventories inventories
 }
 
 // A ClaimChecker refuses what a driver says that its Unit manages, when that is another Unit's. present is the source of the Unit in dir.

@@ -29,6 +29,8 @@ type Task struct {
 	Recorded map[string]*document.Node
 	// Payload and Published are those of driver.Unit.
 	Payload, Published map[string][]byte
+	// Candidate is the state that a plan previews; nil means the published state.
+	Candidate *Candidate
 	// Earlier are the artifacts that the last Receipt describes, whatever document it is about.
 	Earlier map[string]*document.Node
 	// Images are those that the document pins.

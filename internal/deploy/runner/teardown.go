@@ -35,7 +35,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 		result.Outcome, result.Err = report.Failed, err.Error()
 		return result
 	}
-	if _, can := e.Drivers[t.Unit.Kind].(driver.Destroyer); !can && t.Evidence == nil {
+	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.Evidence == nil {
 		result.Reason = e.noTeardown(t)
 		return result
 	}
@@ -49,13 +49,15 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 	if t.Evidence == nil {
 		ctx := driver.WithHeld(ctx, held.file)
 		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
-			if !errors.Is(effect, driver.ErrUnsupported) {
+			if !errors.Is(effect, driver.ErrUnsupported) && !errors.Is(effect, driver.ErrPostponed) {
 				result, details, effect = w.destroyMended(ctx, t, result, effect)
 			}
 		}
 		if result.Outcome == report.Failed {
 			if errors.Is(effect, driver.ErrUnsupported) {
 				result.Outcome, result.Err, result.Reason = report.Waiting, "", e.noTeardown(t)
+			} else if errors.Is(effect, driver.ErrPostponed) {
+				result.Outcome, result.Err, result.Reason = report.Waiting, "", result.Err
 			} else {
 				t.journal.fail(ctx, effect, &result)
 			}
@@ -124,6 +126,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 	result, err := e.store.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		edits := []gitstate.Edit{
 			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
+			{Path: inventoryPath(evidence.QualifiedName), Delete: true},
 			{Path: resource.AttemptPath(evidence.QualifiedName), Delete: true},
 		}
 		for _, path := range resource.Representations(resource.UnitsPath + "/" + evidence.QualifiedName) {
@@ -200,6 +203,10 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 
 // noTeardown says what to do about a Unit that no driver can tear down.
 func (e *Executor) noTeardown(t Task) string {
-	return fmt.Sprintf("drivers of kind %s do not tear down: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment ENVIRONMENT --name %s --uid %s --torn-down-by-hand",
-		t.Unit.Kind, t.Unit.Name, t.Unit.Name, t.Unit.Metadata.UID)
+	why := "drivers of kind " + t.Unit.Kind + " do not tear down"
+	if _, conditional := e.Drivers[t.Unit.Kind].(driver.ConditionalDestroyer); conditional {
+		why = "its deletion policy is manual"
+	}
+	return fmt.Sprintf("%s: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment ENVIRONMENT --name %s --uid %s --torn-down-by-hand",
+		why, t.Unit.Name, t.Unit.Name, t.Unit.Metadata.UID)
 }

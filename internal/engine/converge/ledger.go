@@ -34,6 +34,7 @@ type ledger struct {
 type record struct {
 	blob              string // of the desired document
 	times             int
+	waitingUnits      int // in the environment, when the task started
 	running, destroys bool
 	result            report.UnitResult
 }
@@ -44,7 +45,7 @@ func newLedger(view *environment.View) *ledger {
 
 // begin records the start of a task.
 func (l *ledger) begin(u *observed.Unit) {
-	r := &record{blob: u.Blob, times: 1, running: true, destroys: u.Metadata.Deletion != nil}
+	r := &record{blob: u.Blob, times: 1, waitingUnits: len(l.view.State.Blocks), running: true, destroys: u.Metadata.Deletion != nil}
 	if r.destroys {
 		l.destroying++
 	} else if last := l.records[u.Name]; last != nil {
@@ -130,6 +131,9 @@ func (l *ledger) locked(name string, status observed.Status) bool {
 // tried reports whether a Unit is running or has already run with its current document.
 func (l *ledger) tried(name string) bool {
 	r := l.records[name]
+	if r != nil && r.result.Action == report.Destroy && r.result.Outcome == report.Waiting && len(l.view.State.Blocks) < r.waitingUnits {
+		return false // its driver postponed the teardown, and a Unit has stopped waiting since
+	}
 	return r != nil && (r.running || r.blob == l.blob(name))
 }
 

@@ -61,7 +61,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 }
 
 // actions returns everything that the run may do, in order.
-func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(kind string) bool) ([]report.Act, error) {
+func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*observed.Unit) bool) ([]report.Act, error) {
 	destroys, err := p.destroys(tearsDown)
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(kind 
 }
 
 // destroys returns the Units to tear down and the roots to finalize, whether they are marked already or by the candidate.
-func (p preview) destroys(tearsDown func(kind string) bool) ([]report.Act, error) {
+func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, error) {
 	state, names := p.next.State, pendingDeletions(p.next)
 	for _, name := range p.blocking {
 		if !slices.Contains(names, name) {
@@ -106,7 +106,7 @@ func (p preview) destroys(tearsDown func(kind string) bool) ([]report.Act, error
 		switch blockers := deletion.Blockers(state, name); {
 		case evidence != nil:
 			reason = "torn down already; its deletion is finalized"
-		case !tearsDown(u.Kind):
+		case !tearsDown(u):
 			continue // it waits for an operator
 		case len(blockers) > 0:
 			reason += "; after " + wording.List(blockers)

@@ -1,0 +1,75 @@
+package runner
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// inventoriesPath holds one file per Unit on the observed branch (docs/spec/g-drivers.md, section 5.9).
+const inventoriesPath = ".gitopsctr/inventories"
+
+func inventoryPath(unit string) string { return inventoriesPath + "/" + unit + ".json" }
+
+// A storedInventory belongs to one incarnation of a Unit: older releases leave the file behind when they delete the Unit.
+type storedInventory struct {
+	UID string `json:"uid"`
+	driver.Inventory
+}
+
+// inventoryEdits stores a driver's inventory if it has changed. nil keeps the stored one.
+func inventoryEdits(tree *gitstate.Snapshot, u *observed.Unit, inventory *driver.Inventory) ([]gitstate.Edit, error) {
+	if inventory == nil {
+		return nil, nil
+	}
+	data, err := json.MarshalIndent(storedInventory{u.Metadata.UID, *inventory}, "", "  ")
+	if err != nil {
+		return nil, err
+	}
+	data = append(data, '\n')
+	if stored, err := tree.ReadFile(inventoryPath(u.Name)); err == nil && bytes.Equal(stored, data) {
+		return nil, nil
+	}
+	return []gitstate.Edit{{Path: inventoryPath(u.Name), Content: data}}, nil
+}
+
+// inventories caches decoded files by blob id, because every Unit reads those of all its peers.
+type inventories struct {
+	mu     sync.Mutex
+	byBlob map[string]*storedInventory
+}
+
+// read returns a Unit's inventory, or nil.
+func (c *inventories) read(tree *gitstate.Snapshot, u *observed.Unit) (*driver.Inventory, error) {
+	file := inventoryPath(u.Name)
+	blob := tree.BlobID(file)
+	if blob == "" {
+		return nil, nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	stored := c.byBlob[blob]
+	if stored == nil {
+		data, err := tree.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		stored = &storedInventory{}
+		if err := json.Unmarshal(data, stored); err != nil {
+			return nil, fmt.Errorf("read %s on the observed branch: %w; restore or delete the file", file, err)
+		}
+		if c.byBlob == nil {
+			c.byBlob = map[string]*storedInventory{}
+		}
+		c.byBlob[blob] = stored
+	}
+	if stored.UID != u.Metadata.UID {
+		return nil, nil
+	}
+	return &stored.Inventory, nil
+}

@@ -1,0 +1,108 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Candidate is the unpublished state against which a plan runs.
+type Candidate struct {
+	State    *observed.State
+	Observed *gitstate.Snapshot
+}
+
+// attachPayload gives a driver the Unit's rendered files and access to the records of who owns their objects.
+func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) error {
+	if t.Unit.Spec.Get("materialization").IsNull() {
+		return nil
+	}
+	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
+	if t.Receipt != nil {
+		u.PreviousSpec = func(ctx context.Context) *document.Node {
+			if previous := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name); previous != nil {
+				return previous.Spec
+			}
+			return nil
+		}
+	}
+	if u.Payload, u.Published = t.Payload, t.Published; u.Payload != nil {
+		return nil
+	}
+	current, err := w.currentState(ctx, t) // the task of a teardown has no payload; a marked Unit's cannot change
+	if err != nil {
+		return err
+	}
+	u.Payload, err = current.State.Payload(t.Unit.Name)
+	return err
+}
+
+// currentState returns a plan's candidate, or else the heads of the branches.
+func (w *Session) currentState(ctx context.Context, t Task) (*Candidate, error) {
+	if t.Candidate != nil {
+		return t.Candidate, nil
+	}
+	refs := w.scope.Refs
+	heads, err := w.executor.store.Fetch(ctx, refs.Desired, refs.Observed)
+	if err != nil {
+		return nil, err
+	}
+	if heads[refs.Desired] == nil {
+		return nil, fmt.Errorf("read the other Units: the branch %s does not exist", refs.Desired)
+	}
+	state, err := w.executor.Environments.LoadDesired(w.scope, heads[refs.Desired])
+	return &Candidate{State: state, Observed: cmp.Or(heads[refs.Observed], gitstate.EmptySnapshot())}, err
+}
+
+// ownership implements driver.Unit.Ownership.
+func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, err error) {
+	current, err := w.currentState(ctx, t)
+	if err != nil {
+		return o, err
+	}
+	state, self := current.State, t.Unit
+	o.Deleted = func(name string) bool { return len(state.FinalizedUIDs(self.Kind, name)) > 0 }
+	if o.Inventory, err = w.inventories.read(current.Observed, self); err != nil {
+		return o, err
+	}
+	for _, name := range state.Names() {
+		u := state.Unit(name)
+		if name == self.Name || u.Kind != self.Kind {
+			continue
+		}
+		o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
+			Payload: func() (map[string][]byte, error) { return state.Payload(name) }})
+		inventory, err := w.inventories.read(current.Observed, u)
+		if err != nil {
+			return o, err
+		}
+		if inventory == nil {
+			continue
+		}
+		o.Peers[len(o.Peers)-1].Location = inventory.Location
+		for _, entry := range inventory.Entries {
+			if slices.Contains(entry.Heirs, self.Name) {
+				o.Inherited = append(o.Inherited, driver.Inventory{Location: inventory.Location, Entries: []driver.InventoryEntry{entry}})
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(state.Blocks)) {
+		if state.Unit(name) == nil {
+			o.Peers = append(o.Peers, driver.Peer{Name: name, Waiting: true, Payload: func() (map[string][]byte, error) { return nil, nil }})
+		}
+	}
+	if t.Candidate != nil {
+		o.PendingProducers = slices.DeleteFunc(slices.Clone(self.Producers()), func(name string) bool {
+			status, err := state.Status(name)
+			return err == nil && status.Condition == observed.Clean
+		})
+	}
+	return o, nil
+}

@@ -1,0 +1,55 @@
+package driver
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Ownership is a snapshot of which Unit owns which object, for drivers whose objects can move between Units.
+type Ownership struct {
+	// Inventory was stored by the Unit's last successful Reconcile. It is nil if that run stored none.
+	Inventory *Inventory
+	// Inherited holds the entries of other Units' inventories that name this Unit as an heir.
+	Inherited []Inventory
+	// Peers are the environment's other Units of the same kind, and new Units whose kind is not known yet.
+	Peers []Peer
+	// Deleted reports whether the environment has a tombstone for a Unit of this kind and qualified name.
+	Deleted func(name string) bool
+	// PendingProducers are, in a plan, the dependencies that will be deployed before this Unit.
+	PendingProducers []string
+}
+
+// A Peer is another Unit of the environment.
+type Peer struct {
+	// Name is the qualified name.
+	Name string
+	// Spec is the desired spec, or nil for a new Unit that is Waiting.
+	Spec *document.Node
+	// Payload reads the rendered files that belong to Spec.
+	Payload func() (map[string][]byte, error)
+	// Location is that of the Unit's stored Inventory, or "".
+	Location string
+	// Deleting is set if the Unit is marked for deletion.
+	Deleting bool
+	// Waiting is set if the Unit's next document waits for a reference, so that its next payload is unknown.
+	Waiting bool
+}
+
+// An Inventory lists the objects that a Unit owns. It is committed with the Receipt and must not contain secrets.
+type Inventory struct {
+	// Location identifies the system that holds the objects, such as a cluster.
+	Location string `json:"location"`
+	// Digest is that of the deployed payload.
+	Digest  string           `json:"digest"`
+	Entries []InventoryEntry `json:"entries"`
+}
+
+// An InventoryEntry is one object, identified in a format of the driver's choice.
+type InventoryEntry struct {
+	ID string `json:"id"`
+	// UID distinguishes the object from a later one with the same ID.
+	UID string `json:"uid,omitempty"`
+	// Deferred marks an object that the Unit no longer declares but could not delete yet.
+	Deferred bool `json:"deferred,omitempty"`
+	// Heirs are the Units for which the deletion was deferred. Their runs complete it once the object is not needed.
+	Heirs []string `json:"heirs,omitempty"`
+}
