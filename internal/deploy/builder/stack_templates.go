@@ -95,9 +95,9 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 	if err != nil {
 		return false, err
 	}
-	if before.ID(src.Path) != now.ID(src.Path) {
+	if before.ID(src.Path) != now.ID(src.Path) || len(src.ExtraInputs) > 0 {
 		files := func(x *source.Index) ([]source.InputFile, error) {
-			selected, err := x.Select(src.Path, src.Inputs, src.HasInputs)
+			selected, err := x.Select(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...)
 			if err != nil {
 				return nil, err
 			}

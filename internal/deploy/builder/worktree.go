@@ -61,6 +61,9 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 		}
 		if src := d.Unit.Source(); src != nil {
 			sources, dirs = append(sources, src), append(dirs, path.Clean(src.Path))
+			if len(src.ExtraInputs) > 0 {
+				dirs = append(dirs, ".")
+			}
 		}
 	}
 	slices.Sort(dirs)
@@ -73,7 +76,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	}
 	selected := map[string]bool{}
 	for _, src := range sources {
-		inputs, err := g.Documents.Index.Select(src.Path, src.Inputs, src.HasInputs)
+		inputs, err := g.Documents.Index.Select(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...)
 		if err != nil {
 			continue // it is told when the Unit is built
 		}

@@ -58,7 +58,7 @@ func (s Set) CheckUnits(scope *environment.Scope) error {
 func (s Set) Producers(name string) []string {
 	var names []string
 	if u := s.State.Unit(name); u != nil {
-		names = u.Producers()
+		names = append(u.Producers(), s.State.TemplateDependencies(u)...)
 	}
 	return sorted(append(names, s.Documents.Producers[name]...))
 }

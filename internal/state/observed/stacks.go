@@ -36,6 +36,24 @@ func (s *State) CheckGraph() error {
 	return nil
 }
 
+// TemplateDependencies returns the qualified names of the Units that a Unit's template lists in dependsOn.
+func (s *State) TemplateDependencies(u *Unit) []string {
+	owner := u.Metadata.Owner
+	if owner == nil {
+		return nil
+	}
+	roots, _ := s.Roots() // CheckGraph reports a Stack that cannot be read
+	stack := roots[owner.Kind+" "+owner.Name]
+	if stack == nil {
+		return nil
+	}
+	names := stack.Spec.Path("activeProjection", "units", u.Metadata.Name, "dependsOn").Strs()
+	for i, name := range names {
+		names[i] = owner.Name + "/" + name
+	}
+	return names
+}
+
 // checkBindings checks the Units of a Stack's active projection. A Stack that is being deleted loses them one by one.
 func (s *State) checkBindings(stack *Root) error {
 	bindings := stack.Spec.Path("activeProjection", "units")
