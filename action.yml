@@ -211,8 +211,17 @@ inputs:
   rebuild:
     description: >-
       With "true", reconcile builds an image or a bundle anew although it is published, without caches and with the
-      newest bases, and records the new digest.
+      newest bases, and records the new digest. For a Terraform Unit whose state is missing, it creates the resources
+      again.
     default: "false"
+  replace:
+    description: >-
+      Addresses of Terraform resources that reconcile replaces, one per line.
+    default: ""
+  refresh:
+    description: >-
+      With "false", Terraform plans use the stored state and are marked as not refreshed. An apply always refreshes.
+    default: "true"
   report:
     description: >-
       Directory that drivers put plan files into, for reconcile and plan. A plan or verify as a whole is put there as

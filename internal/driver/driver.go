@@ -61,6 +61,8 @@ type BuildContextUser interface {
 type StateLocator interface {
 	// StateLocation returns a string that is equal for equal locations, derived only from the files in source.path.
 	StateLocation(files map[string][]byte) string
+	// StateFiles lists further files that decide the location, relative to source.path.
+	StateFiles(spec *document.Node) []string
 }
 
 // A Checker finds faults in an authored spec that its schema lets pass and that would only show when the driver runs

@@ -75,6 +75,11 @@ func (e *Engine) Delete(ctx context.Context, r DeleteRequest) (Outcome, error) {
 	return e.remove.Delete(ctx, r)
 }
 
+// Exec runs a command of one Unit's tool and returns its exit code.
+func (e *Engine) Exec(ctx context.Context, r ExecRequest) (int, error) {
+	return e.reconcile.Exec(ctx, r)
+}
+
 // Verify detects drift.
 func (e *Engine) Verify(ctx context.Context, r VerifyRequest) (Outcome, error) {
 	return e.reconcile.Verify(ctx, r)

@@ -46,6 +46,8 @@ type (
 	PlanRequest = plan.Request
 	// PromoteRequest is [promote.Request].
 	PromoteRequest = promote.Request
+	// ExecRequest is [reconcile.ExecRequest].
+	ExecRequest = reconcile.ExecRequest
 	// ReconcileRequest is [reconcile.Request].
 	ReconcileRequest = reconcile.Request
 	// DeleteRequest is [remove.Request].

@@ -179,7 +179,8 @@ func planRank(u UnitResult) int {
 
 // idles tells whether the Unit runs, and its plan changes nothing.
 func (u UnitResult) idles() bool {
-	return u.Outcome == Planned && !u.Changes.Any() && !u.Approximate() && !u.Unplanned() && !u.Teardown() && u.Err == ""
+	return u.Outcome == Planned && !u.Changes.Any() && !u.Approximate() && !u.Unplanned() && !u.Teardown() && u.Err == "" &&
+		!u.Changes.Unrefreshed
 }
 
 func (p planPage) table(results []UnitResult) section {
@@ -216,7 +217,7 @@ func planRow(u UnitResult) string {
 	if f := u.Foresight; f != nil && (f.Certainty == Approximate || f.Certainty == WithFallbacks) && u.Outcome == Planned {
 		changes += " (" + string(f.Certainty) + ")"
 	}
-	return "| " + strings.Join([]string{cellCode(shorten(u.Unit, 300)), changes, why(u)}, " | ") + " |\n"
+	return "| " + strings.Join([]string{cellCode(shorten(u.Unit, 300)), changes + refreshNote(u.Changes), why(u)}, " | ") + " |\n"
 }
 
 func (p planPage) problems() section {

@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // WriteJSON writes the run as one JSON object, indented by 2, with a final line break. The names are stable: a later
@@ -122,7 +124,9 @@ type jsonChanges struct {
 	Outputs   int            `json:"outputs"`
 	Resources []jsonResource `json:"resources"`
 	// OutputNames are there when outputs change.
-	OutputNames []string `json:"outputNames,omitempty"`
+	OutputNames []string       `json:"outputNames,omitempty"`
+	External    []jsonResource `json:"external,omitempty"`
+	Unrefreshed bool           `json:"unrefreshed,omitempty"`
 }
 
 type jsonResource struct {
@@ -150,16 +154,24 @@ type jsonProblem struct {
 	Fix      string       `json:"fix"`
 }
 
-func jsonUnitOf(u UnitResult) jsonUnit {
-	c := u.Changes
-	resources := make([]jsonResource, len(c.Resources))
-	for i, r := range c.Resources {
+func jsonChangesOf(c driver.Changes) jsonChanges {
+	return jsonChanges{c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs,
+		jsonResourcesOf(c.Resources), c.OutputNames, jsonResourcesOf(c.External), c.Unrefreshed}
+}
+
+func jsonResourcesOf(changes []driver.ResourceChange) []jsonResource {
+	resources := make([]jsonResource, len(changes))
+	for i, r := range changes {
 		resources[i] = jsonResource(r)
 	}
+	return resources
+}
+
+func jsonUnitOf(u UnitResult) jsonUnit {
 	return jsonUnit{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, State: u.State, Reason: u.Reason, Action: u.Action,
 		DurationMS:  u.Duration.Milliseconds(),
-		Changes:     jsonChanges{c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs, resources, c.OutputNames},
+		Changes:     jsonChangesOf(u.Changes),
 		Plan:        u.PlanText,
 		Error:       u.Err,
 		Receipt:     jsonReceipt{u.Receipt, u.ReceiptRevision},

@@ -95,6 +95,10 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	for i, r := range u.Changes.Resources {
 		u.Changes.Resources[i] = driver.ResourceChange{Address: hide(r.Address), Action: r.Action}
 	}
+	u.Changes.External = slices.Clone(u.Changes.External)
+	for i, r := range u.Changes.External {
+		u.Changes.External[i].Address = hide(r.Address)
+	}
 	u.Warnings = slices.Clone(u.Warnings)
 	for i, w := range u.Warnings {
 		u.Warnings[i] = hide(w)

@@ -109,6 +109,7 @@ type PlanCount struct {
 	ApproximateChange    int
 	Certain, Approximate Losses // what plans would destroy, by how sure they are
 	Teardown             int    // Units
+	Unrefreshed          int    // Units whose plan did not read the live infrastructure
 }
 
 // Losses are resources that plans destroy, replace, or leave alone without managing them any more.
@@ -118,6 +119,9 @@ type Losses struct{ Destroy, Replace, Forget int }
 func CountPlan(run Run) PlanCount {
 	var c PlanCount
 	for _, u := range run.Units {
+		if u.Changes.Unrefreshed {
+			c.Unrefreshed++
+		}
 		approximate := 0
 		losses := &c.Certain
 		if u.Approximate() {
@@ -195,6 +199,9 @@ func (c PlanCount) String() string {
 	text := strings.Join(parts, ", ")
 	if loss := c.loss(); loss != "" {
 		text += "; " + loss
+	}
+	if c.Unrefreshed > 0 {
+		text += fmt.Sprintf("; %d not refreshed", c.Unrefreshed)
 	}
 	return text
 }

@@ -79,6 +79,7 @@ func (p planPage) body(u UnitResult, share int) string {
 		b.WriteString(p.block(u.Err, "", share/2) + "\n")
 	}
 	b.WriteString(changedResources(u, share/4))
+	b.WriteString(externalChanges(u.Changes, share/8))
 	document := ""
 	if f := u.Foresight; f != nil {
 		b.WriteString(foreseen(u, share/8))

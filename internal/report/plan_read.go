@@ -73,7 +73,7 @@ func (u jsonUnit) result() (UnitResult, error) {
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, Reason: u.Reason, PlanText: u.Plan, Err: u.Error, Tool: u.Tool,
 		Producers: u.Producers, Position: Position(u.Position), DeleteWith: u.DeleteWith, Template: u.Template,
 		Changes: driver.Changes{Create: c.Create, Update: c.Update, Replace: c.Replace, Destroy: c.Destroy,
-			Forget: c.Forget, Move: c.Move, Import: c.Import, Outputs: c.Outputs, OutputNames: c.OutputNames},
+			Forget: c.Forget, Move: c.Move, Import: c.Import, Outputs: c.Outputs, OutputNames: c.OutputNames, Unrefreshed: c.Unrefreshed},
 		Foresight: &Foresight{Certainty: u.Foresight.Certainty, Changed: u.Foresight.Changed, Diff: u.Foresight.Diff,
 			Teardown: u.Foresight.Teardown, Remade: u.Foresight.Remade},
 	}
@@ -82,6 +82,9 @@ func (u jsonUnit) result() (UnitResult, error) {
 			return UnitResult{}, errors.New("the plan has a resource with an unknown action")
 		}
 		out.Changes.Resources = append(out.Changes.Resources, driver.ResourceChange(r))
+	}
+	for _, r := range c.External {
+		out.Changes.External = append(out.Changes.External, driver.ResourceChange(r))
 	}
 	for _, a := range u.Foresight.Awaited {
 		out.Foresight.Awaited = append(out.Foresight.Awaited, Awaited{a.Value, a.Pointer, a.Cause})

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"time"
 )
@@ -191,6 +192,10 @@ func unitFinished(r UnitResult) Line {
 		done := r.Changes.String()
 		if r.Approximate() {
 			done += " with last values"
+		}
+		done += refreshNote(r.Changes)
+		if n := len(r.Changes.External); n > 0 && r.Outcome == Planned {
+			done += fmt.Sprintf(", %d changed outside Git", n)
 		}
 		spans := []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + Duration(r.Duration) + ")"}}
 		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome))), spans: spans}

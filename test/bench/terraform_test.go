@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -23,10 +22,7 @@ func BenchmarkTerraform(b *testing.B) {
 		b.Skip("terraform is not on PATH")
 	}
 	const units = 20
-	program := filepath.Join(b.TempDir(), "gitopsctr")
-	if out, err := exec.Command("go", "build", "-o", program, "../..").CombinedOutput(); err != nil {
-		b.Fatalf("go build: %v\n%s", err, out)
-	}
+	program := benchedProgram(b)
 	var ours, shell, twice time.Duration
 	for b.Loop() {
 		states := b.TempDir()

@@ -70,7 +70,7 @@ func terraformSettings(variables *shape) *shape {
 			requiredField("type", oneOf("http"), "http: a GET request that must succeed."),
 			requiredField("urlOutput", anyText, "The observed output that holds the URL."),
 			defaultField("path", anyText, document.NewString(""), "Text to append to the URL."))), "Checks that must pass after apply."),
-		addedField("workspace", text(workspaceName), "The workspace to select. It is created at the first apply."),
+		addedField("workspace", text(workspaceName), "The workspace to select. It is created on first use."),
 		addedField("varFiles", list(text(moduleRelativePath)),
 			".tfvars or .tfvars.json files, relative to source.path. Later files override earlier ones, and variables override them all."),
 		addedField("backendFiles", list(text(moduleRelativePath)),

@@ -241,6 +241,12 @@ func (p *parser) fields(op Operation, dir string) Request {
 	if err := driver.CheckAllowed(req.DriverEnv); err != nil {
 		p.fail("driver-env", "cannot be used: "+err.Error(), "")
 	}
+	req.SkipRefresh = text("refresh") != "" && !p.boolean("refresh")
+	for line := range strings.Lines(text("replace")) { // an address may contain commas and spaces
+		if address := strings.TrimSpace(line); address != "" {
+			req.Replace = append(req.Replace, address)
+		}
+	}
 	if text("build-images") != "" {
 		req.BuildImages = p.boolean("build-images")
 	}

@@ -108,6 +108,10 @@ type Request struct {
 	DriverEnv []string
 	// BuildImages makes plans build the images that are not published yet.
 	BuildImages bool
+	// SkipRefresh makes Terraform plans use the stored state.
+	SkipRefresh bool
+	// Replace lists the addresses of resources that a Reconcile replaces.
+	Replace []string
 	// Deletion is what a Delete is about; its Target is the Request's.
 	Deletion engine.DeleteRequest
 	// Stopped and DealtWith are what a person confirms of the Units of a Recover.

@@ -112,6 +112,7 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		TerraformVersion: settings.TerraformVersion,
 		TofuVersion:      settings.OpenTofuVersion,
 		Installer:        install.Releases{Dir: filepath.Join(temp, "tools")},
+		SkipRefresh:      settings.SkipRefresh,
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
 		Mask:             masker,

@@ -32,7 +32,7 @@ func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*eng
 		return OpenEngine(ctx, &there, cli.Settings{
 			Repository: req.Directory, Remote: "origin", MaxParallel: req.MaxParallel,
 			Terraform: tool(s, req), TerraformVersion: req.TerraformVersion, OpenTofuVersion: req.OpenTofuVersion,
-			LockTimeout: req.LockTimeout, PlanBuild: req.BuildImages, DriverEnv: req.DriverEnv,
+			LockTimeout: req.LockTimeout, PlanBuild: req.BuildImages, SkipRefresh: req.SkipRefresh, DriverEnv: req.DriverEnv,
 			Token: req.Token.Reveal(), TemplateToken: req.TemplateToken.Reveal(), AuthorName: req.Author.Name,
 			AuthorEmail: req.Author.Email, SigningKey: req.SigningKey.Reveal(), Sink: sink,
 		})

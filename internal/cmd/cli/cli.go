@@ -157,7 +157,7 @@ and immutable; the observed ref holds a Receipt for each, the evidence of what i
 	flags.StringVar(&options.output, "output", "text", "how to print the outcome: text, or json or yaml on standard output")
 	root.AddCommand(
 		newApply(options), newReconcile(options), newConverge(options), newPlan(options), newVerify(options), newStatus(options),
-		newPromote(options), newRollback(options), newLiftHold(options), newCheckCandidate(options),
+		newPromote(options), newRollback(options), newLiftHold(options), newCheckCandidate(options), newExec(options),
 		newValidate(options), newResolveDesired(options), newGet(options), newDescribe(options), newHistory(options),
 		newDiff(options), newExplain(options), newDependencies(options), newInit(options), newCreate(options),
 		newSchemas(options), newDemo(options), newVersion(options),

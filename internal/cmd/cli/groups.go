@@ -13,7 +13,7 @@ var groups = []struct {
 }{
 	{"Every day:", []string{"init", "validate", "plan", "converge", "status"}},
 	{"Look at what is there:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
-	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "lift-hold", "delete"}},
+	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "lift-hold", "delete", "exec"}},
 	{"Help after a run that was killed, or a fault:",
 		[]string{"recover", "confirm-recovery", "recover-effect-lease", "recover-opaque-unit", "resolve-opaque-unit"}},
 }

@@ -46,6 +46,9 @@ merge and the converge after it would change.`,
 			}
 			r.WithoutDependencies = !dependencies
 			r.Units = unitNames(r.Units)
+			if len(r.Replace) > 0 && len(r.Units) != 1 {
+				return usageError(c, "--replace needs exactly one --unit")
+			}
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
@@ -77,6 +80,8 @@ merge and the converge after it would change.`,
 	f.BoolVar(&dependencies, "with-dependencies", true,
 		"plan the producers of the --unit or --partition Units too, as far as they are not clean")
 	f.BoolVar(&r.Static, "documents-only", false, "run no driver: only resolve and compare documents")
+	f.StringArrayVar(&r.Replace, "replace", nil, "replace the Terraform resource at this address (repeatable)")
+	f.BoolVar(&o.refresh, "refresh", true, "refresh the Terraform state while planning")
 	f.BoolVar(&o.planBuild, "build", false, "build the images that are not published yet, and publish nothing")
 	f.StringVar(&r.ReportDir, "report", "", "directory for each Unit's plan.txt and plan.tfplan (they may hold values in clear)")
 	f.StringVar(&markdown, "markdown", "", "file to write the plan to as a pull-request comment shows it")

@@ -30,6 +30,9 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
 			if o.planBuild && !r.Plan {
 				return usageError(c, "--build belongs to --plan: without it the driver runs, builds and publishes")
 			}
+			if !o.refresh && !r.Plan {
+				return usageError(c, "--refresh=false needs --plan: an apply always refreshes")
+			}
 			if r.Rebuild && r.Plan {
 				return usageError(c, "--rebuild builds and publishes, which --plan does not; leave one of them out")
 			}
@@ -45,6 +48,8 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
 	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
 	f.StringVar(&r.DesiredRevision, "desired-revision", "", "commit of the desired ref to work on (default: its head)")
 	f.BoolVar(&r.Plan, "plan", false, "only plan: no side effects, nothing is published")
+	f.StringArrayVar(&r.Replace, "replace", nil, "replace the Terraform resource at this address (repeatable)")
+	f.BoolVar(&o.refresh, "refresh", true, "refresh the Terraform state while planning")
 	f.BoolVar(&o.planBuild, "build", false, "with --plan: build the images that are not published yet, and publish nothing")
 	f.BoolVar(&r.Reapply, "reapply", false, "run the driver even if the Receipt is current")
 	f.BoolVar(&r.AcceptNewResult, "accept-new-result", false,

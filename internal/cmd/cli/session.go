@@ -32,6 +32,8 @@ type Settings struct {
 	DriverEnv []string
 	// PlanBuild makes plans build the images that are not published yet.
 	PlanBuild bool
+	// SkipRefresh makes Terraform plans use the stored state.
+	SkipRefresh bool
 	// Token is for pushes; "" takes it from the environment.
 	Token string
 	// TemplateToken is for the repositories that StackTemplates are taken from; "" takes it from the environment.
@@ -65,6 +67,7 @@ type globalOptions struct {
 	terraform, terraformVersion, opentofuVersion string
 	lockTimeout                                  time.Duration
 	planBuild                                    bool
+	refresh                                      bool
 	driverEnv                                    []string
 }
 
@@ -145,7 +148,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	settings := Settings{
 		Repository: o.repository, Remote: o.remote, MaxParallel: o.maxParallel, Terraform: o.terraform,
 		TerraformVersion: o.terraformVersion, OpenTofuVersion: o.opentofuVersion, LockTimeout: o.lockTimeout,
-		PlanBuild: o.planBuild, DriverEnv: o.driverEnv, Sink: bus, Offline: o.offline,
+		PlanBuild: o.planBuild, SkipRefresh: c.Flags().Changed("refresh") && !o.refresh, DriverEnv: o.driverEnv, Sink: bus, Offline: o.offline,
 	}
 	if consent != nil {
 		settings.Consent = consent.ask

@@ -79,7 +79,11 @@ func (s *Surveys) SurveyDesired(ctx context.Context, environment, run string, u 
 	if s.drivers.Analyzer(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
 		return driver.Survey{}, nil
 	}
-	x, err := s.Part(ctx, src.Revision, path.Clean(src.Path))
+	dir := path.Clean(src.Path)
+	if locator, ok := s.drivers[u.Kind].(driver.StateLocator); ok && len(locator.StateFiles(u.Spec)) > 0 {
+		dir = "." // the files may be anywhere in the repository
+	}
+	x, err := s.Part(ctx, src.Revision, dir)
 	if err != nil {
 		return driver.Survey{}, fmt.Errorf("Unit %s: its source: %w", u.Metadata.Name, err)
 	}

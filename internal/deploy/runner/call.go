@@ -52,6 +52,9 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if d == nil {
 		return fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
 	}
+	if _, ok := d.(driver.Replacer); !ok && len(t.Replace) > 0 {
+		return fmt.Errorf("--replace does not support Units of kind %s", t.Unit.Kind)
+	}
 	kind, _ := resource.UnitKindOf(t.Unit.Kind)
 	src := t.Unit.Source()
 	if src != nil && src.DriverVersion != 0 && src.DriverVersion != int64(kind.DriverVersion) {
@@ -71,6 +74,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		KeepDir: e.keepDir(w.scope, t), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
 	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
+	u.Replace = t.Replace
 	u.Journal = w.journalFor(t)
 	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
 		return err

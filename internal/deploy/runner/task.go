@@ -19,6 +19,8 @@ type Task struct {
 	Accept          bool   // a result that differs from the recorded one takes its place
 	Contended       bool   // other runs work on the same Units: look before the lease is asked for
 	lease           string // token of the effect lease that is held, "" without
+	// Replace lists the addresses of resources to replace.
+	Replace []string
 	// Equal is what to do when the document says the same as the one that Receipt is about; "" is for a document that does not.
 	Equal EqualInputs
 	// Mended is the Unit of a teardown with a newer source, for when its own fails; nil for none.

@@ -71,16 +71,34 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 	}
 	var places [2]string
 	for i, src := range []*resource.Source{t.Unit.Source(), t.Mended.Source()} {
-		files, err := w.filesAt(ctx, src)
+		var err error
+		places[i], err = w.stateLocation(ctx, locator, t.Unit.Spec, src)
 		if err != nil {
 			return fmt.Sprintf("where the source of %s keeps its state cannot be read (%s)", report.Abbreviate(src.Revision), err)
 		}
-		places[i] = locator.StateLocation(files)
 	}
 	if places[0] != places[1] {
 		return "it keeps its state elsewhere than the pinned source; put the backend block back as it was, and change it once the Unit is gone"
 	}
 	return ""
+}
+
+// stateLocation returns a string that is equal for sources that store a Unit's state in the same place.
+func (w *Session) stateLocation(ctx context.Context, locator driver.StateLocator, spec *document.Node, src *resource.Source) (string, error) {
+	files, err := w.filesAt(ctx, src)
+	if err != nil {
+		return "", err
+	}
+	index, err := w.checkouts.Index(ctx, src.Revision)
+	if err != nil {
+		return "", err
+	}
+	dir, _ := index.Real(path.Clean(src.Path))
+	location := locator.StateLocation(files)
+	for _, name := range locator.StateFiles(spec) {
+		location += "\n" + index.ID(path.Join(dir, name))
+	}
+	return location, nil
 }
 
 // filesAt are the files directly in a source's directory, by name.

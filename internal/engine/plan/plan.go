@@ -42,6 +42,8 @@ type Request struct {
 	Units []string
 	// WithoutDependencies leaves the producers of the Units, or of the partition's, out.
 	WithoutDependencies bool
+	// Replace lists the addresses of resources to replace in the Unit that Units names. It is planned even if it is clean.
+	Replace []string
 	// Static forbids every driver: only documents are resolved and compared.
 	Static bool
 	// ReportDir is the directory for the drivers' plan files, "" for none.

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -53,10 +54,15 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 		return schedule.Settled, nil
 	}
 	status, err := p.next.Status(name)
-	if err == nil && status.Condition == observed.Ready {
+	if err == nil && (status.Condition == observed.Ready || status.Condition == observed.Clean && p.replaces(name)) {
 		return schedule.Ready, nil
 	}
 	return schedule.Settled, err
+}
+
+// replaces reports whether the request asks to replace resources of the Unit.
+func (p *planning) replaces(name string) bool {
+	return len(p.request.Replace) > 0 && slices.Contains(p.request.Units, name)
 }
 
 // start plans one Unit from its candidate document, or notes why its driver is not asked.
@@ -73,6 +79,9 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	if t.Earlier, err = p.next.LastRecorded(name); err != nil {
 		return err
+	}
+	if p.replaces(name) {
+		t.Replace, t.Reason = p.request.Replace, "replacing "+strings.Join(p.request.Replace, ", ")
 	}
 	if p.approximates(name) {
 		t.Reason += "; with last values"

@@ -6,9 +6,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -39,12 +41,14 @@ type Request struct {
 	// Rebuild builds anew what the Unit builds, and records it whatever it is.
 	Rebuild   bool
 	ReportDir string
+	// Replace lists the addresses of resources to replace. It implies Reapply.
+	Replace []string
 }
 
 // Reconcile runs one Unit's driver unless its Receipt is current (chapter D, section 3).
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	if r.Rebuild {
+	if r.Rebuild || len(r.Replace) > 0 {
 		r.Reapply, r.AcceptNewResult = true, true
 	}
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -131,6 +135,9 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, view.UnknownUnit(r.Unit, view.State.Names())
 	}
 	if u := view.State.Unit(r.Unit); u != nil && u.Metadata.Deletion != nil {
+		if len(r.Replace) > 0 || r.Rebuild {
+			return none, false, fmt.Errorf("cannot replace or rebuild resources of Unit %s: it is marked for deletion", r.Unit)
+		}
 		return svc.reconcileDeletion(ctx, view, r, head)
 	}
 	if err := view.State.CheckResolved(); err != nil {
@@ -154,7 +161,8 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if u != nil {
 		kind, _ = resource.UnitKindOf(u.Kind)
 	}
-	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 {
+	_, hasState := svc.Drivers.Runner.Drivers[kind.Kind].(driver.StateLocator)
+	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 && !hasState {
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which builds nothing that could be built anew; leave --rebuild out", r.Unit, u.Kind)
 	}
 	clean := status.Condition == observed.Clean
@@ -174,7 +182,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	}
 	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
 		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply,
-		Rebuild: r.Rebuild, Accept: r.AcceptNewResult}
+		Rebuild: r.Rebuild, Replace: r.Replace, Accept: r.AcceptNewResult}
 	if len(kind.Artifacts) == 0 {
 		t.Accept = t.Accept || r.Reapply // what the world has become is what others have to read
 	}
@@ -213,6 +221,8 @@ func runReason(status observed.Status, r Request) string {
 	switch {
 	case r.Plan:
 		return "plan requested"
+	case len(r.Replace) > 0:
+		return "replacing " + strings.Join(r.Replace, ", ")
 	case r.Rebuild:
 		return "to be built anew"
 	case r.Reapply && status.Condition == observed.Invalid:

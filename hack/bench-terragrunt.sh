@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs terraform and micromamba.
+# Arguments go to go test.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=hack/tools.sh
+. hack/tools.sh
+
+for tool in terraform micromamba; do
+    command -v "$tool" >/dev/null || { echo "$tool is not on PATH" >&2 && exit 1; }
+done
+original_path=$PATH
+need_conda terragrunt 1.0.6 terragrunt=1.0.6 terraform-provider-aws=6.46.0
+need_conda moto 5.1.22 moto=5.1.22 flask flask-cors
+
+PATH=$original_path:$PATH GITOPSCTR_BENCH_PROVIDERS=$tools_dir/terragrunt-1.0.6/plugins \
+    go test -v -run - -bench Terragrunt -benchtime 1x -timeout 60m "$@" ./test/bench

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"context"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+func newExec(o *globalOptions) *cobra.Command {
+	var r engine.ExecRequest
+	c := &cobra.Command{
+		Use:   "exec UNIT -- SUBCOMMAND [ARG...]",
+		Short: "Run a terraform or tofu command for one Unit, such as state mv or import",
+		Long: `Exec checks out a Unit at its desired revision, initializes its backend and
+workspace, and runs its tool with the resolved variables. It holds the Unit's
+lease meanwhile, and exits with the tool's exit code.
+
+The checkout is temporary, so give files as absolute paths. Output is redacted
+unless it goes to a terminal or comes from "state pull". The subcommands apply
+and destroy are refused: use reconcile and delete.`,
+		Example: `  gitopsctr exec -e dev app -- state list
+  gitopsctr exec -e dev app -- import terraform_data.cache cache-1
+  gitopsctr exec -e dev app -- state mv terraform_data.cache terraform_data.old`,
+		Args: func(c *cobra.Command, args []string) error {
+			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
+				return usageError(c, "exec needs one Unit, then -- and a subcommand of its tool")
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := require(c, "environment"); err != nil {
+				return err
+			}
+			if o.forPrograms() {
+				return usageError(c, "exec prints the tool's own output; remove --output")
+			}
+			r.Unit, r.Args = args[0], args[1:]
+			r.Stdin, r.Stdout, r.Stderr = o.io.In, o.io.Out, o.io.Err
+			stdin, isFile := o.io.In.(*os.File)
+			r.Interactive = isFile && term.IsTerminal(int(stdin.Fd()))
+			stdout, _ := streamKind(o.io.Out)
+			stderr, _ := streamKind(o.io.Err)
+			r.Terminal = r.Interactive && stdout && stderr && o.io.Getenv("CI") == ""
+			o.quiet = o.quiet || !o.verbose // the screen belongs to the tool
+			var code int
+			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (_ engine.Outcome, err error) {
+				code, err = e.Exec(ctx, r)
+				return engine.Outcome{}, err
+			})
+			if err == nil && code != 0 {
+				return &exitError{code}
+			}
+			return err
+		},
+	}
+	targetFlags(c, &r.Target, false)
+	o.driverFlags(c)
+	return c
+}

@@ -1,0 +1,36 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// RunTool runs an operator's command under the Unit's lease and returns its exit code. It publishes no Receipt, and the
+// Unit's timeout and retry settings do not apply.
+func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (code int, err error) {
+	e := w.executor
+	tool, ok := e.Drivers[t.Unit.Kind].(driver.ToolRunner)
+	if !ok {
+		return 0, fmt.Errorf("exec does not support Unit %s of kind %s", t.Unit.Name, t.Unit.Kind)
+	}
+	t.Reapply = true // a current Receipt is no reason to skip the command
+	held, result, ok := e.Lock(ctx, w.scope, &t, false)
+	if !ok {
+		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, cmp.Or(result.Err, result.Reason))
+	}
+	err = w.callDriver(driver.WithHeld(ctx, held.file), t, report.Plan,
+		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
+			code, err = tool.RunTool(ctx, u, in)
+			return err
+		})
+	e.unlockAfter(ctx, w.scope, held, t, err, &result)
+	if result.Err != "" { // the Unit stays locked, and this says how to recover it
+		err = errors.Join(err, errors.New(result.Err))
+	}
+	return code, err
+}
