@@ -9,8 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Complete adds to a run's report what programs want to find in the report of every operation, also of one that failed early:
-// the commits of both refs, and who holds which Unit. What cannot be learnt is left out: the operation's own error says why.
+// Complete adds the revisions and leases to a run's report, even if it failed early. Anything unreadable is left out.
 func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	if run.Environment == "" || ctx.Err() != nil {
 		return

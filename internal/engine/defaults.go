@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// EnvironmentNames are the environments of the checkout, sorted.
+// EnvironmentNames returns the environments of the checkout, sorted.
 func (e *Engine) EnvironmentNames() ([]string, error) {
 	p, err := environment.LoadProject(e.work)
 	if err != nil {
@@ -21,12 +21,12 @@ func (e *Engine) EnvironmentNames() ([]string, error) {
 	return names, err
 }
 
-// AbandonedEnvironments are the faults of environments whose document was removed while their Units are deployed.
+// AbandonedEnvironments returns an error for each deployed environment whose document was removed.
 func (e *Engine) AbandonedEnvironments(ctx context.Context) []error {
 	return e.environments.Abandoned(ctx)
 }
 
-// HasDocuments tells whether the checkout has Units or Stacks of an environment.
+// HasDocuments reports whether the checkout has Units or Stacks of an environment.
 func (e *Engine) HasDocuments(name string) bool {
 	p, err := environment.LoadProject(e.work)
 	if err != nil {
@@ -34,12 +34,12 @@ func (e *Engine) HasDocuments(name string) bool {
 	}
 	return slices.ContainsFunc(authored.Collections(p.EnvironmentsPath, name), func(dir string) bool {
 		files, err := authored.Documents(e.work, dir)
-		return err != nil || len(files) > 0 // faults are told by who reads them
+		return err != nil || len(files) > 0 // errors are reported when they are read
 	})
 }
 
-// DefaultRevision is the revision of a request that names none: HEAD, which has the sources as well. Files that HEAD does not have as
-// they are in the worktree, and standard input, are read as they are: then it is "".
+// DefaultRevision returns the revision of a request that names none: HEAD, which has the sources as well. Files that HEAD does not
+// have as they are in the worktree, and standard input, are read as they are: then it is "".
 func (e *Engine) DefaultRevision(ctx context.Context, r ApplyRequest) string {
 	if r.SourceRevision != "" {
 		return r.SourceRevision

@@ -23,12 +23,12 @@ func (e *Engine) KnownNames() (branches, tags []string) {
 	return e.store.KnownNames(e.environments.Remote)
 }
 
-// Get answers a query (chapter H, 2).
+// Get answers a query (docs/spec/h-inspection.md, section 2).
 func (e *Engine) Get(ctx context.Context, q inspect.Query) (inspect.List, error) {
 	return e.reader().Get(ctx, q)
 }
 
-// Dependencies tells which producers some Units need (chapter H, 7).
+// Dependencies reports which producers some Units need (docs/spec/h-inspection.md, section 7).
 func (e *Engine) Dependencies(ctx context.Context, r inspect.DependenciesRequest) (inspect.Dependencies, error) {
 	return e.reader().Dependencies(ctx, r)
 }
@@ -43,7 +43,7 @@ func (e *Engine) History(ctx context.Context, t Target, unit string, limit int) 
 	return e.reader().History(ctx, t, unit, limit)
 }
 
-// Compare tells how desired Units differ.
+// Compare reports how desired Units differ.
 func (e *Engine) Compare(ctx context.Context, r inspect.CompareRequest) ([]inspect.Difference, error) {
 	return e.reader().Compare(ctx, r)
 }

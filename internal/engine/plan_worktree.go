@@ -13,6 +13,6 @@ func (e *Engine) PlanWorktree(ctx context.Context, r PlanRequest) (Outcome, erro
 		return Outcome{}, err
 	}
 	r.SourceRevision = commit.Revision()
-	e.emit(report.Note{Word: "LOCAL", Text: "planning the working tree, shown as revision " + report.Abbreviate(r.SourceRevision)})
+	e.emit(report.PlanningWorktree{Revision: r.SourceRevision})
 	return e.Plan(ctx, r)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Status tells every Unit's state (chapters D, section 2, and H, section 6). It writes nothing.
+// Status reports the state of every Unit. It writes nothing.
 func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	start := e.Now()
 	s, err := e.environments.Open(ctx, r.Target)

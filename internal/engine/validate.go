@@ -7,13 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// An InvalidError tells that documents are faulty; the faults are in the run's problems.
+// An InvalidError reports invalid documents. The details are in the run's problems.
 type InvalidError struct{ Count int }
 
 func (e *InvalidError) Error() string {
@@ -23,8 +22,8 @@ func (e *InvalidError) Error() string {
 	return fmt.Sprintf("%d faults", e.Count)
 }
 
-// fromRoot is a file argument relative to the repository's root. Like all such arguments it starts at the working directory; what is not
-// there may be a path from the root.
+// fromRoot returns a file argument relative to the repository's root. Like all such arguments it starts at the working directory;
+// what is not there may be a path from the root.
 func (e *Engine) fromRoot(file string) string {
 	absolute := file
 	if !filepath.IsAbs(file) {
@@ -41,8 +40,8 @@ func (e *Engine) fromRoot(file string) string {
 	return file
 }
 
-// Validate checks documents of the worktree (chapter A, section 9). It asks no remote: of branches it knows what the clone
-// has of them.
+// Validate checks documents of the worktree (docs/spec/a-documents.md, section 9). It asks no remote: of branches it knows what the
+// clone has of them.
 func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, error) {
 	r.Files = slices.Clone(r.Files)
 	for i, file := range r.Files {
@@ -56,13 +55,12 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, e
 			e.emit(p)
 			continue
 		}
-		e.emit(report.Note{Word: "INVALID", Text: p.String()})
+		e.emit(report.DocumentInvalid{Problem: p})
 		run.Result = report.RunFailed
 	}
 	if run.Result == report.RunFailed {
 		return Outcome{Run: run}, &InvalidError{Count: found.Faults}
 	}
-	e.emit(report.Note{Word: "VALID", Text: fmt.Sprintf("%s across %s", wording.Count(found.Documents, "document"),
-		wording.Count(found.Environments, "environment"))})
+	e.emit(report.DocumentsValid{Documents: found.Documents, Environments: found.Environments})
 	return Outcome{Run: run}, nil
 }

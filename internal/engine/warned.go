@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// warned remembers the warnings that a log got while a run was at work: reports have to tell of them as well.
+// warned collects the warnings that were logged, so that reports include them.
 type warned struct {
 	mu       sync.Mutex
 	problems []report.Problem
@@ -23,7 +23,7 @@ func (w *warned) note(event report.Event) {
 	w.problems = append(w.problems, problem)
 }
 
-// besides are the warnings that are not among those that are known, each once.
+// besides returns the distinct warnings that are not in known.
 func (w *warned) besides(known []report.Problem) []report.Problem {
 	w.mu.Lock()
 	defer w.mu.Unlock()

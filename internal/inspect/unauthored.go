@@ -87,7 +87,7 @@ func (r *Reader) wasAuthored(ctx context.Context, revision, dir, name string) bo
 func (r *Reader) ReportUnauthored(results []report.UnitResult) {
 	for _, result := range results {
 		if result.DeleteWith != "" {
-			r.Emit(report.Note{Word: "STAYS", Text: result.Unit + ": " + result.Unauthored()})
+			r.Emit(report.UnitUnauthored{Result: result})
 		}
 	}
 }

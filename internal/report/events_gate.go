@@ -63,3 +63,33 @@ func (ProposalDeferred) event() {}
 func (e ProposalDeferred) note() Note {
 	return notef("KEEP", "nothing is proposed for %s until what its Units wait for is there", e.Ref)
 }
+
+// PullRequestOpen reports the pull request of a candidate.
+type PullRequestOpen struct {
+	URL     string
+	Existed bool
+}
+
+func (PullRequestOpen) event() {}
+func (e PullRequestOpen) note() Note {
+	if e.Existed {
+		return notef("REVIEW", "is open at %s", e.URL)
+	}
+	return notef("REVIEW", "opened %s", e.URL)
+}
+
+// PullRequestNeeded reports that the user has to open the pull request.
+type PullRequestNeeded struct{ Instructions string }
+
+func (PullRequestNeeded) event() {}
+func (e PullRequestNeeded) note() Note {
+	return notef("REVIEW", "%s", e.Instructions)
+}
+
+// CandidateVerified reports a successful check-candidate.
+type CandidateVerified struct{ Head, Base, Operation string }
+
+func (CandidateVerified) event() {}
+func (e CandidateVerified) note() Note {
+	return notef("CANDIDATE", "%s stands directly on %s and is %s", Abbreviate(e.Head), Abbreviate(e.Base), e.Operation)
+}

@@ -44,3 +44,19 @@ func (ChangeLocked) event() {}
 func (e ChangeLocked) note() Note {
 	return notef("HELD", "%s: its change is held back, and the next run publishes it: %s", e.Unit, e.Holder)
 }
+
+// HoldInForce reports the hold of an environment.
+type HoldInForce struct{ Description string }
+
+func (HoldInForce) event() {}
+func (e HoldInForce) note() Note {
+	return notef("HELD", "%s", e.Description)
+}
+
+// NoHold reports that there is no hold to lift.
+type NoHold struct{ Environment string }
+
+func (NoHold) event() {}
+func (e NoHold) note() Note {
+	return notef("NONE", "nothing holds %s", e.Environment)
+}

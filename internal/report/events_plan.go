@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 )
 
@@ -42,4 +43,81 @@ type UnitEdit struct {
 	Unit   string
 	Marked bool // for deletion
 	Causes []string
+}
+
+// DiffLine is one line of a diff.
+type DiffLine struct{ Text string }
+
+func (DiffLine) event() {}
+func (e DiffLine) note() Note {
+	return notef("|", "%s", e.Text)
+}
+
+// FallbackUsed reports a dryFallback in a planned document.
+type FallbackUsed struct{ Unit, At, Reference string }
+
+func (FallbackUsed) event() {}
+func (e FallbackUsed) note() Note {
+	return notef("DRY", "%s: /spec%s is the dryFallback of %s", e.Unit, e.At, e.Reference)
+}
+
+// DiffStarted introduces the diff of a Unit.
+type DiffStarted struct{ ProposedUnit }
+
+func (DiffStarted) event() {}
+func (e DiffStarted) note() Note {
+	if e.Change == "waits" {
+		return notef("DIFF", "%s waits: %s", e.Unit, e.Reason)
+	}
+	return notef("DIFF", "%s is %s", e.Unit, e.Change)
+}
+
+// PlanApproximate reports a plan with assumed values.
+type PlanApproximate struct{ Unit, Reason string }
+
+func (PlanApproximate) event() {}
+func (e PlanApproximate) note() Note {
+	return notef("APPROX", "%s: %s", e.Unit, e.Reason)
+}
+
+// PlanningCandidate names the candidate that is planned.
+type PlanningCandidate struct{ Revision, Subject string }
+
+func (PlanningCandidate) event() {}
+func (e PlanningCandidate) note() Note {
+	return notef("PROPOSED", "%s: %s", Abbreviate(e.Revision), e.Subject)
+}
+
+// PlanningWorktree names the temporary commit of the worktree.
+type PlanningWorktree struct{ Revision string }
+
+func (PlanningWorktree) event() {}
+func (e PlanningWorktree) note() Note {
+	return notef("LOCAL", "planning the working tree, shown as revision %s", Abbreviate(e.Revision))
+}
+
+// WouldRollBack describes a dry run of rollback.
+type WouldRollBack struct{ Ref, Target, Changes string }
+
+func (WouldRollBack) event() {}
+func (e WouldRollBack) note() Note {
+	return notef("DRY", "%s would go back to %s: %s", e.Ref, Abbreviate(e.Target), e.Changes)
+}
+
+// PlanningReview names the commit under review.
+type PlanningReview struct {
+	PullRequest int
+	Head, Merge string
+}
+
+func (PlanningReview) event() {}
+func (e PlanningReview) note() Note {
+	text := "the commit " + Abbreviate(e.Head)
+	if e.PullRequest != 0 {
+		text = fmt.Sprintf("the head %s of pull request #%d", Abbreviate(e.Head), e.PullRequest)
+	}
+	if e.Merge != "" {
+		text += ", merged by " + Abbreviate(e.Merge)
+	}
+	return notef("REVIEW", "%s", text)
 }

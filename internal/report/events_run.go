@@ -33,3 +33,39 @@ const (
 	RemoveCandidates CleanupTask = "remove merged and outdated candidates"
 	UpdatePins       CleanupTask = "update the pins of source commits"
 )
+
+// ResultReplaced reports a new result for an unchanged document.
+type ResultReplaced struct {
+	Unit    string
+	Changed []string
+}
+
+func (ResultReplaced) event() {}
+func (e ResultReplaced) note() Note {
+	return notef("RECORDED", "%s has a new result, which takes the place of the recorded one: %s; Units that read it get it with the next converge",
+		e.Unit, wording.List(e.Changed))
+}
+
+// NoUnits reports an empty environment.
+type NoUnits struct{ Verb, Environment string }
+
+func (NoUnits) event() {}
+func (e NoUnits) note() Note {
+	return notef("NONE", "nothing to %s: environment %s has no Units", e.Verb, e.Environment)
+}
+
+// UnitWarned logs a warning of a Unit's result.
+type UnitWarned struct{ Unit, Warning string }
+
+func (UnitWarned) event() {}
+func (e UnitWarned) note() Note {
+	return notef("WARN", "%s: %s", e.Unit, e.Warning)
+}
+
+// UnitUnauthored reports a deployed Unit that has no document.
+type UnitUnauthored struct{ Result UnitResult }
+
+func (UnitUnauthored) event() {}
+func (e UnitUnauthored) note() Note {
+	return notef("STAYS", "%s: %s", e.Result.Unit, e.Result.Unauthored())
+}

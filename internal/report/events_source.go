@@ -1,5 +1,12 @@
 package report
 
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
 // SourceStale reports documents that were not applied because newer ones were.
 type SourceStale struct{ Cause error }
 
@@ -15,4 +22,78 @@ func (OlderApplied) event() {}
 func (e OlderApplied) note() Note {
 	return notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
 		Abbreviate(e.Revision), e.Reason, Abbreviate(e.Newer))
+}
+
+// FilesSkipped reports files that are not read as documents.
+type FilesSkipped struct{ Directory, Finding string }
+
+func (FilesSkipped) event() {}
+func (e FilesSkipped) note() Note {
+	return notef("SKIP", "%s: %s", e.Directory, e.Finding)
+}
+
+// WorktreeIgnored reports uncommitted changes that are not applied.
+type WorktreeIgnored struct {
+	Files    []string
+	Revision string
+}
+
+func (WorktreeIgnored) event() {}
+func (e WorktreeIgnored) note() Note {
+	return notef("LOCAL", "%s changed in the worktree; commit %s is what counts here", wording.Some(e.Files, 5), Abbreviate(e.Revision))
+}
+
+// SourceProven names the observed commit at which a promoted state was clean.
+type SourceProven struct{ Desired, Observed, Ref string }
+
+func (SourceProven) event() {}
+func (e SourceProven) note() Note {
+	return notef("OBSERVED", "%s was clean at %s of %s", Abbreviate(e.Desired), Abbreviate(e.Observed), e.Ref)
+}
+
+// DocumentInvalid reports an error found by validate.
+type DocumentInvalid struct{ Problem Problem }
+
+func (DocumentInvalid) event() {}
+func (e DocumentInvalid) note() Note {
+	return notef("INVALID", "%s", e.Problem)
+}
+
+// DocumentsValid reports a successful validate.
+type DocumentsValid struct{ Documents, Environments int }
+
+func (DocumentsValid) event() {}
+func (e DocumentsValid) note() Note {
+	return notef("VALID", "%s across %s", wording.Count(e.Documents, "document"), wording.Count(e.Environments, "environment"))
+}
+
+// TemplateChanged reports the Units that a changed StackTemplate runs again.
+type TemplateChanged struct {
+	Template string
+	Content  bool // otherwise only its source commit changes
+	Stacks   []AffectedStack
+}
+
+func (TemplateChanged) event() {}
+func (e TemplateChanged) note() Note {
+	change, units := "has another source commit", 0
+	if e.Content {
+		change = "changes"
+	}
+	stacks := make([]string, len(e.Stacks))
+	for i, s := range e.Stacks {
+		units += s.Units
+		if stacks[i] = fmt.Sprintf("%s (%d)", s.Name, s.Units); !s.Selected {
+			stacks[i] = fmt.Sprintf("%s (%d, not among the documents)", s.Name, s.Units)
+		}
+	}
+	return notef("STACKS", "the template %s %s: %s of %s run again: %s", e.Template, change, wording.Count(units, "Unit"),
+		wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", "))
+}
+
+// An AffectedStack is a Stack that uses a changed template.
+type AffectedStack struct {
+	Name     string
+	Units    int
+	Selected bool // it is among the documents
 }

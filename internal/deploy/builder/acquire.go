@@ -14,8 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// acquire puts the content into the StackTemplates of the request that are taken from elsewhere (chapter E, 4.3). It is done once a
-// run, so that all of the run sees the same. Nothing of an address but the repository's identity is recorded or told.
+// acquire fetches the content of external StackTemplates, once per run (docs/spec/e-stacks.md, section 4.3).
 func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
 	roots, err := view.State.Roots()
 	if err != nil {
@@ -48,7 +47,7 @@ func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
 	return nil
 }
 
-// takeAgain takes a template as the environment has it.
+// takeAgain reuses the template that the environment already has.
 func takeAgain(t *desired.TemplateInput, current *observed.Root) {
 	from := current.Spec.Get("acquisition")
 	t.Spec, t.DocumentDigest = current.Spec, from.Get("documentDigest").Str()
@@ -56,7 +55,7 @@ func takeAgain(t *desired.TemplateInput, current *observed.Root) {
 		Resolved: from.Get("resolvedSource"), Context: current.Spec.Get("sourceContext")}
 }
 
-// readDocument reads a regular file of a commit; links are not followed (chapter E, 4.3).
+// readDocument reads a regular file of a commit; links are not followed (docs/spec/e-stacks.md, section 4.3).
 func readDocument(commit *gitstate.Snapshot, path string) ([]byte, error) {
 	info, err := commit.Lstat(path)
 	switch {

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// startAnalysis begins analyze, and returns what waits for its end and gives its error.
+// startAnalysis runs analyze in the background. wait returns its error.
 func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
 	done := make(chan struct{})
 	var err error
@@ -27,13 +27,13 @@ func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
 	}
 }
 
-// analyze surveys the documents of this apply once. The error are the faults of all of them.
+// analyze runs the drivers' static analysis on the documents, once, and joins their errors.
 func (b *Builder) analyze(ctx context.Context) error {
 	if b.cache.analyses != nil || b.Documents.Snapshot == nil {
 		return b.cache.analysisErr
 	}
 	b.cache.analyses = make(map[string]driver.Survey, len(b.Documents.Declarations))
-	// On all CPUs: there may be thousands. The faults come in the order of the documents.
+	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
 	surveys, faults := make([]*driver.Survey, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
 	trees := make([]*source.Index, len(b.Documents.Declarations))
 	for i := range b.Documents.Declarations {
@@ -64,7 +64,8 @@ func (b *Builder) analyze(ctx context.Context) error {
 	return b.cache.analysisErr
 }
 
-// sourceOf is the tree that a declaration's files are in, documents included: at the revision that it names, or at that of the run.
+// sourceOf returns the tree that a declaration's files are in, documents included: at the revision that it names, or at that of the
+// run.
 func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
 	if revision := d.SourceRevision(); revision != "" {
 		x, err := in.Surveys.Index(ctx, revision)
@@ -77,7 +78,6 @@ func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source
 	return in.Documents.tree, err
 }
 
-// renderer is the one of this apply.
 func (b *Builder) renderer() *runner.Renderer {
 	if b.cache.renderer == nil {
 		b.cache.renderer = b.Effects.NewRenderer(b.Scope.Environment, b.Request.Stranger, b.Surveys.Index)
@@ -85,7 +85,7 @@ func (b *Builder) renderer() *runner.Renderer {
 	return b.cache.renderer
 }
 
-// changedExternalInputs names the parts beside a document's source that differ between a revision and that of this run.
+// changedExternalInputs returns the external inputs of a Unit that differ between a revision and that of this run.
 func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declaration, revision string) ([]string, error) {
 	if err := in.Documents.openTree(); err != nil {
 		return nil, err
@@ -93,12 +93,12 @@ func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declarat
 	return in.Surveys.ChangedParts(ctx, in.externalInputs(d, in.Documents.tree), in.Documents.tree, revision)
 }
 
-// externalInputs are the parts of a tree outside of a document's source that its Unit depends on.
+// externalInputs returns the files outside source.path that a Unit depends on.
 func (in *Inputs) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
 	return append(in.Drivers.Beside(d.Kind(), in.subject(d, tree)), ownership.LinkTargets(tree, d.Unit.Source())...)
 }
 
-// subject is a document as drivers survey it.
+// subject returns a declaration as input for static analysis.
 func (in *Inputs) subject(d *desired.Declaration, tree *source.Index) driver.Subject {
 	return driver.Subject{Environment: in.Scope.Environment, Run: in.Scope.Environment, Spec: d.Unit.Spec, Tree: tree.FileSystem()}
 }

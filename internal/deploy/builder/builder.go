@@ -27,7 +27,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Request says which documents to take in (chapter B), and what may be done for their sake.
+// A Request selects the documents to apply and the guards to override.
 type Request struct {
 	environment.Target
 	// Files are paths of documents and directories, or "-" for standard input.
@@ -42,15 +42,15 @@ type Request struct {
 	AllowOlderSource bool
 	// AllowEmpty deletes all members of Partition when there are no documents.
 	AllowEmpty bool
-	// AllowUnpushed publishes what was made of a commit, or of documents, that the remote does not have.
+	// AllowUnpushed publishes documents or commits that the remote does not have.
 	AllowUnpushed bool
 	// ForcedBranch is the branch that a push set back to SourceRevision, "" for none: as long as it is there, that is
 	// applied although it is older.
 	ForcedBranch string
-	// LiftHold applies although a rollback holds what changes, and lifts that hold.
+	// LiftHold lifts the hold that is in force when the run starts.
 	LiftHold bool
-	// GateCovers is what the merge of a proposal approves: "chain" is also what follows from the same documents as values become known,
-	// "step" or "" the proposal alone. Without a change gate it means nothing.
+	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
+	// needs a change gate.
 	GateCovers string
 	// Dry resolves with fallbacks and publishes nothing.
 	Dry bool
@@ -58,12 +58,12 @@ type Request struct {
 	Stranger string
 }
 
-// WholeEnvironment tells whether a request is about all documents of its environment.
+// WholeEnvironment reports whether a request is about all documents of its environment.
 func (r Request) WholeEnvironment() bool {
 	return r.Authored && r.Partition == "" && len(r.Files) == 0
 }
 
-// A Reader is where documents are read, and with what.
+// A Reader reads documents from the worktree or from commits.
 type Reader struct {
 	Store        *gitstate.Store
 	Environments *environment.Repository
@@ -73,7 +73,7 @@ type Reader struct {
 	Effects *runner.Executor
 	Masker  *driver.Masker
 	Emit    func(report.Event)
-	// Root is the worktree's directory, and Work the files in it; Directory is what relative paths start at.
+	// Root is the worktree's directory and Work its files. Relative paths start at Directory.
 	Root, Directory string
 	Work            *authored.Tree
 	Stdin           io.Reader
@@ -88,11 +88,11 @@ type Reader struct {
 
 func (r *Reader) promotions() promotion.Reader { return promotion.Reader{Store: r.Store, Emit: r.Emit} }
 
-// Promoting is the promotion that an Builder is made for.
+// Promoting is the promotion that a Builder is made for.
 type Promoting struct {
 	// From is the state that fromPromotion reads.
 	From *desired.Promotion
-	// Document is what the Promotion document says.
+	// Document is the Promotion document.
 	Document *document.Node
 }
 
@@ -159,7 +159,7 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 	}}
 }
 
-// Build makes the candidate for an environment as it is.
+// Build returns the candidate for a view.
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	candidate, err := b.buildCandidate(ctx, view, values)
 	if err := b.review(ctx, view, err); err != nil {
@@ -232,7 +232,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	return candidate, nil
 }
 
-// promoted is what fromPromotion reads: the promotion that is being made, else the one that the desired ref records.
+// promoted returns the promotion that fromPromotion reads: the one in progress, or else the recorded one.
 func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desired.Promotion, error) {
 	if b.Promoting != nil {
 		return b.Promoting.From, nil
@@ -240,7 +240,7 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	return b.cache.recorded.Load(ctx, b.promotions(), view.Desired)
 }
 
-// revisionUsable tells whether a Unit may stay pinned to revision (chapter B, 3.4 step 6).
+// revisionUsable reports whether a Unit may stay pinned to revision (docs/spec/b-apply-references.md, section 3.4 step 6).
 func (b *Builder) revisionUsable(ctx context.Context, revision string) (bool, error) {
 	if revision == b.Documents.Revision {
 		return true, nil

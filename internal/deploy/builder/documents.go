@@ -20,10 +20,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Documents are the explicit documents of one apply and the tree that their sources are hashed over. They are read once: a
-// run that applies again, as new evidence arrives, works on the same ones.
+// Documents are the documents of one request and the tree in which their sources are hashed. They are read once per run.
 type Documents struct {
-	// Declarations are all Units to apply: Units, and what Stacks come to once they are projected.
+	// Declarations are all Units to apply, including those of expanded Stacks.
 	Declarations []desired.Declaration
 	// Given are the names of the declarations, Producers the Units that each of them reads from.
 	Given     map[string]bool
@@ -34,10 +33,9 @@ type Documents struct {
 	Stacks    []desired.StackInput
 	// Revision is the commit of the source, "" for the worktree.
 	Revision string
-	// Index is what inputs of Units are selected from: the source, with the explicit documents in the place of those that it has.
+	// Index is the tree for input hashes: the source, with the selected documents in place of the authored ones.
 	Index *source.Index
-	// Snapshot is the source as it is in the commit, documents included; nil without a revision. tree is it made ready for
-	// questions, nil before somebody has one.
+	// Snapshot is the unmodified source commit, nil without a revision. tree indexes it; see openTree.
 	Snapshot source.Tree
 	tree     *source.Index
 	treeOnce sync.Once
@@ -51,21 +49,21 @@ type Documents struct {
 	context *stack.Context
 }
 
-// NoDocuments are those of a run without any.
+// NoDocuments returns an empty set.
 func NoDocuments() *Documents {
 	in := &Documents{}
 	in.Set(nil)
 	return in
 }
 
-// Empty tells that nothing is applied.
+// Empty reports whether there are no documents.
 func (in *Documents) Empty() bool { return len(in.Units)+len(in.Templates)+len(in.Stacks) == 0 }
 
-// ErrNoDocuments refuses paths without documents: they are more likely wrong than meant.
+// ErrNoDocuments refuses paths without documents, which are usually a typo.
 var ErrNoDocuments = errors.New("no documents: the given paths hold none; an empty set is accepted only with --partition, whose members it then removes")
 
-// Read selects and reads the documents of a request (chapter B, section 2). It returns ErrNoDocuments, or an *authored.SelectionError, for
-// paths that select nothing.
+// Read selects and reads the documents of a request (docs/spec/b-apply-references.md, section 2). It returns ErrNoDocuments, or an
+// *authored.SelectionError, for paths that select nothing.
 func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Documents, error) {
 	in := &Documents{}
 	var tree source.Tree
@@ -130,7 +128,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 	return in, err
 }
 
-// Files are the files of all documents of the request, in order, each once.
+// Files returns the files of all documents of the request, in order, each once.
 func (in *Documents) Files() []string {
 	var out []string
 	seen := map[string]bool{}
@@ -160,7 +158,7 @@ func (in *Documents) Authors(unit string) bool {
 	return in.Given[unit]
 }
 
-// FirstDesired is the file of the first document that is in desired form, "" when all are authored.
+// FirstDesired returns the file of the first document that is in desired form, "" when all are authored.
 func (in *Documents) FirstDesired() string {
 	for _, d := range in.Units {
 		if d.Unit == nil {
@@ -180,7 +178,7 @@ func (in *Documents) FirstDesired() string {
 	return ""
 }
 
-// Set makes these the documents.
+// Set replaces the declarations and indexes them.
 func (in *Documents) Set(documents []desired.Declaration) {
 	in.Declarations = documents
 	in.Producers, in.Given = make(map[string][]string, len(documents)), make(map[string]bool, len(documents))
@@ -199,7 +197,7 @@ func (in *Documents) Set(documents []desired.Declaration) {
 	}
 }
 
-// openTree makes the run's source ready for questions.
+// openTree indexes the source on first use.
 func (in *Documents) openTree() error {
 	in.treeOnce.Do(func() {
 		if in.Snapshot == nil { // the worktree
@@ -220,7 +218,7 @@ type requested struct {
 }
 
 // admit turns a decoded document into an input of apply: an authored Unit, or a desired one when it carries a UID; a Stack or a
-// StackTemplate, of which a desired one is taken for what its author wrote (chapter E, 2.3).
+// StackTemplate, of which a desired one is taken for what its author wrote (docs/spec/e-stacks.md, section 2.3).
 func admit(file string, n *document.Node, data []byte) (requested, error) {
 	kind, metadata := n.Get("kind").Str(), n.Get("metadata")
 	api := n.Get("apiVersion").Str()
@@ -244,9 +242,9 @@ func admit(file string, n *document.Node, data []byte) (requested, error) {
 	return requested{unit: desired.Declaration{File: file, Node: n, Unit: u}}, err
 }
 
-// reportSkipped tells which files among documents are none.
+// reportSkipped logs the files of a directory that are not documents.
 func (r *Reader) reportSkipped(dir string, skipped []string) {
 	if text := validation.Skipped(dir, skipped); text != "" {
-		r.Emit(report.Note{Word: "SKIP", Text: dir + ": " + text})
+		r.Emit(report.FilesSkipped{Directory: dir, Finding: text})
 	}
 }

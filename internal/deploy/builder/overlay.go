@@ -19,9 +19,9 @@ type overlay struct {
 	added map[string]*document.Node // encoded when they are read: few sources hold the authored documents
 }
 
-// OverlaySource is the tree that an apply hashes: the source without the environment's authored units and stacks and
-// without StackTemplates, with each explicit document in their place (chapter B, 2.2). linked is the same source with links
-// followed: the documents of an environment that is a link, or lies in one, are where the link leads.
+// OverlaySource returns the tree that an apply hashes: the source without the environment's authored units and stacks and without
+// StackTemplates, with each explicit document in their place (docs/spec/b-apply-references.md, section 2.2). linked is the same
+// source with links followed: the documents of an environment that is a link, or lies in one, are where the link leads.
 func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope, documents []desired.Declaration) source.Tree {
 	o := &overlay{Tree: tree, added: map[string]*document.Node{}}
 	environment := resolved(linked, path.Join(s.Project.EnvironmentsPath, s.Environment))
@@ -45,7 +45,7 @@ func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope
 	return o
 }
 
-// resolved is a directory without links, as it is when it does not exist.
+// resolved returns a directory without links, as it is when it does not exist.
 func resolved(linked *authored.Tree, dir string) string {
 	if at, err := linked.Resolve(dir); err == nil {
 		return at

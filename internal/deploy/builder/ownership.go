@@ -29,8 +29,8 @@ type ownershipCheck struct {
 	othersRead bool
 }
 
-// check refuses documents that claim what another Unit claims. It looks once for each desired head; the other environments
-// are asked only when a claim is new, so that a run without news asks nobody.
+// check refuses documents that claim the same thing as another Unit. It runs once per desired head, and reads other environments
+// only for new claims.
 func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Survey) error {
 	if len(analyses) == 0 || o.passed[view.Desired.Revision()] {
 		return nil
@@ -55,7 +55,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	if len(mine) == 0 {
 		return nil
 	}
-	// given are the Units of the documents that claim something, same those whose desired document says what that says: it claims the same.
+	// given are the declared Units with a claim; same are those whose desired document does not change.
 	given, same := make(map[string]bool, len(mine)), make(map[string]bool, len(mine))
 	for _, m := range mine {
 		given[m.Unit] = true
@@ -77,7 +77,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 				}
 				continue
 			}
-			// It claims something else from now on, but what it made is still there: another Unit would destroy that.
+			// Its claim changes, but its old resources still exist and another Unit would destroy them.
 		}
 		byKey[c.Claim.Key] = append(byKey[c.Claim.Key], c)
 	}
@@ -111,7 +111,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	return nil
 }
 
-// noNewClaims tells whether the desired state differs from the one that was checked last only in Units of the documents, whose
+// noNewClaims reports whether the desired state differs from the one that was checked last only in Units of the documents, whose
 // claims are those that were checked, and in Units that are gone: as the run's own publications leave it.
 func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
@@ -121,8 +121,8 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	})
 }
 
-// desiredClaimants are the desired Units of the run's own environment, but for known ones, that claim something. The source of the run tells for most
-// of them; where it shows a conflict, their own revision is looked at.
+// desiredClaimants returns the desired Units of the run's own environment, but for known ones, that claim something. The source of
+// the run tells for most of them; where it shows a conflict, their own revision is looked at.
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.Scope.Environment, Run: o.Scope.Environment, Ref: o.Scope.Refs.Desired,
 		Present: o.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
@@ -134,7 +134,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 	})
 }
 
-// otherClaimants are the Units of the Project's other environments, as the source of this run has them and as they are on their
+// otherClaimants returns the Units of the Project's other environments, as the source of this run has them and as they are on their
 // desired refs.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
@@ -143,13 +143,13 @@ func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claim
 			return nil, err
 		}
 		o.othersRead = true
-		// The documents come first: they are what people can change.
+		// Authored documents come first, because the user can change them.
 		o.others = append(o.authoredElsewhere(), desiredThere...)
 	}
 	return o.others, nil
 }
 
-// authoredElsewhere are the Units of the other environments' documents in the source of this run, as far as they can be read.
+// authoredElsewhere returns the Units of the other environments' documents in the source of this run, as far as they can be read.
 func (o *ownershipCheck) authoredElsewhere() []*ownership.Claimant {
 	p := o.Scope.Project
 	tree := o.Documents.tree.FileSystem()
@@ -160,18 +160,18 @@ func (o *ownershipCheck) authoredElsewhere() []*ownership.Claimant {
 	files := o.Documents.Source
 	names, err := environment.Names(files, p)
 	if err != nil {
-		return nil // told where its environments are applied
+		return nil // reported when those environments are applied
 	}
 	for _, name := range names {
 		if name == o.Scope.Environment {
 			continue
 		}
-		documents, _ := authored.Documents(files, authored.UnitsOf(p.EnvironmentsPath, name)) // faults are told where it is applied
+		documents, _ := authored.Documents(files, authored.UnitsOf(p.EnvironmentsPath, name)) // errors are reported when it is applied
 		for _, file := range documents {
 			group.Go(func() error {
 				data, err := files.ReadFile(file)
 				if err != nil || !o.Surveys.MayClaim(data) {
-					return nil //nolint:nilerr // told where its environment is applied
+					return nil //nolint:nilerr // reported when its environment is applied
 				}
 				u, err := resource.DecodeAuthoredUnit(file, data)
 				if err != nil {

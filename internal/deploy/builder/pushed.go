@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An UnpushedError refuses to publish what only this clone has: what the refs name, others must be able to get.
+// An UnpushedError refuses to publish a reference to something that only this clone has.
 type UnpushedError struct {
-	// Revision is the commit that no branch of the remote has, "" when that is not the fault.
+	// Revision is the commit that no remote branch contains, if that is the cause.
 	Revision string
 	// Files are documents of the worktree that no commit has as they are.
 	Files  []string
@@ -65,8 +65,8 @@ func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.
 	return fault
 }
 
-// Pushed refuses to publish what the remote does not have. The commit that a workflow runs on comes from there: it may be
-// a merge commit of a pull request, or of a branch that is gone by now.
+// Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
+// request.
 func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Candidate) error {
 	if g.pushed || g.Request.AllowUnpushed || g.Request.Dry || c == nil || len(c.Edits()) == 0 {
 		return nil
@@ -92,7 +92,7 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 	return nil
 }
 
-// uncommitted are the documents from the worktree that its commit does not have as they are. Documents from outside of the
+// uncommitted returns the documents from the worktree that its commit does not have as they are. Documents from outside of the
 // worktree, and from standard input, are nobody's commit. revision is the commit that the others are of, "" without any.
 func (g *Guards) uncommitted(ctx context.Context) (files []string, revision string, err error) {
 	head, known := g.Store.Known(ctx, "HEAD")

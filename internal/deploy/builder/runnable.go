@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// runnable refuses a Unit that no driver of this program takes, or whose driver will fail for certain: for its sake nothing may be deleted.
-// Where the old Unit is marked already its deletion goes on, and a source can be mended until it is made anew.
+// runnable refuses a Unit that has no driver or is certain to fail, so that its predecessor is not deleted in vain. If that is
+// already marked, the deletion continues and the source can still be fixed.
 func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
 	if b.Drivers[d.Kind()] == nil {

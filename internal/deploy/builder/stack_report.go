@@ -1,39 +1,25 @@
 package builder
 
 import (
-	"fmt"
-	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// reportTemplates says how many Units of which Stacks a changed template makes run again, before anybody is asked and anything moves.
+// reportTemplates logs, once and before confirmation, how many Units each changed template affects.
 func (b *Builder) reportTemplates(projection *desired.Projection) {
 	if b.templateNotices != nil {
 		return
 	}
 	b.templateNotices = []report.Problem{}
 	for _, c := range projection.TemplateChanges() {
-		what, all := "has another source commit", 0
-		if c.Content {
-			what = "changes"
-		}
-		var stacks []string
+		event := report.TemplateChanged{Template: c.Template, Content: c.Content}
 		for _, s := range c.Stacks {
-			text := fmt.Sprintf("%s (%d)", s.Name, s.Units)
-			if !s.Asked {
-				text = fmt.Sprintf("%s (%d, not among the documents)", s.Name, s.Units)
-			}
-			stacks = append(stacks, text)
-			all += s.Units
+			event.Stacks = append(event.Stacks, report.AffectedStack{Name: s.Name, Units: s.Units, Selected: s.Asked})
 		}
-		text := fmt.Sprintf("the template %s %s: %s of %s run again: %s", c.Template, what, wording.Count(all, "Unit"),
-			wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", "))
-		b.Emit(report.Note{Word: "STACKS", Text: text})
-		b.templateNotices = append(b.templateNotices,
-			report.Problem{Severity: report.Notice, Position: report.Position{File: c.Where()}, Message: text})
+		b.Emit(event)
+		notice := report.ProblemOf(report.Notice, event)
+		notice.Position.File = c.Where()
+		b.templateNotices = append(b.templateNotices, notice)
 	}
 }
 

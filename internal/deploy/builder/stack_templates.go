@@ -13,8 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// takeOwnTemplates adds the StackTemplates that the environment's own Stacks name, from its own directory or the Project's: a Stack
-// and what it is made of belong together.
+// takeOwnTemplates adds the StackTemplates that the environment's Stacks name, from its own directory or the Project's.
 func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope) error {
 	wanted := map[string]bool{}
 	for _, st := range in.Stacks {
@@ -61,8 +60,8 @@ func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope)
 	return errors.Join(faults...)
 }
 
-// sourceMoved tells whether the source of a Unit that is pinned to one commit differs in another one: its inputs, or what
-// else its outcome depends on. A commit that may not be kept counts as another source.
+// sourceMoved reports whether the source of a Unit that is pinned to one commit differs in another one: its inputs, or what else its
+// outcome depends on. A commit that may not be kept counts as another source.
 func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
 	src := d.Unit.Source()
 	if src == nil || src.Revision != from || from == to {
@@ -105,11 +104,11 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 		}
 		was, err := files(before)
 		if err != nil {
-			return true, nil //nolint:nilerr // what it was cannot be told any more
+			return true, nil //nolint:nilerr // the old inputs are unknown
 		}
 		is, err := files(now)
 		if err != nil || !slices.Equal(was, is) {
-			return true, nil //nolint:nilerr // a fault of the new source is told where it is used
+			return true, nil //nolint:nilerr // reported when the new source is used
 		}
 	}
 	changed, err := b.Surveys.ChangedParts(ctx, b.externalInputs(d, now), now, from)

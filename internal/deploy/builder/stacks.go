@@ -63,7 +63,7 @@ func canonicalRoot(file string, m resource.Metadata) error {
 		Fix:     "remove metadata.deletion and metadata.ownerReferences"}
 }
 
-// projectionContext records the configuration of a source, with which Stacks are projected (chapter E, 7.1).
+// projectionContext records the configuration of a source, with which Stacks are projected (docs/spec/e-stacks.md, section 7.1).
 func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Context, error) {
 	project, err := environment.LoadProject(tree)
 	if err != nil {
@@ -83,7 +83,7 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 	return c, nil
 }
 
-// project makes the Units of the request's Stacks part of its documents. What came of the same Stacks before is taken again.
+// project expands the Stacks into declarations. The result is cached until the desired roots change.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
 	in := b.Documents
 	if !b.StacksOnly && len(in.Templates)+len(in.Stacks) == 0 {
@@ -116,8 +116,8 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	return projection, nil
 }
 
-// contextRecord is the record of the request's configuration: with the promotion that is being made, else with the one that the
-// desired ref records (chapter F, 3.4 and 3.6). It is nil in durable progress.
+// contextRecord returns the record of the request's configuration: with the promotion that is being made, else with the one that the
+// desired ref records (docs/spec/f-promotion-git-action.md, section 3.4 and 3.6). It is nil in durable progress.
 func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) {
 	if in.Documents.context == nil {
 		return nil, nil
@@ -173,7 +173,7 @@ func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*d
 	return promotion, nil
 }
 
-// projectionKey tells apart what the present roots make of the same request: all that they say but what stands for their Units.
+// projectionKey returns the cache key of a projection: a digest of the roots without their Unit bindings.
 func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 	roots, err := view.State.Roots()
 	if err != nil {
@@ -198,8 +198,8 @@ func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 	return document.Digest(all), nil
 }
 
-// ForStacks is the intake of progress without documents: it projects the desired Stacks anew, all or those of a partition (chapter E,
-// 7.6). It is nil where no Stack is alive.
+// ForStacks returns a Builder that re-expands the desired Stacks without documents (docs/spec/e-stacks.md, section 7.6). It is nil
+// if there is no live Stack and no rollback to unblock.
 func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
 	roots, err := view.State.Roots()
 	if err != nil {

@@ -2,7 +2,6 @@ package builder
 
 import (
 	"context"
-	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -19,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// WarnUncommitted notes documents and files of sources that were changed in the worktree and are not what is applied, when its commit is.
+// WarnUncommitted logs uncommitted changes to documents and sources if the checked-out commit is applied.
 func (g *Guards) WarnUncommitted(ctx context.Context) {
 	head, known := g.Store.Known(ctx, "HEAD")
 	if !known || head.Revision() != g.Documents.Revision || g.Documents.Revision == g.Commit {
@@ -46,12 +44,11 @@ func (g *Guards) WarnUncommitted(ctx context.Context) {
 		}
 	}
 	if len(changed) > 0 {
-		g.Emit(report.Note{Word: "LOCAL", Text: fmt.Sprintf("%s changed in the worktree; commit %s is what counts here",
-			wording.Some(changed, 5), report.Abbreviate(head.Revision()))})
+		g.Emit(report.WorktreeIgnored{Files: changed, Revision: head.Revision()})
 	}
 }
 
-// changedSources are the inputs of the given Units that Git knows to be others in the worktree.
+// changedSources returns the input files that are modified in the worktree.
 func (g *Guards) changedSources(ctx context.Context) []string {
 	var sources []*resource.AuthoredSource
 	var dirs []string
@@ -78,7 +75,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	for _, src := range sources {
 		inputs, err := g.Documents.Index.Select(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...)
 		if err != nil {
-			continue // it is told when the Unit is built
+			continue // reported when the Unit is built
 		}
 		for _, in := range inputs {
 			selected[in.File.Path] = true
@@ -87,8 +84,8 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	return slices.DeleteFunc(modified, func(file string) bool { return !selected[file] })
 }
 
-// suspects are those of the documents that may differ between the worktree and its commit. Git knows of most files that they do not,
-// without reading them.
+// suspects returns those of the documents that may differ between the worktree and its commit. Git knows of most files that they do
+// not, without reading them.
 func (r *Reader) suspects(ctx context.Context, head *gitstate.Snapshot, documents []string) []string {
 	var dirs []string
 	for _, file := range documents {
@@ -113,7 +110,7 @@ func (r *Reader) suspects(ctx context.Context, head *gitstate.Snapshot, document
 // mostDirectories bounds the arguments of a Git command.
 const mostDirectories = 500
 
-// differsFrom tells whether a document is another one in the worktree than in its commit.
+// differsFrom reports whether a document is modified in the worktree.
 func differsFrom(work fs.FS, head *gitstate.Snapshot, committed *authored.Tree, file string) bool {
 	now, nowErr := fs.ReadFile(work, file)
 	if blob := head.BlobID(file); blob != "" && nowErr == nil && document.BlobID(now) == blob {
@@ -132,7 +129,7 @@ func (r *Reader) untracked(head *gitstate.Snapshot, committed *authored.Tree, s 
 	present, err := authored.Documents(r.Work, dir)
 	tracked, committedErr := authored.Documents(committed, dir)
 	if err != nil || committedErr != nil {
-		return nil // who reads them tells why they cannot be read
+		return nil // reported when they are read
 	}
 	return slices.DeleteFunc(present, func(file string) bool {
 		_, found := slices.BinarySearchFunc(tracked, file, source.ComparePaths)
@@ -140,8 +137,8 @@ func (r *Reader) untracked(head *gitstate.Snapshot, committed *authored.Tree, s 
 	})
 }
 
-// hasNoNewNames tells of a directory of plain files whether the worktree has no name in it that the commit has not. To list names costs a
-// tenth of looking at each file. false is also where there may be more to it: directories below, and links.
+// hasNoNewNames reports of a directory of plain files whether the worktree has no name in it that the commit has not. To list names
+// costs a tenth of looking at each file. false is also where there may be more to it: directories below, and links.
 func (r *Reader) hasNoNewNames(head *gitstate.Snapshot, dir string) bool {
 	opened, err := r.Work.Open(dir)
 	if err != nil {

@@ -105,8 +105,7 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 		return nil, unclean
 	}
 	s.Observed = proof
-	r.Emit(report.Note{Word: "OBSERVED", Text: fmt.Sprintf("%s was clean at %s of %s",
-		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(proof.Revision()), refs.Observed)})
+	r.Emit(report.SourceProven{Desired: s.Desired.Revision(), Observed: proof.Revision(), Ref: refs.Observed})
 	return s, nil
 }
 

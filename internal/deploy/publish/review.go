@@ -47,14 +47,14 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 			p.Emit(report.Problem{Severity: report.Warning,
 				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix})
 		case address != "" && created:
-			p.Emit(report.Note{Word: "REVIEW", Text: "opened " + address})
+			p.Emit(report.PullRequestOpen{URL: address})
 			return statusCreated, address
 		case address != "":
-			p.Emit(report.Note{Word: "REVIEW", Text: "is open at " + address})
+			p.Emit(report.PullRequestOpen{URL: address, Existed: true})
 			return statusExisting, address
 		}
 	}
-	p.Emit(report.Note{Word: "REVIEW", Text: reviewHint(p.Environments.Store.RemoteURL(), pr)})
+	p.Emit(report.PullRequestNeeded{Instructions: reviewHint(p.Environments.Store.RemoteURL(), pr)})
 	return statusManual, ""
 }
 

@@ -138,8 +138,7 @@ func (e *Executor) ReleaseAll(ctx context.Context, s *environment.Scope, leases 
 			return released, err
 		}
 		released = true
-		e.Emit(report.Note{Word: "RELEASED", Text: fmt.Sprintf("%s: the lease that %s left behind; its effect had ended",
-			l.QualifiedName, l.Owner)})
+		e.Emit(report.LeftoverLeaseReleased{Unit: l.QualifiedName, Owner: l.Owner})
 	}
 	return released, nil
 }
@@ -196,7 +195,7 @@ func (e *Executor) ReportLeasesOf(ctx context.Context, view *environment.View, w
 		if ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
-		e.Emit(report.Note{Word: "LEASED", Text: l.QualifiedName + ": " + text})
+		e.Emit(report.UnitLeased{Unit: l.QualifiedName, Holder: text})
 	}
 	return nil
 }

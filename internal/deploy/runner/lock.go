@@ -116,8 +116,7 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 			}
 			ours, err := e.LeaseIsOurs(ctx, desired, held)
 			if ours {
-				e.Emit(report.Note{Word: "RECOVERED",
-					Text: fmt.Sprintf("%s: the lease of %s, a workflow run that is over and of which nothing can be at work any more", held.QualifiedName, held.Owner)})
+				e.Emit(report.LeaseTakenOver{Unit: held.QualifiedName, Owner: held.Owner})
 			}
 			return ours, err
 		},

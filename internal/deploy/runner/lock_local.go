@@ -74,8 +74,7 @@ func (e *Executor) lockFile(ctx context.Context, s *environment.Scope, unit stri
 		}
 		if !waited {
 			waited = true
-			e.Emit(report.Note{Word: "LOCKED",
-				Text: unit + ": another process of this machine runs it for this clone, or a tool that a killed run left behind; waiting for its end"})
+			e.Emit(report.WaitingForLock{Unit: unit})
 		}
 		select {
 		case <-ctx.Done():

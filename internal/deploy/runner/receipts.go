@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -108,9 +107,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 		e.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
 			Message: message, Units: []string{t.Unit.Name}})
 		if len(renewed) > 0 {
-			e.Emit(report.Note{Word: "RECORDED",
-				Text: fmt.Sprintf("%s has a new result, which takes the place of the recorded one: %s; Units that read it get it with the next converge",
-					t.Unit.Name, wording.List(renewed))})
+			e.Emit(report.ResultReplaced{Unit: t.Unit.Name, Changed: renewed})
 		}
 	}
 	return out, nil

@@ -189,7 +189,7 @@ func (e *Executor) reportLocalHolds(view *environment.View) error {
 			return err
 		}
 		if reason != "" {
-			e.Emit(report.Note{Word: "HELD", Text: name + ": " + reason})
+			e.Emit(report.RecoveryNeeded{Unit: name, Reason: reason})
 		}
 	}
 	return nil
@@ -243,6 +243,6 @@ func (e *Executor) ConfirmLocally(s *environment.Scope, unit string) (released b
 	case err != nil:
 		return false, fmt.Errorf("release Unit %s: %w", unit, err)
 	}
-	e.Emit(report.Note{Word: "RELEASED", Text: unit + ": the next run goes on with it"})
+	e.Emit(report.RecoveryConfirmed{Unit: unit})
 	return true, nil
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// ProposedUnits compares a candidate with the state that it is built on, Unit by Unit, and adds what waits.
+// ProposedUnits returns the Units that a candidate changes or leaves waiting.
 func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.ProposedUnit {
 	units := publish.Units(base, c.Edits())
 	at := map[string]int{}
@@ -46,10 +46,10 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 	return units
 }
 
-// PlannedBlob is the fingerprint of evidence that is only foretold: no Git blob has this id.
+// PlannedBlob is the fingerprint of planned outputs. No Git blob has this ID.
 const PlannedBlob = "0000000000000000000000000000000000000000"
 
-// DraftDiff shows how what the author wrote of a Unit whose values are not all known differs from what is desired.
+// DraftDiff compares a desired Unit with its authored spec while some values are unknown.
 func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text string, changed bool) {
 	current := view.State.Unit(d.Unit)
 	encode := func(u *resource.Unit, spec *document.Node) []byte {
@@ -72,7 +72,7 @@ func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text s
 	return DocumentDiff(from, old, path, encode(like, d.Draft))
 }
 
-// strippedSpec is a spec without what gitopsctr adds to what an author writes.
+// strippedSpec returns a spec without the fields that gitopsctr adds.
 func strippedSpec(spec *document.Node) *document.Node {
 	spec = spec.Without("resolvedInputs").Without("materialization")
 	if source := spec.Get("source"); !source.IsNull() {

@@ -46,7 +46,7 @@ func (a *Applier) reportLocked() {
 	}
 }
 
-// editedUnits are the qualified names of the Units whose documents the edits touch, sorted.
+// editedUnits returns the qualified names of the Units whose documents the edits touch, sorted.
 func editedUnits(edits []gitstate.Edit) []string {
 	var out []string
 	for _, edit := range edits {
@@ -60,7 +60,7 @@ func editedUnits(edits []gitstate.Edit) []string {
 	return slices.Compact(out)
 }
 
-// refuseLeased refuses edits of Units that somebody holds.
+// refuseLeased refuses edits of Units that a lease locks.
 func (svc *Service) refuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
 	edits []gitstate.Edit) error {
 	leases, err := svc.Runner.LeasesOver(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))

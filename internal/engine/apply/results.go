@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Results are the Units of an apply as a report shows them: what the planes say after it, and what the candidate decided.
+// Results combines the state of each Unit with the candidate's decision.
 func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
 	out, err := inspect.Results(view.State, workset.Names(view.State, a.Documents.Declarations))
 	if err != nil {
@@ -40,7 +40,7 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 	return out, nil
 }
 
-// position is the place in the authored document that a person has to look at: the first waiting reference, or the name.
+// position locates the first waiting reference of a Unit, or else its document.
 func position(d desired.Decision) report.Position {
 	if d.Declaration == nil {
 		return report.Position{}
@@ -59,7 +59,7 @@ func position(d desired.Decision) report.Position {
 	return p
 }
 
-// waitReason says for each waiting reference what is missing, where the reference stands, and what is known of the cause.
+// waitReason lists the missing values with their positions and causes.
 func waitReason(d desired.Decision) string {
 	if len(d.Waits) == 0 {
 		return d.Reason
@@ -77,7 +77,7 @@ func waitReason(d desired.Decision) string {
 	return strings.Join(parts, "; ")
 }
 
-// ReportWaits emits what waits and why, each wait once.
+// ReportWaits logs each new reason for waiting once.
 func (a *Applier) ReportWaits(c *desired.Candidate) {
 	for _, d := range c.Decisions {
 		if d.Reason == "" {
@@ -99,7 +99,7 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 	}
 	for _, d := range c.Decisions {
 		for _, r := range d.Fallbacks {
-			a.svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s: /spec%s is the dryFallback of %s", d.Unit, r.At, r)})
+			a.svc.Report.Emit(report.FallbackUsed{Unit: d.Unit, At: r.At, Reference: r.String()})
 		}
 	}
 }

@@ -15,11 +15,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// tellCoverage has a pull request show the whole change that its merge approves; or, where it is a part of one that was approved
-// already, the proof of that.
+// tellCoverage makes a pull request show the whole chain that it approves, or the proof of an earlier approval.
 func (a *Applier) tellCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
 	if a.Chain != nil {
-		a.tellProof(c, text)
+		a.addProof(c, text)
 		return nil
 	}
 	if !slices.ContainsFunc(c.Edits(), func(e gitstate.Edit) bool { return e.Path == resource.ApprovalPath && !e.Delete }) {
@@ -57,8 +56,8 @@ func (a *Applier) tellCoverage(ctx context.Context, view *environment.View, c *d
 	return nil
 }
 
-// tellProof says by what a candidate is approved already.
-func (a *Applier) tellProof(c *desired.Candidate, text *report.Proposal) {
+// addProof adds the approving merge to the text of a pull request.
+func (a *Applier) addProof(c *desired.Candidate, text *report.Proposal) {
 	on := a.Chain
 	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is made of the same documents, and differs from what was approved only by values that were not known then: "+
 		"gitopsctr made the approved proposal again and compared it. The branch takes no direct push, so it has to be merged, by a rule or by hand.", on.LevelText(c.ChangedUnits()))
@@ -79,7 +78,7 @@ func (nothingAssumed) Artifact(*expression.Reference) (expression.Evidence, bool
 	return expression.Evidence{}, false
 }
 
-// review is the text of the pull request that applies documents.
+// review returns the text of the pull request that applies documents.
 func (a *Applier) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
 	source := a.Documents.Revision
 	if source == "" {

@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// candidateTree is a candidate as the tree that the desired ref would have, so that Units are classified in it by the same
-// rules as on the ref itself. It is never published.
+// candidateTree presents an unpublished candidate as a desired tree, so that the same rules classify its Units.
 type candidateTree struct {
 	candidate *desired.Candidate
 	current   *gitstate.Snapshot
@@ -55,7 +54,7 @@ func (t *candidateTree) Files(prefix string) []gitstate.File {
 	return out
 }
 
-// Blob is the id of a file's content; false when there is no file.
+// Blob returns the id of a file's content; false when there is no file.
 func (t *candidateTree) Blob(path string) (string, bool) {
 	f, ok := t.candidate.Files[path]
 	return f.Blob, ok

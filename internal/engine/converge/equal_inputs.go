@@ -12,10 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Unit's document names the evidence that its values came from, so that it changes whenever a producer ran, also when all values are
-// the same. By default its driver runs then. A Project with deep chains may have that cut short.
-
-// checkEqualInputs refuses an unknown word.
+// checkEqualInputs refuses an unknown policy.
 func checkEqualInputs(word runner.EqualInputs) error {
 	switch word {
 	case "", runner.RunEqual, runner.PlanEqual, runner.CarryEqual:
@@ -24,8 +21,8 @@ func checkEqualInputs(word runner.EqualInputs) error {
 	return &operation.UsageError{Message: fmt.Sprintf("--equal-inputs is %q; use run, plan or carry", word)}
 }
 
-// equalInputs is what to do about a Unit that is to run: EqualInputs of the request if its document says the same as the one that its
-// Receipt is about. Units with artifacts always run, since an artifact names the document that it was made for.
+// equalInputs returns the policy if a Unit differs from its deployed document only in the fingerprints of its producers' Receipts.
+// Units with artifacts always run, because an artifact names its document.
 func equalInputs(ctx context.Context, store *gitstate.Store, policy runner.EqualInputs, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
 	kind, known := resource.UnitKindOf(u.Kind)
 	if policy == "" || policy == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
@@ -39,7 +36,7 @@ func equalInputs(ctx context.Context, store *gitstate.Store, policy runner.Equal
 	return policy
 }
 
-// documentOf is the very desired document that a Receipt is about, nil when it cannot be had.
+// documentOf returns the desired document of a Receipt, or nil if it is unavailable.
 func documentOf(ctx context.Context, store *gitstate.Store, name string, receipt *observed.Receipt) *resource.Unit {
 	if receipt.DesiredRevision == "" {
 		return nil

@@ -14,8 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// OpenChain is the change that is on its way on a desired branch, nil when there is none; an *uncoveredError says why what is
-// recorded there is no approval.
+// OpenChain returns the verified chain in progress, or nil. An *apply.UncoveredError explains an invalid approval record.
 func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
 	c, err := svc.recordedChain(ctx, view)
 	if c == nil || err != nil {
@@ -30,7 +29,7 @@ func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *e
 	return c, nil
 }
 
-// recordedChain is the change that a desired branch records as approved, nil when it records none. Nothing is proven of it.
+// recordedChain reads the approval record of a desired branch without verifying it. It is nil if there is none.
 func (svc *Service) recordedChain(ctx context.Context, view *environment.View) (*apply.Chain, error) {
 	blob := view.Desired.BlobID(resource.ApprovalPath)
 	if blob == "" {
@@ -45,22 +44,21 @@ func (svc *Service) recordedChain(ctx context.Context, view *environment.View) (
 		return nil, apply.Uncovered("%s", err)
 	}
 	c := &apply.Chain{Approval: approval, Blob: blob}
-	c.Merge, c.Before, err = svc.broughtBy(ctx, view.Desired, resource.ApprovalPath, blob)
+	c.Merge, c.Before, err = svc.introducedBy(ctx, view.Desired, resource.ApprovalPath, blob)
 	return c, err
 }
 
-// ReportChain tells how far an approved change is.
+// ReportChain adds the progress of an approved chain to a run.
 func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run *report.Run) {
 	c, err := svc.recordedChain(ctx, view)
 	if c == nil || err != nil {
-		return // the run that carries it on tells what is wrong with it
+		return // the next converge reports the error
 	}
 	run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, c.Status(view.State.Blocks)))
 }
 
-// broughtBy finds the commit on a branch itself, not on what was merged into it, since which a file is as it is now, and the one
-// before; before is nil when the branch began with it.
-func (svc *Service) broughtBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
+// introducedBy finds the first-parent commit that gave a file its current content, and its parent, which is nil for a root commit.
+func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
 	next := head.Revision()
 	err = svc.Environments.Store.History(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
 		if at.Revision() != next {
@@ -80,7 +78,7 @@ func (svc *Service) broughtBy(ctx context.Context, head *gitstate.Snapshot, file
 	return since, before, err
 }
 
-// proveChain makes the proposal once more that brought the record, and compares.
+// proveChain replays the candidate that introduced the approval record.
 func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
 	heads, err := svc.Environments.Store.Heads(ctx, "")
 	if err != nil {
@@ -127,7 +125,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	return apply.Uncovered("what was merged with %s is not what was proposed%s", report.Abbreviate(c.Merge.Revision()), fault.difference())
 }
 
-// ChainApplier applies the documents that were approved.
+// ChainApplier returns an Applier for the approved documents.
 func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain) (*apply.Applier, error) {
 	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
 	if err != nil {
@@ -152,7 +150,7 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	return a, nil
 }
 
-// approvedRequest is the request for the documents of an approval.
+// approvedRequest returns the request for the documents of an approval.
 func (svc *Service) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
 	r := apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
 		Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}

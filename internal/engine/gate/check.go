@@ -33,8 +33,8 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A CandidateCheck asks whether what a pull request or a merge queue is about to merge is exactly one candidate
-// (chapter F, 5.6).
+// A CandidateCheck identifies the commit that a pull request or merge queue is about to merge (docs/spec/f-promotion-git-action.md,
+// section 5.6).
 type CandidateCheck struct {
 	// Head and Base are the revisions of the event.
 	Head, Base string
@@ -42,13 +42,12 @@ type CandidateCheck struct {
 	HeadRef, BaseRef string
 }
 
-// A CandidateContentError tells that what is about to be merged is not what an operation proposes: somebody changed it, or what
-// it was made of is not known.
+// A CandidateContentError reports a candidate that no replay produces: it was edited, or its inputs are unknown.
 type CandidateContentError struct {
 	Head, Base string
 	// Paths are the files that differ from the likeliest proposal, empty when there is none to compare with.
 	Paths []string
-	// Why says what stood in the way of making it again.
+	// Why lists the errors of the replays.
 	Why []string
 }
 
@@ -58,7 +57,7 @@ func (e *CandidateContentError) Error() string {
 		report.Abbreviate(e.Head), report.Abbreviate(e.Base), e.difference())
 }
 
-// difference says in which files the content differs, and why it could not be made again, as far as that is known.
+// difference describes the differing files and the replay errors.
 func (e *CandidateContentError) difference() (text string) {
 	if len(e.Paths) > 0 {
 		text = "; it differs in " + strings.Join(e.Paths, ", ")
@@ -71,10 +70,8 @@ func (e *CandidateContentError) difference() (text string) {
 
 var objectID = regexp.MustCompile(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
 
-// CheckCandidate checks that the checked-out commit brings exactly one candidate onto the base, which is the accepted state: it
-// stands directly on it, alone or by a merge that changes nothing; it can be read; and its content is what the operation makes
-// that it was proposed by. For that the operation is done again, from what the candidate and the remote record: names of
-// branches and subjects of commits prove nothing. What cannot be made again fails.
+// CheckCandidate verifies that the checked-out commit adds exactly one readable candidate to the accepted state, and that replaying
+// an operation gives the same tree. Branch names and commit messages are only hints.
 func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error {
 	for name, revision := range map[string]string{"head": c.Head, "base": c.Base} {
 		if !objectID.MatchString(revision) {
@@ -113,8 +110,7 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	if err != nil {
 		return err
 	}
-	svc.Report.Emit(report.Note{Word: "CANDIDATE", Text: fmt.Sprintf("%s stands directly on %s and is %s", report.Abbreviate(c.Head),
-		report.Abbreviate(c.Base), made)})
+	svc.Report.Emit(report.CandidateVerified{Head: c.Head, Base: c.Base, Operation: made})
 	return nil
 }
 
@@ -146,7 +142,7 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	for _, name := range names {
 		s, err := environment.OpenAt(tree, p, name)
 		if err != nil {
-			continue // of no use here; validate tells its faults
+			continue // validate reports it
 		}
 		known = append(known, s.Refs.Desired)
 		switch {
@@ -165,8 +161,9 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	return nil, nil, fmt.Errorf("%s is the accepted state of no environment that %s configures; their desired branches are %s; propose it again on their present heads", what, branch, wording.OrNone(known))
 }
 
-// candidateBranches are the branches that may hold the candidate: the pull request's own and those of the candidate's commit; for a
-// queue's commit, the environment's candidates. Their names, and the messages of the commits, are hints of what it was made of.
+// candidateBranches returns the branches that may hold the candidate: the pull request's own and those of the candidate's commit;
+// for a queue's commit, the environment's candidates. Their names, and the messages of the commits, are hints of what it was made
+// of.
 func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
 	heads map[string]string, c CandidateCheck) (refs, messages []string) {
 	commits := []string{head.Revision()}
@@ -217,8 +214,8 @@ func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snap
 	return nil
 }
 
-// EnvironmentBehind tells whose desired branch a branch is, and the commit with its configuration; "" when it is nobody's. The
-// configuration is that of the remote's default branch: the checkout of such a pull request has none.
+// EnvironmentBehind returns the environment of a desired branch, or "", and the default branch's commit that configures it. The
+// checkout of a candidate has no configuration.
 func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
 	heads, err := svc.Environments.Store.Heads(ctx, "")
 	if err != nil || heads[svc.Environments.Store.DefaultBranch()] == "" || branch == svc.Environments.Store.DefaultBranch() {

@@ -61,9 +61,9 @@ func (c *Confirmation) Ask(ctx context.Context, acts ...report.Act) error {
 	return nil
 }
 
-// A RefusedError tells that what a run was about to do was not approved.
+// A RefusedError reports that the user did not confirm a preview.
 type RefusedError struct {
-	// Begun tells that an earlier part of the run was approved and is done.
+	// Begun is set if an earlier part of the run was confirmed and done.
 	Begun bool
 	// Cause is the answer, or why there was none.
 	Cause error

@@ -27,13 +27,13 @@ func (d Drivers) OpenSession(s *environment.Scope) (*runner.Session, error) {
 	return d.Runner.NewSession(s, ownership.NewGuard(d.Surveys, s))
 }
 
-// An Outcome is what an operation reports: the run for people, and the facts for outputs.
+// An Outcome is the result of an operation: its report and the values for outputs.
 type Outcome struct {
 	Run         report.Run
 	Publication publish.Publication
-	// Reconciled tells whether something was run or finalized; nil when the operation does not say.
+	// Reconciled reports whether something was run or finalized; nil when the operation does not say.
 	Reconciled *bool
-	// Provenance is what a rollback records, as JSON.
+	// Provenance is the record of a rollback, as JSON.
 	Provenance []byte
 	// Promotion is set by promote, but not by its dry run.
 	Promotion *Promotion
@@ -43,7 +43,7 @@ type Outcome struct {
 	Environments int
 }
 
-// Published are the outputs of a workflow's step that tell what was published (chapter B, section 1).
+// Published returns the step outputs that describe the publication.
 func (o Outcome) Published() []stepfile.Output {
 	var out []stepfile.Output
 	add := func(name, value string) { out = append(out, stepfile.Output{Name: name, Value: value}) }
@@ -61,12 +61,12 @@ func (o Outcome) Published() []stepfile.Output {
 	return out
 }
 
-// A UsageError is a mistake in how an operation was called: exit code 2.
+// A UsageError reports invalid arguments. The exit code is 2.
 type UsageError struct{ Message string }
 
 func (e *UsageError) Error() string { return e.Message }
 
-// A Promotion is what a promotion tells beside its publication.
+// A Promotion holds the additional outputs of promote.
 type Promotion struct {
 	// CandidateRevision is "" without a change gate.
 	CandidateRevision, SourceDesiredRevision string
@@ -77,7 +77,7 @@ type Promotion struct {
 // A DriverError is the failure of one or more drivers; the run's results hold the details.
 type DriverError struct {
 	Units []string
-	// Cause is why the first of them failed, in one line; "" when that is told elsewhere.
+	// Cause is the first failure in one line, or "".
 	Cause string
 }
 
@@ -92,7 +92,7 @@ func (e *DriverError) Error() string {
 	return text + of + e.Cause
 }
 
-// DriversFailed is the error of a run in which these Units failed, nil for none.
+// DriversFailed returns the error of a run in which these Units failed, nil for none.
 func DriversFailed(results []report.UnitResult) error {
 	var e *DriverError
 	for _, r := range results {

@@ -24,35 +24,33 @@ func (rep Reporter) Finish(run *report.Run, start time.Time) {
 	rep.Emit(report.RunFinished{Run: *run})
 }
 
-// Refs tells which commits the run works on.
+// Refs logs the commits and the hold of a view.
 func (rep Reporter) Refs(view *environment.View) {
 	rep.Emit(report.RefRead{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision(), Subject: view.Desired.Subject()})
 	rep.Emit(report.RefRead{Plane: "observed", Ref: view.Refs.Observed, Revision: view.Observed.Revision(), Subject: view.Observed.Subject(),
 		NotFetched: rep.Offline && view.Observed.Revision() == ""})
 	if view.Hold != nil {
-		rep.Emit(report.Note{Word: "HELD", Text: view.Hold.Text()})
+		rep.Emit(report.HoldInForce{Description: view.Hold.Text()})
 	}
 }
 
-// NothingToDo tells that hasNothing holds.
+// NothingToDo logs that an environment has no Units.
 func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
-	rep.Emit(report.Note{Word: "NONE", Text: "nothing to " + toDo + ": environment " + s.Environment + " has no Units"})
+	rep.Emit(report.NoUnits{Verb: toDo, Environment: s.Environment})
 }
 
-// OutdatedImages warns of Units that are clean although they use an image which its producer has replaced: without documents nothing
-// gives them the new one.
+// OutdatedImages warns about clean Units that use an image which their producer has since replaced.
 func (rep Reporter) OutdatedImages(state *observed.State, results []report.UnitResult) {
 	for i := range results {
 		r := &results[i]
 		for _, p := range state.OutdatedPins(r.Unit) {
 			text := fmt.Sprintf("it uses %s, but Unit %s has recorded %s since; a converge with the documents (--authored) gives it that one", p.URI, p.Producer, p.Now)
 			r.Warnings = append(r.Warnings, text)
-			rep.Emit(report.Note{Word: "WARN", Text: r.Unit + ": " + text})
+			rep.Emit(report.UnitWarned{Unit: r.Unit, Warning: text})
 		}
 	}
 }
 
-// heldProblem is what a report says of a hold.
 func heldProblem(h *holds.Hold) report.Problem {
 	return report.Problem{Severity: report.Notice, Message: h.Text(),
 		Fix: "run gitopsctr lift-hold --environment " + h.Environment + ", or the operation lift-hold, when newer documents may be applied again"}
@@ -61,17 +59,14 @@ func heldProblem(h *holds.Hold) report.Problem {
 // Diffs shows a dry run's planned changes in the log.
 func (rep Reporter) Diffs(units []report.ProposedUnit) {
 	for _, u := range units {
-		text := u.Unit + " is " + u.Change
-		if u.Change == "waits" {
-			text = u.Unit + " waits: " + u.Reason
-		}
-		rep.Emit(report.Note{Word: "DIFF", Text: text})
+		rep.Emit(report.DiffStarted{ProposedUnit: u})
 		for _, line := range report.PlainLines(u.Diff) {
-			rep.Emit(report.Note{Word: "|", Text: line})
+			rep.Emit(report.DiffLine{Text: line})
 		}
 	}
 }
 
+// NewRun starts the report of an operation on a view.
 func NewRun(operation string, view *environment.View) report.Run {
 	run := report.Run{
 		Operation: operation, Environment: view.Environment,
@@ -84,6 +79,7 @@ func NewRun(operation string, view *environment.View) report.Run {
 	return run
 }
 
+// Fail finishes a failed run.
 func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
 	run.Result, run.Duration = report.RunFailed, rep.Now().Sub(start)
 	rep.Emit(report.RunFinished{Run: run})

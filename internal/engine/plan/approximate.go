@@ -12,11 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// What waits for a value that no plan knows is not harmless: it may replace a database. When everything else is planned, such
-// Units are planned with what was recorded last of their producers, and with what their producers' plans know. These plans are
-// approximate, and everybody is told so; a candidate with assumed values is made in memory and never published.
+// A Unit that waits for an unknown value may still replace a database. After all exact plans, such Units are planned with their
+// producers' last recorded values and reported as approximate. Candidates with assumed values are never published.
 
-// approximate goes on with assumed values when Units still wait for some; false when there is nothing to assume for.
+// approximate rebuilds the candidate with assumed values, once, and reports whether there is more to plan.
 func (p *planning) approximate(ctx context.Context) (bool, error) {
 	if p.assumed != nil || !p.anyWaits() {
 		return false, nil
@@ -26,13 +25,13 @@ func (p *planning) approximate(ctx context.Context) (bool, error) {
 		if ctx.Err() != nil {
 			return false, ctx.Err()
 		}
-		p.candidate = p.certain // without assumptions there was no fault
+		p.candidate = p.certain // only the assumed values are invalid
 		return false, nil
 	}
 	return true, nil
 }
 
-// anyWaits tells whether a Unit in scope waits for values.
+// anyWaits reports whether a Unit in scope waits for values.
 func (p *planning) anyWaits() bool {
 	scope := p.units().Covered()
 	return slices.ContainsFunc(p.candidate.Decisions, func(d desired.Decision) bool {
@@ -41,13 +40,13 @@ func (p *planning) anyWaits() bool {
 	})
 }
 
-// approximates tells whether a Unit's plan is approximate: its document holds assumed values.
+// approximates reports whether a Unit's plan is approximate: its document holds assumed values.
 func (p *planning) approximates(name string) bool {
 	d := p.decision(name)
 	return d != nil && len(d.Assumed) > 0
 }
 
-// assumption implements desired.Assumed with the last Receipts, in which outputs that a plan foretells take the place of those
+// assumption implements desired.Assumed with the last Receipts, in which outputs that a plan predicts take the place of those
 // recorded.
 type assumption struct{ p *planning }
 
@@ -88,13 +87,13 @@ func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bo
 	return expression.Evidence{Document: payload, Fingerprint: apply.PlannedBlob}, true
 }
 
-// comes tells whether a producer will be there after a converge, so that its values of today say something of tomorrow's.
+// comes reports whether a producer still exists after the converge.
 func (a assumption) comes(unit string) bool {
 	u := a.p.next.Unit(unit)
 	return u != nil && u.Metadata.Deletion == nil || a.p.remade(unit)
 }
 
-// awaited are values that a Unit waits for, with what this plan knows of their producers.
+// awaited describes the values that a Unit waits for.
 func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
 	var out []report.Awaited
 	for _, w := range waits {
@@ -103,11 +102,11 @@ func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
 	return out
 }
 
-// tellApproximate tells which Units were planned with assumed values.
+// tellApproximate logs the Units that were planned with assumed values.
 func (p *planning) tellApproximate(results []report.UnitResult) {
 	for _, r := range results {
 		if r.Foresight != nil && r.Foresight.Certainty == report.Approximate {
-			p.svc.Report.Emit(report.Note{Word: "APPROX", Text: r.Unit + ": " + r.Reason})
+			p.svc.Report.Emit(report.PlanApproximate{Unit: r.Unit, Reason: r.Reason})
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// payloads are a Unit's payload as it would be published and as it is; the second is empty for a new Unit. Both are nil for a kind
-// without payload.
+// payloads returns a Unit's payload as it would be published and as it is; the second is empty for a new Unit. Both are nil for a
+// kind without payload.
 func (p *planning) payloads(name string) (next, published map[string][]byte, err error) {
 	if next, err = p.next.Payload(name); err != nil || next == nil {
 		return nil, nil, err
@@ -20,8 +20,8 @@ func (p *planning) payloads(name string) (next, published map[string][]byte, err
 	return next, published, err
 }
 
-// completePayload shows what becomes of the payload of a Unit that no driver plans: because another controller delivers it from the
-// ref, or because no driver was asked.
+// completePayload compares the payloads of a Unit that no driver planned, because another controller delivers it or drivers are
+// disabled.
 func (p *planning) completePayload(r *report.UnitResult, notAsked bool) {
 	status, err := p.next.Status(r.Unit)
 	if err != nil || status.Condition != observed.Materialized && !notAsked {

@@ -14,10 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A pull request into a desired branch proposes a desired state that is made already. Its plan is of exactly that: nothing is
-// resolved anew, and the drivers are asked about the documents that the merge would make true.
-
-// propose has the plan be of a candidate, which has to stand directly on what is desired.
+// propose selects an existing candidate to plan; nothing in it is resolved again. It must be based on the desired head.
 func (p *planning) propose(ctx context.Context, revision string) error {
 	id, err := p.svc.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
@@ -33,11 +30,11 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	if err := gate.CheckParent(ctx, p.svc.Environments.Store, p.proposed, p.view.Desired.Revision()); err != nil {
 		return err
 	}
-	p.svc.Report.Emit(report.Note{Word: "PROPOSED", Text: fmt.Sprintf("%s: %s", report.Abbreviate(id), p.proposed.Subject())})
+	p.svc.Report.Emit(report.PlanningCandidate{Revision: id, Subject: p.proposed.Subject()})
 	return nil
 }
 
-// takeProposed makes the state that the merge of the candidate would make.
+// takeProposed loads the state that merging the candidate would give.
 func (p *planning) takeProposed() error {
 	next, err := observed.Next(p.view.State,
 		observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(), Tree: p.proposed}, p.view.State.Observed)
@@ -49,7 +46,7 @@ func (p *planning) takeProposed() error {
 	return nil
 }
 
-// planApplier is what a plan makes candidates with. For one that is made already it has no documents.
+// planApplier returns the plan's Applier. It has no documents if an existing candidate is planned.
 func (svc *Service) planApplier(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, error) {
 	if r.Candidate == "" {
 		return svc.Apply.Open(ctx, s, r.ApplyRequest)

@@ -46,7 +46,7 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	return balance(components(producers), n), nil
 }
 
-// components are the connected components of the graph of Units and their producers: sorted names, sorted by the first.
+// components returns the connected components of the graph of Units and their producers: sorted names, sorted by the first.
 func components(producers map[string][]string) [][]string {
 	neighbours := map[string][]string{}
 	for name, from := range producers {

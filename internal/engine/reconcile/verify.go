@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A VerifyRequest asks to compare the world with the desired Units (chapter D, 9.1).
+// A VerifyRequest asks to compare the live infrastructure with the desired Units (docs/spec/d-reconcile.md, section 9.1).
 type VerifyRequest struct {
 	environment.Target
 	Units []string
@@ -27,13 +27,13 @@ type VerifyRequest struct {
 	Able bool
 }
 
-// A DriftError tells that Units differ from the world.
+// A DriftError reports that Units differ from the live infrastructure.
 type DriftError struct{ Units []string }
 
 func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
 
-// Verify compares the world with the desired Units; nothing is written (chapter D, 9.1). Units are checked in parallel, in
-// no particular order: none changes anything.
+// Verify compares the live infrastructure with the desired Units; nothing is written (docs/spec/d-reconcile.md, section 9.1). Units
+// are checked in parallel, in no particular order: none changes anything.
 func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -129,7 +129,7 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 
 // completeVerified adds to the results where a Unit's document and its Receipt are.
 func (svc *Service) completeVerified(view *environment.View, units []report.UnitResult) error {
-	files, _ := svc.Inspect.UnitFiles(view.Scope) // for people only: validate tells what cannot be read
+	files, _ := svc.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
 	for i := range units {
 		u := &units[i]
 		if u.Outcome == report.Verified {
@@ -149,8 +149,8 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 	return nil
 }
 
-// pendingVerification is the result of a Unit whose desired document is not the one that its Receipt is about: nobody has made it
-// true yet, so that a difference says nothing of what others did to the world. It is nil for a Unit that can be verified.
+// pendingVerification returns the result of a Unit that is not deployed yet, for which a difference would not be drift. It is nil
+// for other Units.
 func (svc *Service) pendingVerification(view *environment.View, name string) (*report.UnitResult, error) {
 	u := view.State.Unit(name)
 	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {

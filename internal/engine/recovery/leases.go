@@ -15,19 +15,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// A RecoverLeasesRequest asks to release Units that nobody works on any more.
+// A RecoverLeasesRequest asks to release abandoned leases.
 type RecoverLeasesRequest struct {
 	environment.Target
 	// Units are those to look at; nil is all.
 	Units []string
-	// Stopped says that the runs which hold the Units are gone, where nobody else can tell. It is for named Units only.
+	// Stopped confirms that the runs holding the named Units have stopped.
 	Stopped bool
 	// DealtWith says that the states which tools left for the Units were stored, or are not needed. It is for named Units only.
 	DealtWith bool
 }
 
-// RecoverLeases releases Units whose holders are known to be over: by the forge, or because the caller says so. A run that the
-// forge knows to be at work keeps its Units whatever the caller says. What stays held is told with the reason, and waits.
+// RecoverLeases releases the leases of runs that have finished, according to the forge or the caller. A run that the forge reports
+// as active always keeps its leases.
 func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if (r.Stopped || r.DealtWith) && len(r.Units) == 0 {
@@ -88,7 +88,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
-			svc.Report.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s: Unit %s is not leased; nothing is to recover", s.Leases.Ref(), unit)})
+			svc.Report.Emit(report.NotLeased{Ref: s.Leases.Ref(), Unit: unit})
 		}
 	}
 	switch {
@@ -101,7 +101,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
-// recoverLease releases one lease if its holder is over, and says what became of it; nil when it is of another environment.
+// recoverLease releases one lease if its holder has finished. The result is nil for a lease of another environment.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease) (*report.UnitResult, error) {
 	ours, err := svc.Runner.LeaseIsOurs(ctx, view.Desired, l)
@@ -138,7 +138,7 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	}
 	_, err = view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
 	var other *lease.MismatchError
-	if errors.As(err, &other) { // released and taken anew while we looked: somebody works on it
+	if errors.As(err, &other) { // another run has acquired it since
 		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, other.Lease, "")
 		return result, nil
 	}
@@ -146,7 +146,7 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 		return nil, err
 	}
 	owner, _, _ := lease.Kept(l)
-	svc.Report.Emit(report.Note{Word: "RELEASED", Text: fmt.Sprintf("%s: the lease of %s; %s", l.QualifiedName, owner, why)})
+	svc.Report.Emit(report.LeaseRecovered{Unit: l.QualifiedName, Owner: owner, Reason: why})
 	result.Outcome, result.State, result.Reason = report.Unchanged, report.Ready, "released: "+why
 	return result, nil
 }

@@ -21,8 +21,8 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A RecoverRequest asks to remove the lease of a run that is gone (chapter D, 6.8). That nothing of the run works any more
-// is for the caller to know: nothing here could find out.
+// A RecoverRequest asks to remove the lease of a dead run (docs/spec/d-reconcile.md, section 6.8). The caller must know that the run
+// has stopped.
 type RecoverRequest struct {
 	environment.Target
 	Unit, UID, Token string
@@ -46,7 +46,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	case err != nil:
 		return "", err
 	case revision == "":
-		svc.Report.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s: Unit %s is not leased; nothing is to recover", s.Leases.Ref(), r.Unit)})
+		svc.Report.Emit(report.NotLeased{Ref: s.Leases.Ref(), Unit: r.Unit})
 	default:
 		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
 			Message: "Recover abandoned effect lease for " + r.Unit, Units: []string{r.Unit}})
@@ -54,13 +54,13 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	return revision, nil
 }
 
-// A ConfirmRecoveryRequest says that what a Unit's tool left behind was dealt with.
+// A ConfirmRecoveryRequest confirms that a Unit's state was recovered.
 type ConfirmRecoveryRequest struct {
 	environment.Target
 	Unit string
 }
 
-// ConfirmRecovery releases a Unit that is held for recovery. The revision is that of the lease branch, "" without leases.
+// ConfirmRecovery releases a Unit that needed state recovery. It returns the revision of the lease branch, or "" without leases.
 func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (revision string, err error) {
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {

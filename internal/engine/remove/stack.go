@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it (chapter
-// D, 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
+// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it
+// (docs/spec/d-reconcile.md, section 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the
+// document.
 
 // markRoot marks a Stack with its Units, or a StackTemplate.
 func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {

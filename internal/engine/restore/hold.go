@@ -14,7 +14,7 @@ import (
 // A LiftRequest asks to lift the hold of an environment.
 type LiftRequest struct{ environment.Target }
 
-// LiftHold lets documents change what a rollback brought back again. It applies nothing by itself.
+// LiftHold resumes deployments after a rollback. It applies nothing.
 func (svc *Service) LiftHold(ctx context.Context, r LiftRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -30,7 +30,7 @@ func (svc *Service) LiftHold(ctx context.Context, r LiftRequest) (operation.Outc
 	run := operation.NewRun("lift-hold", view)
 	run.Result, run.Problems = report.RunUnchanged, nil
 	if held == nil {
-		svc.Report.Emit(report.Note{Word: "NONE", Text: "nothing holds " + r.Environment})
+		svc.Report.Emit(report.NoHold{Environment: r.Environment})
 	} else {
 		if err := svc.Apply.LiftHold(ctx, view); err != nil {
 			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err

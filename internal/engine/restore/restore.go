@@ -30,7 +30,8 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A RollbackRequest asks to publish an earlier desired state again, whole or for some Units (chapter F, section 4).
+// A RollbackRequest asks to publish an earlier desired state again, whole or for some Units (docs/spec/f-promotion-git-action.md,
+// section 4).
 type RollbackRequest struct {
 	environment.Target
 	rollback.Request
@@ -103,8 +104,7 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 	case r.Dry:
 		units := publish.Units(base, c.Edits)
 		svc.Report.Diffs(units)
-		svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would go back to %s: %s", s.Refs.Desired,
-			report.Abbreviate(b.Target.Revision()), rollback.DescribeUnits(units))})
+		svc.Report.Emit(report.WouldRollBack{Ref: s.Refs.Desired, Target: b.Target.Revision(), Changes: rollback.DescribeUnits(units)})
 		run.Result = report.RunPlanned
 	case outcome.Publication.Revision != "":
 		run.Result = outcome.Publication.Result()

@@ -17,15 +17,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// shownTargets is how many states to go back to an error names.
+// shownTargets limits the rollback targets listed in an error.
 const shownTargets = 10
 
 // maxTargets limits how many commits are searched for rollback targets.
 const maxTargets = 200
 
-// RollbackTargets are the earlier states of an environment that a rollback can return to, newest first: of each promotion or change the
-// state that it came to in the end, if all Units worked in it. The steps in which a change got there are no states that anybody wants
-// back. Units are those that the whole change was about, and What is what began it.
+// RollbackTargets returns the fully deployed final state of each earlier change, newest first. Intermediate commits are merged into
+// their change.
 func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
 	s, err := svc.Environments.Open(ctx, t)
 	if err != nil {
@@ -44,7 +43,7 @@ func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, l
 	listed := false
 	finish := func() {
 		if listed {
-			last.What = svc.changeInWords(ctx, s, at, last)
+			last.What = svc.describeChange(ctx, s, at, last)
 			out = append(out, last)
 		}
 	}
@@ -75,15 +74,15 @@ func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, l
 	return out, nil
 }
 
-// sameUnits tells whether two states have the same desired Units.
+// sameUnits reports whether two states have the same desired Units.
 func sameUnits(a, b *gitstate.Snapshot) bool {
 	return !slices.ContainsFunc(a.Since(b), func(d gitstate.Difference) bool { return strings.HasPrefix(d.Path, resource.UnitsPath+"/") })
 }
 
 var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
 
-// changeInWords is what people call a change: the promotion, or the commit that was applied.
-func (svc *Service) changeInWords(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
+// describeChange names a change by its promotion or source commit.
+func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
 	what := fullRevision.ReplaceAllStringFunc(event.What, report.Abbreviate)
 	if event.What != apply.DocumentsPurpose(s.Environment, &builder.Documents{}, "").Message {
 		return what
@@ -111,7 +110,7 @@ func (svc *Service) changeInWords(ctx context.Context, s *environment.Scope, at 
 	return fmt.Sprintf("%s (%s)", commit.Subject(), report.Abbreviate(source))
 }
 
-// noTarget is the error of a rollback that does not say where to.
+// noTarget returns the error of a rollback that does not say where to.
 func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
 	text := "a rollback needs the state to go back to: --to-desired-revision, the input rollback-revision"
 	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
