@@ -1,0 +1,122 @@
+package releases
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+)
+
+// A lab is a bare remote, a clone of it and the infrastructure that testdata/terraform.sh simulates.
+type lab struct {
+	t   *testing.T
+	dir string
+	env []string
+}
+
+func newLab(t *testing.T) *lab {
+	t.Helper()
+	testdata, err := filepath.Abs("testdata")
+	check(t, err)
+	dir := t.TempDir()
+	l := &lab{t: t, dir: dir, env: []string{
+		"PATH=" + filepath.Join(dir, "bin") + string(os.PathListSeparator) + os.Getenv("PATH"),
+		"LAB=" + dir, "HOME=" + dir, "TMPDIR=" + filepath.Join(dir, "tmp"), "TESTDATA=" + testdata,
+		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0",
+	}}
+	writeFile(t, l.path(".gitconfig"), "[user]\nname = test\nemail = test@example.test\n[init]\ndefaultBranch = main\n")
+	check(t, os.Mkdir(l.path("clone"), 0o750))
+	l.shell(`cd .. && mkdir bin live tmp && ln -s "$TESTDATA/terraform.sh" bin/terraform &&
+		git init --quiet --template= --bare remote && git clone --quiet --template= remote clone`)
+	return l
+}
+
+// snapshot records the remote's branches and the live values. A fast-export stream keeps the commit IDs and is readable in a diff.
+func (l *lab) snapshot() *txtar.Archive {
+	return &txtar.Archive{Files: []txtar.File{
+		{Name: "branches", Data: []byte(l.shell("git -C ../remote fast-export --all"))},
+		{Name: "live", Data: []byte(l.shell("cd ../live && grep -H . *"))},
+	}}
+}
+
+// restore builds a lab from a snapshot.
+func restore(t *testing.T, snapshot *txtar.Archive) *lab {
+	t.Helper()
+	l := newLab(t)
+	writeFile(t, l.path("branches"), section(snapshot, "branches"))
+	l.shell("git -C ../remote fast-import --quiet <../branches && git fetch --quiet && git reset --quiet --hard origin/main")
+	for _, line := range lines(section(snapshot, "live")) {
+		state, value, _ := strings.Cut(line, ":")
+		writeFile(t, l.path("live/"+state), value+"\n")
+	}
+	return l
+}
+
+func (l *lab) path(name string) string { return filepath.Join(l.dir, name) }
+
+// run runs a command in the clone, without a terminal.
+func (l *lab) run(env []string, program string, args ...string) (stdout, stderr string, code int) {
+	l.t.Helper()
+	var out, log strings.Builder
+	c := exec.CommandContext(l.t.Context(), program, args...)
+	c.Dir, c.Env, c.Stdout, c.Stderr = l.path("clone"), slices.Concat(l.env, env), &out, &log
+	var exit *exec.ExitError
+	if err := c.Run(); !errors.As(err, &exit) {
+		check(l.t, err)
+	}
+	return out.String(), log.String(), c.ProcessState.ExitCode()
+}
+
+// shell runs a script that must succeed, and returns its output.
+func (l *lab) shell(script string, env ...string) string {
+	l.t.Helper()
+	stdout, stderr, code := l.run(env, "sh", "-c", script)
+	if code != 0 {
+		l.t.Fatalf("%s: exit %d\n%s", script, code, stderr)
+	}
+	return stdout
+}
+
+// lines returns the lines of text that are neither empty nor comments.
+func lines(text string) []string {
+	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+}
+
+func section(archive *txtar.Archive, name string) string {
+	for _, file := range archive.Files {
+		if file.Name == name {
+			return string(file.Data)
+		}
+	}
+	return ""
+}
+
+func readArchive(t *testing.T, file string) *txtar.Archive {
+	t.Helper()
+	return txtar.Parse([]byte(readFile(t, file)))
+}
+
+func readFile(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	check(t, err)
+	return string(data)
+}
+
+func writeFile(t *testing.T, file, text string) {
+	t.Helper()
+	check(t, os.MkdirAll(filepath.Dir(file), 0o750))
+	check(t, os.WriteFile(file, []byte(text), 0o600))
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

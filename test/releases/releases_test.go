@@ -1,0 +1,102 @@
+// Package releases checks that scripts, workflows and branches of earlier releases keep working.
+//
+// testdata/RELEASE holds the flags and Action interface of a release and, for each state, the branches that it wrote and the facts
+// that it produced for a list of calls. The current program must produce at least the same facts, except those in
+// testdata/differences.txtar. To record a release from its binary and its Git revision:
+//
+//	go test ./test/releases -run TestReleases -record REVISION -binary /path/to/gitopsctr
+package releases
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+)
+
+var (
+	record = flag.String("record", "", "Git revision of the release to record")
+	binary = flag.String("binary", "", "absolute path of that release's binary")
+)
+
+// current is the program under test, which TestMain puts on PATH.
+const current = "gitopsctr"
+
+func TestMain(m *testing.M) {
+	testscript.Main(m, map[string]func(){current: func() { os.Exit(app.Run()) }})
+}
+
+func TestReleases(t *testing.T) {
+	t.Parallel()
+	if *record != "" {
+		recordRelease(t, *record, *binary)
+		return
+	}
+	recordings, err := filepath.Glob("testdata/*/*.txtar")
+	if err != nil || len(recordings) == 0 {
+		t.Fatalf("no recordings: %v", err)
+	}
+	differences := readArchive(t, "testdata/differences.txtar")
+	for _, file := range recordings {
+		name := strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(file), "testdata/"), ".txtar")
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			recording := readArchive(t, file)
+			for _, recorded := range recording.Files {
+				var got []string
+				switch call, isCall := strings.CutPrefix(recorded.Name, "$ "); {
+				case isCall:
+					got = restore(t, recording).facts(current, call)
+				case recorded.Name == "flags":
+					got = newLab(t).flags(current)
+				case recorded.Name == "action.yml":
+					got = actionInterface(t, readFile(t, "../../action.yml"))
+				default:
+					continue
+				}
+				lost := slices.DeleteFunc(lines(string(recorded.Data)), func(fact string) bool { return slices.Contains(got, fact) })
+				key := name + " " + recorded.Name
+				if diff := cmp.Diff(lines(section(differences, key)), lost, cmpopts.EquateEmpty()); diff != "" {
+					t.Errorf("%s: recorded facts that no longer hold (-allowed +got):\n%s\ncurrent facts: %.1000s", key, diff, strings.Join(got, " | "))
+				}
+			}
+		})
+	}
+}
+
+func recordRelease(t *testing.T, release, program string) {
+	t.Helper()
+	save := func(name string, archive *txtar.Archive) {
+		writeFile(t, filepath.Join("testdata", release, name+".txtar"), string(txtar.Format(archive)))
+	}
+	entry := func(name string, facts []string) txtar.File {
+		return txtar.File{Name: name, Data: []byte(strings.Join(facts, "\n"))}
+	}
+	l := newLab(t)
+	save("interface", &txtar.Archive{Files: []txtar.File{
+		entry("flags", l.flags(program)),
+		entry("action.yml", actionInterface(t, l.shell(`git -C "$TESTDATA" show `+release+":action.yml"))),
+	}})
+	for _, state := range readArchive(t, "testdata/calls.txtar").Files {
+		name, unsupported, _ := strings.Cut(state.Name, " not in ")
+		if unsupported == release {
+			continue
+		}
+		l := newLab(t)
+		l.shell(`sh "$TESTDATA/setup.sh" `+name, "RELEASE="+program)
+		recording := l.snapshot()
+		for _, call := range lines(string(state.Data)) {
+			recording.Files = append(recording.Files, entry("$ "+call, restore(t, recording).facts(program, call)))
+		}
+		save(name, recording)
+	}
+}

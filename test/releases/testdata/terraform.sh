@@ -1,0 +1,52 @@
+#!/bin/sh
+# A stand-in for terraform with one variable, v, which it also outputs. $LAB/live/STATE holds the applied value, and each apply or
+# destroy is appended to $LAB/effects. The file $LAB/drift makes plans find a change, and $LAB/fail makes applies fail.
+command=$1 data=${TF_DATA_DIR:-.terraform} changed=0
+if [ "$command" = version ]; then
+	echo '{"terraform_version":"1.11.0"}'
+	exit
+fi
+mkdir -p "$data"
+for argument; do
+	case $argument in
+	-backend-config=path=*) echo "${argument#*path=}" >"$data/state" ;;
+	-var-file=*) sed -n 's/.*"v": *"\([^"]*\)".*/\1/p' "${argument#*=}" | awk 1 >"$data/value" ;;
+	-out=*) echo plan >"${argument#*=}" ;;
+	-destroy) : >"$data/destroy" ;;
+	-detailed-exitcode) changed=2 ;;
+	esac
+done
+read -r state <"$data/state"
+live=$LAB/live/$state
+
+# Prints the planned action, or nothing.
+action() {
+	if [ -f "$data/destroy" ]; then
+		echo delete
+	elif [ -f "$LAB/drift" ] || ! cmp -s "$data/value" "$live"; then
+		echo update
+	fi
+}
+
+if [ "$command" = apply ] && [ -f "$data/destroy" ]; then
+	command=destroy
+fi
+case $command in
+init) echo '{"version":3,"backend":{"type":"consul","config":{"path":"'"$state"'"}}}' >"$data/terraform.tfstate" ;;
+plan) [ -z "$(action)" ] || exit "$changed" ;;
+show)
+	change=$(action | sed 's/.*/{"address":"x.y","mode":"managed","type":"x","name":"y","change":{"actions":["&"]}}/')
+	echo '{"format_version":"1.2","resource_changes":['"$change"'],"planned_values":{"outputs":{"v":{"sensitive":false}}},
+		"output_changes":{"v":{"actions":["create"],"after_unknown":true}},"configuration":{"root_module":{"outputs":{"v":{}}}}}'
+	;;
+apply)
+	[ ! -f "$LAB/fail" ] || exit 1
+	cp "$data/value" "$live"
+	echo "apply $state $(cat "$live")" >>"$LAB/effects"
+	;;
+destroy)
+	rm -f "$live"
+	echo "destroy $state" >>"$LAB/effects"
+	;;
+output) echo '{"v":{"sensitive":false,"type":"string","value":"'"$(cat "$live")"'"}}' ;;
+esac
