@@ -95,6 +95,9 @@ type Maker struct {
 // Publish brings a change to the environment's desired ref, or proposes it behind a gate, and puts the view on what it
 // published. The publication is empty when there was nothing to publish.
 func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Publication, error) {
+	if err := view.StoreImpliedHold(ctx); err != nil {
+		return Publication{}, err
+	}
 	if view.Configuration.ChangeGate == resource.PullRequestGate && !m.Approved {
 		return p.propose(ctx, view, m.Make)
 	}

@@ -21,6 +21,8 @@ type View struct {
 	HoldRevision string
 	Cache        *observed.Cache
 	repository   *Repository
+	// noImpliedHold saves searching the history again on each refresh.
+	noImpliedHold bool
 }
 
 // Read reads the heads of the environment's branches, as one consistent view, and refuses branches that are something else.
@@ -53,8 +55,27 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 // readHold sets the hold that is in force, given the head of the hold branch.
 func (v *View) readHold(ctx context.Context, head *gitstate.Snapshot) (err error) {
 	v.HoldRevision = orEmpty(head).Revision()
-	v.Hold, err = holds.InForce(ctx, v.repository.Store, head, v.Desired.Revision())
+	if v.HoldRevision != "" || v.noImpliedHold {
+		v.Hold, err = holds.InForce(ctx, v.repository.Store, head, v.Desired.Revision())
+		return err
+	}
+	v.Hold, err = holds.Implied(ctx, v.repository.Store, v.Refs.Desired, v.Desired)
+	v.noImpliedHold = v.Hold == nil && err == nil
+	if v.repository.Offline {
+		return nil // a shallow clone may lack the history, and an offline run publishes nothing
+	}
 	return err
+}
+
+// StoreImpliedHold writes an implied hold to the hold branch, because the next apply would hide the rollback that implies it.
+func (v *View) StoreImpliedHold(ctx context.Context) error {
+	if v.Hold == nil || v.Hold.Revision != "" {
+		return nil
+	}
+	if err := holds.Replace(ctx, v.repository.Store, v.Hold, v.Hold); err != nil {
+		return err
+	}
+	return v.FetchHold(ctx)
 }
 
 // HoldRef returns the branch of the environment's hold.

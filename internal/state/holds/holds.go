@@ -35,7 +35,7 @@ type Hold struct {
 	// At is when the rollback was made, By who or which run made it.
 	At time.Time
 	By string
-	// Revision is the head of the hold branch.
+	// Revision is the head of the hold branch, "" for an implied hold.
 	Revision string
 	// shadowed is set if that head is the hold of a later rollback that is not merged yet.
 	shadowed bool
@@ -63,6 +63,9 @@ func Read(head *gitstate.Snapshot) (*Hold, error) {
 		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
 	}
 	text := func(key string) string { return n.Path(key).Str() }
+	if text("candidateTree") == liftedTree {
+		return nil, nil
+	}
 	h := &Hold{
 		Environment: text("environment"), Desired: text("desiredRef"), From: text("fromDesiredRevision"),
 		Target: text("targetDesiredRevision"),
@@ -111,6 +114,9 @@ func Place(ctx context.Context, store *gitstate.Store, h *Hold) (*Hold, error) {
 
 // Lift takes a hold away, unless another one has taken its place.
 func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
+	if recorded, err := recordLift(ctx, store, h); recorded || err != nil {
+		return err
+	}
 	err := store.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(h.Desired), Expected: h.Revision}})
 	var push *gitstate.PushError
 	if errors.As(err, &push) && push.Kind == gitstate.Moved {

@@ -49,4 +49,5 @@ destroy)
 	echo "destroy $state" >>"$LAB/effects"
 	;;
 output) echo '{"v":{"sensitive":false,"type":"string","value":"'"$(cat "$live")"'"}}' ;;
+state) [ ! -f "$live" ] || echo '{"lineage":"lab","serial":1,"resources":[{"type":"x"}]}' ;;
 esac
