@@ -92,6 +92,7 @@ nav:
       - action.md
       - branches.md
       - Commands: cli/gitopsctr.md
+      - upgrading.md
       - compatibility.md
   - Maintainers:
       - architecture.md
