@@ -17,6 +17,9 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	if u.Previous == nil || u.Rebuild || p.found || !p.destroy && p.changes.Create == 0 {
 		return nil
 	}
+	if !isEmpty(u.Previous.Get("outputs")) && s.stateHasOutputs(ctx) {
+		return nil
+	}
 	header, err := s.pullState(ctx)
 	if err != nil || !s.stateIsMissing(header, p) {
 		return err
@@ -51,6 +54,14 @@ func (s *session) stateIsMissing(h stateHeader, p *plan) bool {
 	writesOnAccess := s.state.backend != "local" &&
 		(s.state.workspace != "" || !slices.Contains([]string{"s3", "http", "consul"}, s.state.backend))
 	return writesOnAccess && !p.destroy
+}
+
+// stateHasOutputs proves that a state exists without permission to download it. After an error, pullState decides.
+func (s *session) stateHasOutputs(ctx context.Context) bool {
+	found := false
+	st := step{name: "output", args: append([]string{"-no-color", "-json"}, s.variableFlags("output")...)}
+	err := s.ask(ctx, st, func(a *answer) error { return a.skip("the outputs", func(string) { found = true }) })
+	return err == nil && found
 }
 
 // A stateHeader describes the stored state. The zero value means that there is none.
