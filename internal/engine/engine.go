@@ -158,7 +158,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Offline: c.Offline, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = e.tellLostPin
 	e.surveys = ownership.NewSurveys(e.environments, c.Drivers)
-	store.LookElsewhere(e.environments.SourceRepositories)
+	store.SetSourceRepositories(e.environments.SourceRepositories)
 	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
 	repository := ""
 	if server, name, ok := publish.ForgeOf(store.RemoteURL()); ok {

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // The public forge.
@@ -52,10 +52,10 @@ func (t TokenScope) Open(api, repository, token string) (*Repository, error) {
 // Covers tells whether an API may get the token for a repository.
 func (t TokenScope) Covers(api, repository string) bool {
 	prefixes := []string{t.Below}
-	if gitstate.Covers(prefixes, api) {
+	if transport.Covers(prefixes, api) {
 		return true
 	}
-	return api == t.API && gitstate.Covers(prefixes, strings.TrimSuffix(t.Server, "/")+"/"+repository)
+	return api == t.API && transport.Covers(prefixes, strings.TrimSuffix(t.Server, "/")+"/"+repository)
 }
 
 // apiOf is the API of a server that a remote lies on, "" when it is not known.
@@ -74,7 +74,7 @@ func (t TokenScope) apiOf(server string) string {
 // OpenServer opens a repository on a server that a remote lies on. Nil when its API is not known, or is not the token's.
 func (t TokenScope) OpenServer(server, repository, token string) (*Repository, error) {
 	api := t.apiOf(server)
-	if api == "" || !gitstate.Covers([]string{t.Below}, "https://"+server+"/"+repository) && !t.Covers(api, repository) {
+	if api == "" || !transport.Covers([]string{t.Below}, "https://"+server+"/"+repository) && !t.Covers(api, repository) {
 		return nil, nil
 	}
 	return Open(Options{APIURL: api, Repository: repository, Token: token})

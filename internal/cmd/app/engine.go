@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
@@ -66,7 +67,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Git: gitstate.Options{
 			RemoteName:  settings.Remote,
 			Credentials: credentials(s, token),
-			ExternalCredentials: gitstate.Credentials{
+			ExternalCredentials: transport.Credentials{
 				Token: templateToken, TokenURLs: []string{first(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
 				SSHKeyFile: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY"), SSHKeyPassphrase: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY_PASSPHRASE"),
 			},
@@ -178,12 +179,12 @@ func registryLogins(s *cli.IO, token string) []registry.Login {
 }
 
 // credentials are sent to the server of the job, or to the one that GITOPSCTR_TOKEN_URL names, and nowhere else.
-func credentials(s *cli.IO, token string) gitstate.Credentials {
-	c := gitstate.Credentials{
+func credentials(s *cli.IO, token string) transport.Credentials {
+	c := transport.Credentials{
 		SSHKeyFile:       s.Getenv("GITOPSCTR_SSH_KEY"),
 		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
 		GitFallback:      true,
-		Web: gitstate.WebSettings{
+		Web: transport.HTTPSettings{
 			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
 			KeyFile:    s.Getenv("GIT_SSL_KEY"),
 			Unverified: s.Getenv("GIT_SSL_NO_VERIFY") != "",

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -43,7 +44,7 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 			"the plan of somebody who may push to this repository reads it")
 	}
 	commit, err := g.commit(ctx)
-	var unreachable *gitstate.FetchError
+	var unreachable *transport.FetchError
 	if errors.As(err, &unreachable) && t.Implied && g.same && ctx.Err() == nil {
 		in.Emit(report.Problem{Severity: report.Warning,
 			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
@@ -95,7 +96,7 @@ func (g *gitTemplate) identify() (err error) {
 
 // commit opens the commit that the source names now, or the one that a candidate which is made again took.
 func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
-	repository, err := g.Store.Elsewhere(ctx, g.from.Get("repository").Str())
+	repository, err := g.Store.OpenExternal(ctx, g.from.Get("repository").Str())
 	if err != nil {
 		return nil, g.fault("repository", err.Error(), "")
 	}
@@ -115,13 +116,13 @@ func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
 func (g *gitTemplate) unreadable(err error) error {
 	var placed *document.Error
 	var missing *gitstate.MissingRevisionError
-	var unreachable *gitstate.FetchError
+	var unreachable *transport.FetchError
 	switch {
 	case errors.As(err, &placed):
 		return err
 	case errors.As(err, &missing):
 		return g.fault("revision", missing.Error(), "")
-	case errors.As(err, &unreachable) && slices.Contains([]gitstate.Kind{gitstate.Auth, gitstate.Denied, gitstate.NotFound}, unreachable.Kind):
+	case errors.As(err, &unreachable) && slices.Contains([]transport.Kind{transport.Auth, transport.Denied, transport.NotFound}, unreachable.Kind):
 		return g.fault("repository", "cannot be read: "+unreachable.Error(),
 			"a repository that needs a token of its own gets it by GITOPSCTR_TEMPLATE_TOKEN (the input template-token)")
 	}

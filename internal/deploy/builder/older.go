@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -203,7 +204,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 		return false, err
 	}
 	newer, err := g.Store.IsAncestor(ctx, ours, other)
-	var unreachable *gitstate.FetchError
+	var unreachable *transport.FetchError
 	if errors.As(err, &unreachable) || ctx.Err() != nil {
 		return false, err
 	}
@@ -214,7 +215,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	if _, known := g.ancestors[revision]; !known {
 		within, err := g.Store.IsAncestor(ctx, revision, g.Documents.Revision)
-		if err != nil && (errors.As(err, new(*gitstate.FetchError)) || ctx.Err() != nil) {
+		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
 			return false, err
 		}
 		g.ancestors[revision] = err == nil && within

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -65,7 +65,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 			continue
 		}
 		newer, err := g.Store.IsAncestor(ctx, g.Documents.Revision, src.Revision)
-		var unreachable *gitstate.FetchError
+		var unreachable *transport.FetchError
 		switch {
 		case errors.As(err, &unreachable) || ctx.Err() != nil:
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -130,8 +131,8 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 			continue
 		}
 		err := p.Environments.Store.Push(ctx, []gitstate.RefUpdate{{Ref: c.Ref, Expected: c.Revision}})
-		var push *gitstate.PushError
-		if errors.As(err, &push) && push.Kind == gitstate.Moved {
+		var push *transport.PushError
+		if errors.As(err, &push) && push.Kind == transport.Moved {
 			continue
 		}
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -159,7 +159,7 @@ func checkRepository(file string, address *document.Node) error {
 		return &document.Error{File: file, Line: address.Line, Column: address.Column,
 			Pointer: "/spec/source/fromGit/repository", Message: message, Fix: fix}
 	}
-	if _, err := gitstate.RepositoryIdentity(address.Str(), ".", ""); err != nil {
+	if _, err := transport.RepositoryIdentity(address.Str(), ".", ""); err != nil {
 		return fault(err.Error(), "")
 	}
 	if u, err := url.Parse(address.Str()); err == nil && u.User != nil {

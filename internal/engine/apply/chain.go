@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -203,6 +204,6 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 
 // protected tells whether a direct push was refused by the branch's protection.
 func protected(err error) bool {
-	var push *gitstate.PushError
-	return errors.As(err, &push) && (push.Kind == gitstate.Protected || push.Kind == gitstate.HookDeclined || push.Kind == gitstate.Denied)
+	var push *transport.PushError
+	return errors.As(err, &push) && (push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied)
 }

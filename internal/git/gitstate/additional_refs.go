@@ -2,10 +2,12 @@ package gitstate
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // AdditionalRefs are the updates that join the atomic push of a branch.
@@ -25,13 +27,6 @@ func (s *Store) SetAdditionalRefs(ref string, f AdditionalRefsFunc) {
 	s.additional[ref] = f
 }
 
-// Rejected reports whether the server refused a push in a way that a retry cannot solve, but different refs might.
-func Rejected(err error) bool {
-	push, ok := errors.AsType[*PushError](err)
-	return ok && push.cause == nil &&
-		(push.Kind == Protected || push.Kind == Denied || push.Kind == HookDeclined || push.Kind == Other)
-}
-
 // publishWithAdditionalRefs pushes updates together with the additional refs of the first one.
 func (s *Store) publishWithAdditionalRefs(ctx context.Context, updates, expect []RefUpdate) (revision string, err error) {
 	s.mu.Lock()
@@ -49,7 +44,7 @@ func (s *Store) publishWithAdditionalRefs(ctx context.Context, updates, expect [
 		return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 	}
 	if refs.Fallback == nil || !s.restricted.Load() {
-		if revision, err = s.publish(ctx, updates, refs.Updates, expect...); refs.Fallback == nil || !Rejected(err) {
+		if revision, err = s.publish(ctx, updates, refs.Updates, expect...); refs.Fallback == nil || !transport.Rejected(err) {
 			return revision, err
 		}
 	}
@@ -57,4 +52,13 @@ func (s *Store) publishWithAdditionalRefs(ctx context.Context, updates, expect [
 		s.restricted.Store(true)
 	}
 	return revision, err
+}
+
+// anyMoved reports whether the last fetch saw a branch at neither its expected nor its new commit.
+func (s *Store) anyMoved(updates []RefUpdate) bool {
+	refs := s.remote.Refs()
+	return slices.ContainsFunc(updates, func(u RefUpdate) bool {
+		at := refs[headsPrefix+u.Ref]
+		return at != plumbing.NewHash(u.Expected) && at != plumbing.NewHash(u.New)
+	})
 }

@@ -7,13 +7,15 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// deepening is how many commits of history are fetched in each round while a question about ancestry is open; 0 is all.
+// deepening lists the depths of the successive fetches that answer an ancestry query; 0 is the whole history.
 var deepening = [...]int{64, 1024, 0}
 
-// IsAncestor says whether one commit is another one or in its history; both are full ids. What the clone lacks because
-// it is shallow is fetched from the remote into the private store, in growing steps until the answer is known.
+// IsAncestor reports whether ancestor is descendant or in its history; both are full IDs. Missing history is fetched in
+// growing steps.
 func (s *Store) IsAncestor(ctx context.Context, ancestor, descendant string) (bool, error) {
 	target, err := parseRevision(ancestor)
 	if err != nil {
@@ -48,8 +50,8 @@ func (s *Store) reaches(ctx context.Context, from, target, stop plumbing.Hash) (
 	return found, err
 }
 
-// walkHistory follows parents through what the store has. Without a find, missing are the commits whose own parents
-// could not be seen.
+// walkHistory searches the stored ancestors of from. If it does not find target, it returns the commits that the store
+// lacks.
 func (o *objects) walkHistory(
 	ctx context.Context, from, target, stop plumbing.Hash,
 ) (found bool, missing []plumbing.Hash, err error) {
@@ -82,16 +84,15 @@ func (o *objects) walkHistory(
 	return false, missing, nil
 }
 
-// deepen fetches history, without files if the server can leave them out: from the missing commits on, or if the server
-// gives only branch heads, from all of those.
+// deepen fetches the history of the missing commits, without files if the server supports filters.
 func (s *Store) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
-	return s.remote.fetch(ctx, func(a advertised) request {
-		return request{wants: a.instead(missing), depth: depth, commitsOnly: true}
+	return s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		return transport.Request{Wants: a.WantsFor(missing), Depth: depth, CommitsOnly: true}
 	}, s.objects.receiveToDisk)
 }
 
-// Ancestors visits a commit and its ancestors, the newest first, until visit returns false. Their files are not read; what the
-// clone lacks because it is shallow is fetched as far as it is visited.
+// Ancestors visits a commit and its ancestors, newest first, until visit returns false. Missing commits are fetched
+// without files.
 func (s *Store) Ancestors(ctx context.Context, revision string, visit func(revision string) bool) error {
 	from, err := parseRevision(revision)
 	if err != nil {
@@ -101,7 +102,7 @@ func (s *Store) Ancestors(ctx context.Context, revision string, visit func(revis
 		func(c *object.Commit) (bool, error) { return visit(c.Hash.String()), nil })
 }
 
-// commitsDeepening reads commits, and fetches so much history without files where one is missing.
+// commitsDeepening returns a commit reader that fetches depth commits whenever one is missing.
 func (s *Store) commitsDeepening(ctx context.Context, depth int) func(plumbing.Hash) (*object.Commit, error) {
 	return func(id plumbing.Hash) (*object.Commit, error) {
 		c, err := s.objects.commit(id)

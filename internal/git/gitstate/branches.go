@@ -9,28 +9,14 @@ import (
 
 	"github.com/go-git/go-billy/v5/osfs"
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/protocol/packp/capability"
 	"github.com/go-git/go-git/v5/storage/filesystem"
 	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
 )
 
-// DefaultBranch is the short name of the branch that the remote's HEAD points to, as the last session told; "" when none
-// was held yet, or when the remote does not say (its HEAD is detached, or the branch does not exist).
+// DefaultBranch returns the branch of the remote's HEAD. It is "" before the first fetch, and if HEAD is detached or
+// unborn.
 func (s *Store) DefaultBranch() string {
-	s.remote.mu.Lock()
-	defer s.remote.mu.Unlock()
-	return s.remote.defaultBranch
-}
-
-func (r *remote) noteDefault(c *capability.List) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.defaultBranch = ""
-	for _, symref := range c.Get(capability.SymRef) {
-		if branch, ok := strings.CutPrefix(symref, "HEAD:"+headsPrefix); ok {
-			r.defaultBranch = branch
-		}
-	}
+	return s.remote.DefaultBranch()
 }
 
 // CurrentBranch is the short name of the branch that the worktree is on; "" with a detached HEAD, or without a clone.
@@ -39,7 +25,7 @@ func (s *Store) CurrentBranch() string {
 	return target
 }
 
-// KnownDefaultBranch is the default branch of a remote as the clone has it noted, without asking; "" when it has not.
+// KnownDefaultBranch returns a remote's default branch as recorded in the clone, or "".
 func (s *Store) KnownDefaultBranch(remoteName string) string {
 	prefix := "refs/remotes/" + remoteName + "/"
 	branch, ok := strings.CutPrefix(s.symbolic(prefix+"HEAD"), prefix)
@@ -49,7 +35,7 @@ func (s *Store) KnownDefaultBranch(remoteName string) string {
 	return branch
 }
 
-// KnownNames lists the branches that the clone has or saw at a remote, and its tags, by their short names; nothing is asked.
+// KnownNames lists the clone's local and remote-tracking branches and its tags. It does not use the network.
 func (s *Store) KnownNames(remoteName string) (branches, tags []string) {
 	if s.workspace == nil {
 		return nil, nil
@@ -75,7 +61,7 @@ func (s *Store) KnownNames(remoteName string) (branches, tags []string) {
 	return slices.Compact(branches), tags
 }
 
-// symbolic is what a symbolic ref of the clone points to, "" when it is none.
+// symbolic returns the target of a symbolic ref of the clone, or "".
 func (s *Store) symbolic(name string) string {
 	if s.workspace == nil {
 		return ""
@@ -92,8 +78,7 @@ func (s *Store) symbolic(name string) string {
 	return ref.Target().String()
 }
 
-// Known reads the commit that a ref of the clone points to, without asking the remote; false when the clone does not have
-// the ref or not all of the commit.
+// Known reads the commit that a revision names in the clone. It returns false if the commit is missing or incomplete.
 func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
 	revision, err := s.Resolve(ctx, ref)
 	if err != nil {
@@ -110,4 +95,21 @@ func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
 // refs reads the clone's loose and packed refs without Git.
 func (w *workspace) refs() *filesystem.Storage {
 	return filesystem.NewStorage(dotgit.NewRepositoryFilesystem(osfs.New(w.gitDir), osfs.New(w.commonDir)), nil)
+}
+
+// Branches returns the heads of the branches with a prefix, as of the last fetch and this store's later pushes. It
+// contacts the remote only before the first fetch.
+func (s *Store) Branches(ctx context.Context, prefix string) (map[string]string, error) {
+	if s.remote.Refs() == nil {
+		if _, err := s.Heads(ctx, prefix); err != nil {
+			return nil, err
+		}
+	}
+	out := map[string]string{}
+	for name, id := range s.remote.Refs() {
+		if short, ok := strings.CutPrefix(name, headsPrefix); ok && strings.HasPrefix(short, prefix) {
+			out[short] = id.String()
+		}
+	}
+	return out, nil
 }

@@ -9,9 +9,11 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing/format/config"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// settings reads the clone's own configuration file; an unreadable one has none, and is told by what needs it.
+// settings reads the clone's configuration file. An unreadable file counts as empty.
 func (w *workspace) settings() *config.Config {
 	c := config.New()
 	file, err := os.Open(filepath.Join(w.commonDir, "config"))
@@ -25,7 +27,7 @@ func (w *workspace) settings() *config.Config {
 	return c
 }
 
-// An ObjectFormatError refuses a clone whose commits have ids of another kind than SHA-1.
+// An ObjectFormatError reports a clone that does not use SHA-1.
 type ObjectFormatError struct{ Root, Format string }
 
 func (e *ObjectFormatError) Error() string {
@@ -41,8 +43,8 @@ func (w *workspace) checkObjectFormat(c *config.Config) error {
 	return nil
 }
 
-// A PushURLError refuses to publish from a clone that Git pushes from to another repository than it fetches from: state that is
-// read in one place and written in another is lost for the next run.
+// A PushURLError reports a remote that fetches from one repository and pushes to another. The next run would not see the
+// published state.
 type PushURLError struct {
 	// Remote is the remote's name in the clone. Reads and Pushes are the two repositories, without user names and passwords.
 	Remote, Reads, Pushes string
@@ -54,16 +56,16 @@ func (e *PushURLError) Error() string {
 		e.Remote, e.Reads, e.Pushes)
 }
 
-// MayPush is a *[PushURLError] where Git would push to another repository than the one that is read. Another address of
-// the same one, as https to read and ssh to push, changes nothing: both ways lead there.
+// MayPush returns a *[PushURLError] if the push URL names another repository. Another protocol for the same repository is
+// fine.
 func (s *Store) MayPush() error {
-	if s.pushElsewhere == nil {
+	if s.pushURLErr == nil {
 		return nil
 	}
-	return s.pushElsewhere
+	return s.pushURLErr
 }
 
-// checkPushURL finds out where Git pushes to. Several addresses are all right when one of them is the repository that is read.
+// checkPushURL records an error unless one of the push URLs names the fetched repository.
 func (s *Store) checkPushURL(ctx context.Context, c *config.Config, name, reads string) {
 	own := c.Section("remote").Subsection(name).OptionAll("pushurl")
 	if len(own) == 0 {
@@ -72,20 +74,20 @@ func (s *Store) checkPushURL(ctx context.Context, c *config.Config, name, reads 
 	if out, err := s.workspace.git(ctx, nil, "remote", "get-url", "--push", "--all", "--", name); err == nil { // insteadOf rules apply
 		own = strings.Split(strings.TrimSpace(string(out)), "\n")
 	}
-	e := &PushURLError{Remote: name, Reads: s.remote.shown, Pushes: "an address that cannot be read"}
+	e := &PushURLError{Remote: name, Reads: s.remote.String(), Pushes: "an address that cannot be read"}
 	for _, at := range own {
-		if s.samePlace(at, reads) {
+		if s.sameRepository(at, reads) {
 			return
 		}
-		if a, err := parseAddress(at); err == nil {
-			e.Pushes = a.shown
+		if shown, err := transport.DisplayAddress(at); err == nil {
+			e.Pushes = shown
 		}
 	}
-	s.pushElsewhere = e
+	s.pushURLErr = e
 }
 
-// samePlace tells whether two addresses are those of one repository, however it is reached.
-func (s *Store) samePlace(a, b string) bool {
+// sameRepository reports whether two addresses are those of one repository, however it is reached.
+func (s *Store) sameRepository(a, b string) bool {
 	place := func(address string) string {
 		identity, err := s.RepositoryIdentity(address)
 		if err != nil {

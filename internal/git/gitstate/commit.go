@@ -10,9 +10,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
-// Commit makes a commit of a tree in the private store, where [Store.Publish] finds it. Author and committer are the
-// store's identity at the present time; the message ends in exactly one line break; there is no signature
-// (chapter F, 6.1). A commit without parents is the first of an orphan history.
+// Commit creates a commit in the private store, with the store's identity, the current time and, if there is a signing
+// key, a signature. The message ends in exactly one newline.
 func (s *Store) Commit(ctx context.Context, t Tree, parents []string, message string) (*Snapshot, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -44,11 +43,11 @@ func (s *Store) Commit(ctx context.Context, t Tree, parents []string, message st
 	}
 	c.Hash = s.objects.create(encoded)
 	s.objects.mark(s.objects.created, c.Hash, true)
-	s.objects.mark(s.objects.whole, c.Hash, true)
+	s.objects.mark(s.objects.complete, c.Hash, true)
 	return s.objects.newSnapshot(c, t.root), nil
 }
 
-// identityText removes what would break a commit's header, as Git does.
+// identityText removes the characters that would break a commit header, as Git does.
 func identityText(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if r == '<' || r == '>' || r == '\n' || r == 0 {

@@ -118,7 +118,7 @@ func TestPushHistoryWithSubmodule(t *testing.T) {
 	gittest.Commit(t, clone, "file")
 	head := gittest.Run(t, clone, "rev-parse", "HEAD")
 	s := open(t, gitstate.Options{Workspace: clone})
-	if ok, err := s.Secure(t.Context(), head); !ok || err != nil {
+	if ok, err := s.EnsurePushable(t.Context(), head); !ok || err != nil {
 		t.Fatalf("the commit cannot be pushed: %v", err)
 	}
 	if err := s.Push(t.Context(), []gitstate.RefUpdate{{Ref: "main", New: head}}); err != nil {

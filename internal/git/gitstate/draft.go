@@ -9,8 +9,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A draft is a directory while it is edited. It notes what differs from the tree that it began as; the new tree is made
-// once, in the end, however many files change.
+// A draft records edits to a directory, so that the new tree is encoded once however many files change.
 type draft struct {
 	old *tree
 	// changes are the names that were touched, with what is there now.
@@ -18,7 +17,7 @@ type draft struct {
 	live    int // how many entries the directory has now
 }
 
-// change is what a name stands for now: nothing, a file, or a directory.
+// change is the new state of a name: deleted, a file or a directory.
 type change struct {
 	file plumbing.Hash // of a file, else zero
 	dir  *draft        // of a directory, else nil
@@ -30,7 +29,7 @@ func newDraft(old *tree) *draft {
 	return &draft{old: old, changes: map[string]*change{}, live: old.size()}
 }
 
-// lookup is what a name stands for now.
+// lookup reports the current type of a name.
 func (d *draft) lookup(name string) (file, dir bool) {
 	if c := d.changes[name]; c != nil {
 		return !c.file.IsZero(), c.dir != nil
@@ -79,7 +78,7 @@ func (d *draft) open(name string) *draft {
 	return c.dir
 }
 
-// remove takes away what is at names. A directory that becomes empty vanishes.
+// remove deletes a path, and any directory that this empties.
 func (d *draft) remove(names []string) {
 	name := names[0]
 	file, dir := d.lookup(name)
@@ -135,7 +134,7 @@ func appendChunk(chunks [][]entry, entries []entry) [][]entry {
 	return chunks
 }
 
-// edited is an entry to put in place of the one of that name and sort, or to take out.
+// edited is an entry to replace or remove.
 type edited struct {
 	entry
 	out bool

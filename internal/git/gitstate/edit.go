@@ -23,14 +23,14 @@ type Edit struct {
 	Delete bool
 }
 
-// A Tree is what a commit will contain. Two trees with the same files have the same ID.
+// A Tree is the content of a future commit. Trees with the same files have the same ID.
 type Tree struct{ root *tree }
 
 // ID is the Git id of the tree, 40 hexadecimal digits.
 func (t Tree) ID() string { return t.root.id.String() }
 
 // BuildTree applies edits, in order, to the tree of a snapshot; nil or the empty snapshot is the tree without files.
-// All files become regular and not executable (chapter F, 6.3). It refuses unsafe paths, symbolic links and submodules
+// All files become regular and not executable. It refuses unsafe paths, symbolic links and submodules
 // in the base, files where directories are and the reverse, and a result without files.
 func (s *Store) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 	root := EmptySnapshot().root

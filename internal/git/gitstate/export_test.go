@@ -16,15 +16,14 @@ func ListFilesWithoutGit(ctx context.Context, s *Store) ([]string, error) {
 	return s.workspace.listFilesWithoutGit(ctx)
 }
 
-// AskForCredentials looks for credentials as after a server's refusal.
+// AskForCredentials runs the Git commands that look up credentials.
 func AskForCredentials(ctx context.Context, s *Store) {
-	auth := s.remote.auth
-	_, _ = s.workspace.credentialFill(ctx, auth.url)
-	_ = s.workspace.extraHeaders(ctx, auth.url)
+	_, _ = s.workspace.git(ctx, []byte("url="+s.RemoteURL()+"\n\n"), "credential", "fill")
+	_, _ = s.workspace.git(ctx, nil, "config", "--get-urlmatch", "http", s.RemoteURL())
 }
 
-// LimitSilence sets how long the remote may be silent from now on.
-func LimitSilence(s *Store, limit time.Duration) { s.remote.timeout = limit }
+// SetIdleTimeout sets how long the remote may be silent from now on.
+func SetIdleTimeout(s *Store, limit time.Duration) { s.remote.IdleTimeout = limit }
 
 // TookLong has the last publication of a branch taken an hour.
 func TookLong(s *Store, ref string) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // What a faulty server does to a run's first read and to its publication, whose window is what evidence of an effect has; and
@@ -35,23 +36,23 @@ func TestFaultyHTTPServer(t *testing.T) {
 	silent := func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 	for name, tc := range map[string]struct {
 		answer  func(http.ResponseWriter, *http.Request)
-		times   int32         // that it answers so; 0: always
-		read    gitstate.Kind // "" for success
-		publish gitstate.Kind
+		times   int32          // that it answers so; 0: always
+		read    transport.Kind // "" for success
+		publish transport.Kind
 		says    []string // of an error of the read
 	}{
 		"504 once":                       {answer: status(504), times: 1},
 		"408 once":                       {answer: status(408), times: 1},
 		"504 three times":                {answer: status(504), times: 3},
 		"silent once":                    {answer: silent, times: 1},
-		"silent":                         {answer: silent, read: gitstate.Timeout, publish: gitstate.Timeout, says: []string{"was silent for 300ms"}},
+		"silent":                         {answer: silent, read: transport.Timeout, publish: transport.Timeout, says: []string{"was silent for 300ms"}},
 		"429 once":                       {answer: status(429, "Retry-After", "1"), times: 1},
 		"403 with a rate limit once":     {answer: status(403, "Retry-After", "1"), times: 1},
-		"403 that says rate limit":       {answer: status(403), read: gitstate.Limited, publish: gitstate.Limited, says: []string{"secondary rate limit", "limits how often", "asks to wait 1m0s"}},
-		"429 for an hour":                {answer: status(429, "Retry-After", "3600"), read: gitstate.Limited, publish: gitstate.Limited, says: []string{"asks to wait 1h0m0s"}},
-		"413":                            {answer: status(413), read: gitstate.Quota, publish: gitstate.Quota, says: []string{"takes no request as large", "client_max_body_size"}},
-		"a login page":                   {answer: page, read: gitstate.NotGit, publish: gitstate.NotGit, says: []string{`"Sign in to go on"`, "instead of Git's protocol", "login page"}},
-		"a page of a gateway in trouble": {answer: page, times: 1, read: gitstate.NotGit},
+		"403 that says rate limit":       {answer: status(403), read: transport.Limited, publish: transport.Limited, says: []string{"secondary rate limit", "limits how often", "asks to wait 1m0s"}},
+		"429 for an hour":                {answer: status(429, "Retry-After", "3600"), read: transport.Limited, publish: transport.Limited, says: []string{"asks to wait 1h0m0s"}},
+		"413":                            {answer: status(413), read: transport.Quota, publish: transport.Quota, says: []string{"takes no request as large", "client_max_body_size"}},
+		"a login page":                   {answer: page, read: transport.NotGit, publish: transport.NotGit, says: []string{`"Sign in to go on"`, "instead of Git's protocol", "login page"}},
+		"a page of a gateway in trouble": {answer: page, times: 1, read: transport.NotGit},
 	} {
 		for _, publishes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/publishes=%v", name, publishes), func(t *testing.T) {
@@ -71,9 +72,9 @@ func TestFaultyHTTPServer(t *testing.T) {
 				publish(t, s, "state", "m", map[string]string{"a": "1"})
 				switch name {
 				case "silent":
-					gitstate.LimitSilence(s, 300*time.Millisecond)
+					gitstate.SetIdleTimeout(s, 300*time.Millisecond)
 				case "silent once": // and then answers, on a busy machine too
-					gitstate.LimitSilence(s, 2*time.Second)
+					gitstate.SetIdleTimeout(s, 2*time.Second)
 				}
 				faulty.Store(true)
 				var err error

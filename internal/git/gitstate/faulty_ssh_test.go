@@ -22,6 +22,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // listen serves each connection until the test ends.
@@ -80,16 +81,16 @@ func TestFaultySSHServer(t *testing.T) {
 	const short, long = 300 * time.Millisecond, 2 * time.Second // the long one is for a server that then answers, on a busy machine too
 	for name, tc := range map[string]struct {
 		serve func(net.Conn)
-		times int32         // that it serves so; 0: always
-		limit time.Duration // of silence
-		kind  gitstate.Kind // of the error, "" for success
-		says  string        // in it
-		asked int32         // at most, by a read that fails
+		times int32          // that it serves so; 0: always
+		limit time.Duration  // of silence
+		kind  transport.Kind // of the error, "" for success
+		says  string         // in it
+		asked int32          // at most, by a read that fails
 	}{
-		"accepts and is silent":      {serve: silent, limit: short, kind: gitstate.Timeout, says: "the server was silent for 300ms", asked: 2},
-		"greets and is silent":       {serve: greets, limit: short, kind: gitstate.Timeout, says: "the server was silent for 300ms", asked: 2},
-		"logs in and is silent":      {serve: logsIn, limit: short, kind: gitstate.Timeout, says: "the server was silent for 300ms", asked: 2},
-		"hangs up":                   {serve: hangsUp, limit: time.Minute, kind: gitstate.Unavailable, says: "check the network and the server's status", asked: 5},
+		"accepts and is silent":      {serve: silent, limit: short, kind: transport.Timeout, says: "the server was silent for 300ms", asked: 2},
+		"greets and is silent":       {serve: greets, limit: short, kind: transport.Timeout, says: "the server was silent for 300ms", asked: 2},
+		"logs in and is silent":      {serve: logsIn, limit: short, kind: transport.Timeout, says: "the server was silent for 300ms", asked: 2},
+		"hangs up":                   {serve: hangsUp, limit: time.Minute, kind: transport.Unavailable, says: "check the network and the server's status", asked: 5},
 		"accepts and is silent once": {serve: silent, times: 1, limit: long},
 		"logs in and is silent once": {serve: logsIn, times: 1, limit: long},
 		"hangs up once":              {serve: hangsUp, times: 1, limit: time.Minute},
@@ -108,7 +109,7 @@ func TestFaultySSHServer(t *testing.T) {
 			})
 			known := filepath.Join(t.TempDir(), "known_hosts")
 			gittest.Write(t, known, knownhosts.Line([]string{address}, signer.PublicKey())+"\n")
-			o = gitstate.Options{RemoteURL: "ssh://git@" + address + remote, Credentials: gitstate.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}
+			o = gitstate.Options{RemoteURL: "ssh://git@" + address + remote, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}
 			if tc.kind != "" {
 				o.Retry.Attempts = 1
 			}
@@ -120,7 +121,7 @@ func TestFaultySSHServer(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/publishes=%v", name, publishes), func(t *testing.T) {
 				t.Parallel()
 				remote, ids, o, s, fail, seen := start(t)
-				gitstate.LimitSilence(s, tc.limit)
+				gitstate.SetIdleTimeout(s, tc.limit)
 				fail(true)
 				var err error
 				most := tc.asked
@@ -146,13 +147,13 @@ func TestFaultySSHServer(t *testing.T) {
 				}
 			})
 		}
-		if tc.kind != gitstate.Timeout {
+		if tc.kind != transport.Timeout {
 			continue
 		}
 		t.Run(name+"/cancelled", func(t *testing.T) {
 			t.Parallel()
 			_, _, _, s, fail, seen := start(t)
-			gitstate.LimitSilence(s, 24*time.Hour)
+			gitstate.SetIdleTimeout(s, 24*time.Hour)
 			fail(true)
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
@@ -173,9 +174,9 @@ func TestFaultySSHServer(t *testing.T) {
 }
 
 // kindOf is the kind of an error of the remote, "" for any other.
-func kindOf(err error) gitstate.Kind {
-	var read *gitstate.FetchError
-	var push *gitstate.PushError
+func kindOf(err error) transport.Kind {
+	var read *transport.FetchError
+	var push *transport.PushError
 	switch {
 	case errors.As(err, &push):
 		return push.Kind
@@ -225,7 +226,7 @@ func TestKeysOfSSH(t *testing.T) {
 			t.Parallel()
 			known := filepath.Join(t.TempDir(), "known_hosts")
 			gittest.Write(t, known, tc.known)
-			s := open(t, gitstate.Options{RemoteURL: "ssh://git@" + address + "/x.git", Credentials: gitstate.Credentials{SSHKeyFile: tc.key, KnownHostsFiles: []string{known}}})
+			s := open(t, gitstate.Options{RemoteURL: "ssh://git@" + address + "/x.git", Credentials: transport.Credentials{SSHKeyFile: tc.key, KnownHostsFiles: []string{known}}})
 			if _, err := s.Fetch(t.Context(), "main"); err == nil || !strings.Contains(err.Error(), strings.ReplaceAll(tc.says, "FILE", known)) {
 				t.Errorf("the error does not say %q: %v", tc.says, err)
 			}
@@ -242,7 +243,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 	gittest.Run(t, clone, "init", "--quiet")
 	gittest.Run(t, clone, "remote", "add", "origin", "ssh://git@"+address+"/x.git")
 	gittest.Run(t, clone, "config", "core.sshCommand", "ssh -i /sesame")
-	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: gitstate.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Fetch(t.Context(), "main")
+	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Fetch(t.Context(), "main")
 	want := "not honoured of Git's settings: GIT_SSH, core.sshCommand (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "sesame") {
 		t.Errorf("error = %v, want %q", err, want)
@@ -280,7 +281,7 @@ func TestRepositoryOfAnotherUser(t *testing.T) {
 		remote:                          "that repository belongs to another user; run as that user, or trust it: git config --global --add safe.directory " + remote,
 		"ssh://git@" + address + remote: "on the server, that repository belongs to another user than the one who logs in there",
 	} {
-		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: gitstate.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Fetch(t.Context(), "main")
+		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Fetch(t.Context(), "main")
 		if err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: error = %v, want %q", url, err, says)
 		}

@@ -25,7 +25,7 @@ type File struct {
 	Blob string
 }
 
-// content is where the bytes of files come from.
+// content reads the bytes of files.
 type content interface {
 	read(path string, e entry) ([]byte, error)
 	size(path string, e entry) (int64, error)
@@ -85,7 +85,7 @@ func filesBelow(all []File, prefix string) []File {
 	return all[first:end:end]
 }
 
-// Blob is the Git id of the file at a path; false when there is no file. In a [Worktree] there are no ids.
+// Blob is the Git id of the file at a path; false when there is no file. In a [Worktree] there are not ids.
 func (f *files) Blob(path string) (string, bool) {
 	e, ok := f.root.find(path)
 	if !ok || e.dir != nil || e.id.IsZero() {
@@ -158,7 +158,7 @@ func (f *files) Stat(name string) (fs.FileInfo, error) {
 	return info, nil
 }
 
-// Lstat is Stat, but the file's size is found out only when it is asked for; 0 when the file cannot be read.
+// Lstat is like Stat, but determines the size lazily. An unreadable file has size 0.
 func (f *files) Lstat(name string) (fs.FileInfo, error) {
 	e, err := f.lookup("lstat", name)
 	if err != nil {

@@ -7,18 +7,18 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// git runs a read-only Git command in the clone. The environment keeps Git from prompting, from refreshing the index, from
-// talking to any remote, and from running a configured file system monitor or hook. In a clone of another user, as a job
-// container has it that runs as root, only commands that run nothing else of its configuration may be asked for: see
-// [workspace.foreign].
+// git runs a read-only Git command in the clone, without prompts, index refreshes, network access, hooks or a file system
+// monitor. In an untrusted clone, callers must not use commands that run filters, such as "git status".
 func (w *workspace) git(ctx context.Context, stdin []byte, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "git", args...)
 	cmd.Dir = w.root
 	cmd.Env = w.environ
 	safe := ""
-	if w.foreign {
+	if w.untrusted {
 		safe = w.root
 		if args[0] == "credential" { // its helpers would run as us; the user's own are asked outside of the clone
 			cmd.Dir, safe = "/", ""
@@ -33,13 +33,13 @@ func (w *workspace) git(ctx context.Context, stdin []byte, args ...string) ([]by
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return nil, fmt.Errorf("git %s: %w: %s", args[0], err, redactURLs(strings.TrimSpace(stderr.String())))
+		return nil, fmt.Errorf("git %s: %w: %s", args[0], err, transport.RedactURLs(strings.TrimSpace(stderr.String())))
 	}
 	return out, nil
 }
 
-// gitEnvironment removes what would point Git to another repository, and adds our settings on top of those that the
-// caller passes in GIT_CONFIG_COUNT. safe is the one directory that Git may read although it is another user's, "" for none.
+// gitEnvironment removes the variables that select another repository and appends our settings to GIT_CONFIG_COUNT. safe,
+// if set, becomes safe.directory.
 func gitEnvironment(inherited []string, safe string) []string {
 	var env []string
 	count := 0

@@ -7,10 +7,11 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// firstHistoryStep is how many commits are fetched with their files when a history is followed beyond what is known;
-// each further fetch quadruples it.
+// firstHistoryStep is the number of commits in the first fetch of a history. Each further fetch is four times as large.
 const firstHistoryStep = 32
 
 // History visits a commit and its ancestors, newest first, until visit returns false. Commits are fetched with their
@@ -89,14 +90,14 @@ func newest(commits []*object.Commit) int {
 // fetchHistory downloads depth commits with their files, starting at id. If the server only serves the tips of refs, the
 // download starts at head instead, which is at most distance commits above id.
 func (s *Store) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
-	err := s.remote.fetch(ctx, func(a advertised) request {
+	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		switch {
-		case a.gives(id):
-			return request{wants: []plumbing.Hash{id}, depth: depth}
-		case a.gives(head):
-			return request{wants: []plumbing.Hash{head}, depth: distance + depth}
+		case a.Serves(id):
+			return transport.Request{Wants: []plumbing.Hash{id}, Depth: depth}
+		case a.Serves(head):
+			return transport.Request{Wants: []plumbing.Hash{head}, Depth: distance + depth}
 		}
-		return request{wants: a.tips()}
+		return transport.Request{Wants: a.Tips()}
 	}, s.objects.receiveToDisk)
 	if err != nil {
 		return err
@@ -104,12 +105,12 @@ func (s *Store) fetchHistory(ctx context.Context, head, id plumbing.Hash, distan
 	if !s.objects.hasFetched(id) {
 		return fmt.Errorf("the remote does not have commit %s", id)
 	}
-	s.objects.markWhole(id, depth)
+	s.objects.markComplete(id, depth)
 	return nil
 }
 
-// markWhole notes that a commit and its ancestors were fetched with their files, depth commits deep.
-func (o *objects) markWhole(id plumbing.Hash, depth int) {
+// markComplete records that a commit and its ancestors were fetched with their files, depth commits deep.
+func (o *objects) markComplete(id plumbing.Hash, depth int) {
 	seen := map[plumbing.Hash]bool{id: true}
 	for generation := []plumbing.Hash{id}; depth > 0 && len(generation) > 0; depth-- {
 		var parents []plumbing.Hash
@@ -118,7 +119,7 @@ func (o *objects) markWhole(id plumbing.Hash, depth int) {
 			if err != nil {
 				continue
 			}
-			o.mark(o.whole, at, true)
+			o.mark(o.complete, at, true)
 			for _, p := range c.ParentHashes {
 				if !seen[p] {
 					seen[p] = true
@@ -130,8 +131,8 @@ func (o *objects) markWhole(id plumbing.Hash, depth int) {
 	}
 }
 
-// hasFetched says whether a commit and its directories are there, and notes that it is whole. It must not be asked about
-// commits of a partial clone, whose files may be missing, unless they were fetched.
+// hasFetched reports whether a commit and its trees are stored, and marks it complete. Do not use it for commits of a
+// partial clone, whose blobs may be missing.
 func (o *objects) hasFetched(id plumbing.Hash) bool {
 	c, err := o.commit(id)
 	if err != nil {
@@ -140,6 +141,51 @@ func (o *objects) hasFetched(id plumbing.Hash) bool {
 	if _, err := o.tree(c.TreeHash); err != nil {
 		return false
 	}
-	o.mark(o.whole, id, true)
+	o.mark(o.complete, id, true)
 	return true
+}
+
+// Messages visits up to limit commit messages, newest first, until visit returns false. Missing commits are fetched
+// without files.
+func (s *Store) Messages(ctx context.Context, revision string, limit int, visit func(message string) (more bool)) error {
+	from, err := parseRevision(revision)
+	if err != nil {
+		return err
+	}
+	if limit <= 0 {
+		return nil
+	}
+	return newestFirst(ctx, from, s.commitsDeepening(ctx, deepening[0]), func(c *object.Commit) (bool, error) {
+		limit--
+		return visit(c.Message) && limit > 0, nil
+	})
+}
+
+// maxLastWith bounds how many commits LastWith looks at.
+const maxLastWith = 10_000
+
+// LastWith returns the newest first-parent ancestor of HEAD that has one of the files, or nil. It reads only the clone.
+func (s *Store) LastWith(names ...string) (at *Snapshot, file string) {
+	if s.workspace == nil {
+		return nil, ""
+	}
+	id, err := s.workspace.resolve(context.Background(), s.objects, "HEAD")
+	for range maxLastWith {
+		if err != nil || !s.objects.hasSnapshot(id) {
+			break
+		}
+		if at, err = s.objects.snapshot(id); err != nil {
+			break
+		}
+		for _, name := range names {
+			if _, ok := at.Blob(name); ok {
+				return at, name
+			}
+		}
+		if len(at.parents) == 0 {
+			break
+		}
+		id = plumbing.NewHash(at.parents[0])
+	}
+	return nil, ""
 }

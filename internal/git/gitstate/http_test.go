@@ -21,6 +21,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 const canary = "ghs_canary0123456789"
@@ -62,8 +63,8 @@ func gitHandler(t testing.TB, remote string, filter func(w http.ResponseWriter, 
 	})
 }
 
-func tokenFor(url string) gitstate.Credentials {
-	return gitstate.Credentials{Token: canary, TokenURLs: []string{url[:strings.LastIndex(url, "/")+1]}}
+func tokenFor(url string) transport.Credentials {
+	return transport.Credentials{Token: canary, TokenURLs: []string{url[:strings.LastIndex(url, "/")+1]}}
 }
 
 func TestHTTPWithToken(t *testing.T) {
@@ -204,16 +205,16 @@ func TestHTTPRefusals(t *testing.T) {
 	for name, c := range map[string]struct {
 		filter func(http.ResponseWriter, *http.Request, http.Handler)
 		token  string
-		want   gitstate.Kind
+		want   transport.Kind
 	}{
-		"no permission":   {status(403, "Permission to acme/deploy.git denied to github-actions[bot]."), canary, gitstate.Denied},
-		"archived":        {status(403, "This repository was archived so it is read-only."), canary, gitstate.Denied},
-		"hidden":          {status(404, "Repository not found."), canary, gitstate.NotFound},
-		"too large":       {status(413, ""), canary, gitstate.Quota},
-		"unavailable":     {status(503, "try again"), canary, gitstate.Unavailable},
-		"too many":        {status(429, ""), canary, gitstate.Limited},
-		"wrong token":     {nil, canary + "x", gitstate.Auth},
-		"odd status code": {status(418, "teapot"), canary, gitstate.Other},
+		"no permission":   {status(403, "Permission to acme/deploy.git denied to github-actions[bot]."), canary, transport.Denied},
+		"archived":        {status(403, "This repository was archived so it is read-only."), canary, transport.Denied},
+		"hidden":          {status(404, "Repository not found."), canary, transport.NotFound},
+		"too large":       {status(413, ""), canary, transport.Quota},
+		"unavailable":     {status(503, "try again"), canary, transport.Unavailable},
+		"too many":        {status(429, ""), canary, transport.Limited},
+		"wrong token":     {nil, canary + "x", transport.Auth},
+		"odd status code": {status(418, "teapot"), canary, transport.Other},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -225,16 +226,16 @@ func TestHTTPRefusals(t *testing.T) {
 			})
 			s := open(t, gitstate.Options{
 				RemoteURL:   strings.Replace(url, "http://", "http://someone:"+canary+"pw@", 1),
-				Credentials: gitstate.Credentials{Token: c.token, TokenURLs: []string{url}},
+				Credentials: transport.Credentials{Token: c.token, TokenURLs: []string{url}},
 			})
 			head := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "1"})
 			_, err := s.Publish(t.Context(), "b", head.Revision(), "")
-			var refusal *gitstate.PushError
+			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != c.want {
 				t.Fatalf("error = %v, want %s", err, c.want)
 			}
 			noSecrets(t, err)
-			if c.want != gitstate.Other && refusal.Fix == "" {
+			if c.want != transport.Other && refusal.Fix == "" {
 				t.Error("the error names no remedy")
 			}
 		})
@@ -261,25 +262,25 @@ func TestFetchErrors(t *testing.T) {
 	defer slow.Close()
 	for name, c := range map[string]struct {
 		url  string
-		want gitstate.Kind
+		want transport.Kind
 	}{
-		"no repository":        {filepath.Join(t.TempDir(), "nowhere"), gitstate.NotFound},
-		"not found":            {url + "x", gitstate.NotFound},
-		"nobody listens":       {closed.URL + "/x.git", gitstate.Unavailable},
-		"no answer":            {slow.URL + "/x.git", gitstate.Timeout},
-		"other server's token": {strings.Replace(url, "127.0.0.1", "localhost", 1), gitstate.Auth},
+		"no repository":        {filepath.Join(t.TempDir(), "nowhere"), transport.NotFound},
+		"not found":            {url + "x", transport.NotFound},
+		"nobody listens":       {closed.URL + "/x.git", transport.Unavailable},
+		"no answer":            {slow.URL + "/x.git", transport.Timeout},
+		"other server's token": {strings.Replace(url, "127.0.0.1", "localhost", 1), transport.Auth},
 	} {
 		s := open(t, gitstate.Options{
-			RemoteURL: c.url, Timeout: 5 * time.Second, Credentials: gitstate.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
+			RemoteURL: c.url, Timeout: 5 * time.Second, Credentials: transport.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
 		})
 		_, err := s.Fetch(t.Context(), "b")
-		var fault *gitstate.FetchError
+		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != c.want || fault.Fix == "" {
 			t.Errorf("%s: error = %v, want %s", name, err, c.want)
 			continue
 		}
 		noSecrets(t, err)
-		if timeout := errors.Is(err, context.DeadlineExceeded); timeout != (c.want == gitstate.Timeout) {
+		if timeout := errors.Is(err, context.DeadlineExceeded); timeout != (c.want == transport.Timeout) {
 			t.Errorf("%s: is a deadline error: %v", name, timeout)
 		}
 	}
@@ -309,14 +310,14 @@ func TestHTTPGitFallback(t *testing.T) {
 		gittest.Run(t, ".", "init", "--quiet", clone)
 		gittest.Run(t, clone, "remote", "add", "origin", url)
 		gittest.Run(t, clone, append([]string{"config"}, config...)...)
-		s := open(t, gitstate.Options{Workspace: clone, Credentials: gitstate.Credentials{GitFallback: true}})
+		s := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}})
 		if got := fetch(t, s, "main").Revision(); got != ids[0] {
 			t.Errorf("%s: main = %s, want %s", name, got, ids[0])
 		}
 		publish(t, s, "b", "m", map[string]string{"f": name})
 		_, err := open(t, gitstate.Options{Workspace: clone}).Fetch(t.Context(), "main")
-		var fault *gitstate.FetchError
-		if !errors.As(err, &fault) || fault.Kind != gitstate.Auth {
+		var fault *transport.FetchError
+		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s, not allowed: error = %v, want Auth", name, err)
 		}
 		noSecrets(t, err)
@@ -364,7 +365,7 @@ func TestExtraHeaders(t *testing.T) {
 	if got := gittest.Run(t, clone, "ls-remote", "origin", "main"); !strings.HasPrefix(got, ids[0]) {
 		t.Errorf("git ls-remote = %q", got)
 	}
-	for name, credentials := range map[string]gitstate.Credentials{"alone": {}, "beside a token": tokenFor(url)} {
+	for name, credentials := range map[string]transport.Credentials{"alone": {}, "beside a token": tokenFor(url)} {
 		credentials.GitFallback = true
 		s := open(t, gitstate.Options{Workspace: clone, Credentials: credentials})
 		if got := fetch(t, s, "main").Revision(); got != ids[0] {
@@ -373,7 +374,7 @@ func TestExtraHeaders(t *testing.T) {
 		publish(t, s, "b", "m", map[string]string{"f": name})
 	}
 	gittest.Run(t, clone, "config", "--add", "http."+server+".extraHeader", "X-Late: 1")
-	_, err = open(t, gitstate.Options{Workspace: clone, Credentials: gitstate.Credentials{GitFallback: true}}).Fetch(t.Context(), "main")
+	_, err = open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}}).Fetch(t.Context(), "main")
 	if err == nil || !strings.Contains(err.Error(), "sign in at the gateway, not with ***") {
 		t.Errorf("error = %v", err)
 	}

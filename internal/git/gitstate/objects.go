@@ -17,10 +17,8 @@ import (
 	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
 )
 
-// objects is the layered object store: memory, then the private repository, then the clone's object directories.
-//
-// The clone's objects are to the private repository what Git calls alternates. go-git knows alternates too, but opens and
-// indexes them anew for every object that it looks up there, so they are layers of their own here.
+// objects is the layered object store: memory, then the private repository, then the clone's object directories. go-git's
+// own alternates are not used because it reopens and reindexes them on every lookup.
 type objects struct {
 	mu     sync.RWMutex
 	memory map[plumbing.Hash]plumbing.EncodedObject
@@ -30,11 +28,11 @@ type objects struct {
 	parsed map[plumbing.Hash]weak.Pointer[tree]
 	// created are the commits that this store made and that the remote is not known to have.
 	created map[plumbing.Hash]bool
-	// brought are the commits that were taken from other repositories than the remote.
-	brought map[plumbing.Hash]bool
-	// whole are the commits whose complete tree the store is known to have.
-	whole map[plumbing.Hash]bool
-	// partial says that the clone may lack blobs of commits that it has.
+	// imported are the commits that were taken from other repositories than the remote.
+	imported map[plumbing.Hash]bool
+	// complete are the commits whose complete tree the store is known to have.
+	complete map[plumbing.Hash]bool
+	// partial reports that the clone may lack blobs of commits that it has.
 	partial bool
 
 	diskMu  sync.Mutex // go-git's storage is not safe for concurrent use
@@ -53,12 +51,12 @@ func openObjects(dir string, w *workspace) (*objects, error) {
 		return nil, fmt.Errorf("private Git repository: %w", err)
 	}
 	o := &objects{
-		memory:  map[plumbing.Hash]plumbing.EncodedObject{},
-		built:   map[plumbing.Hash]*tree{},
-		parsed:  map[plumbing.Hash]weak.Pointer[tree]{},
-		created: map[plumbing.Hash]bool{},
-		brought: map[plumbing.Hash]bool{},
-		whole:   map[plumbing.Hash]bool{},
+		memory:   map[plumbing.Hash]plumbing.EncodedObject{},
+		built:    map[plumbing.Hash]*tree{},
+		parsed:   map[plumbing.Hash]weak.Pointer[tree]{},
+		created:  map[plumbing.Hash]bool{},
+		imported: map[plumbing.Hash]bool{},
+		complete: map[plumbing.Hash]bool{},
 	}
 	shared := cache.NewObjectLRU(32 * cache.MiByte)
 	o.private = filesystem.NewStorageWithOptions(osfs.New(dir), shared, filesystem.Options{KeepDescriptors: true})
@@ -288,8 +286,7 @@ func (o *objects) IterEncodedObjects(plumbing.ObjectType) (storer.EncodedObjectI
 // AddAlternate is not supported: the layers are fixed when the store is opened.
 func (o *objects) AddAlternate(string) error { return errors.New("alternates are fixed") }
 
-// HashesWithPrefix finds the objects on disk whose id starts with these bytes; go-git resolves abbreviations by it. Less
-// than two bytes, the four digits that Git wants, find nothing.
+// HashesWithPrefix returns the objects on disk whose ID starts with prefix. As in Git, the minimum is two bytes.
 func (o *objects) HashesWithPrefix(prefix []byte) ([]plumbing.Hash, error) {
 	if len(prefix) < 2 {
 		return nil, nil

@@ -6,8 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// ours tells whether all the files that exist of some belong to the user that this process acts as. What cannot be told is
-// not ours.
+// ours reports whether all existing paths belong to the effective user. An unknown owner counts as another user.
 func ours(paths ...string) bool {
 	for _, p := range paths {
 		info, err := os.Stat(p)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A container action runs as root in a clone of the runner's user. Whatever the clone's configuration names must not run as
@@ -69,7 +70,7 @@ func TestForeignCloneRunsNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	s, err := gitstate.Open(t.Context(), gitstate.Options{Workspace: clone, Dir: filepath.Join(dir, "store"), Credentials: gitstate.Credentials{GitFallback: true}, Environ: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}})
+	s, err := gitstate.Open(t.Context(), gitstate.Options{Workspace: clone, Dir: filepath.Join(dir, "store"), Credentials: transport.Credentials{GitFallback: true}, Environ: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}})
 	if err != nil {
 		t.Fatal(err)
 	}

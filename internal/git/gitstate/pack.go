@@ -65,8 +65,7 @@ func (c *collector) history(id plumbing.Hash) error {
 	return nil
 }
 
-// before is the tree that the remote has, or will have, when it reads a commit with these parents: what it holds need not be
-// sent. Nil when we have none of them.
+// before returns the tree of the first available parent, whose objects need not be sent, or nil.
 func (c *collector) before(parents []plumbing.Hash) *tree {
 	for _, id := range parents {
 		if commit, err := c.objects.commit(id); err == nil {
@@ -78,7 +77,7 @@ func (c *collector) before(parents []plumbing.Hash) *tree {
 	return nil
 }
 
-// add collects what a tree holds and the one before it, nil for none, does not.
+// add collects the objects of t that are not in before, which may be nil.
 func (c *collector) add(before, t *tree) {
 	if before == nil {
 		before = &tree{}

@@ -2,27 +2,25 @@ package gitstate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// Publish moves a branch from the commit expected, "" meaning that it must not exist, to the commit head that
-// [Store.Commit] made on top of it, sending head and all commits between in one push. It returns the published revision.
-//
-// A push that fails for whatever reason, a lost answer included, is checked on the remote: when the branch is at head, or
-// at a commit with the same tree and the same parent, or has head in its history, then it was published after all
-// (chapter F, 6.4). Otherwise the error is a *[PushError].
+// Publish moves a branch from expected ("" if it must not exist) to its descendant head, and returns the published
+// revision. After a failed push it checks the remote: the push counts as published if the branch is at head, contains
+// head, or is at a commit with the same tree and parent. Otherwise the error is a *[transport.PushError].
 func (s *Store) Publish(ctx context.Context, ref, head, expected string) (revision string, err error) {
 	return s.publishExpecting(ctx, ref, head, expected, nil, nil)
 }
 
-// publishExpecting is Publish when other branches are where they are expected too: pins until the push is done, the others as
-// the push sees them when it begins.
+// publishExpecting is Publish with conditions on other branches: pins are locked during the push, others are checked at
+// its start.
 func (s *Store) publishExpecting(ctx context.Context, ref, head, expected string, pins, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
 		from, to := plumbing.NewHash(head), plumbing.NewHash(expected)
@@ -35,9 +33,9 @@ func (s *Store) publishExpecting(ctx context.Context, ref, head, expected string
 	return s.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), others)
 }
 
-// Push moves several branches atomically: all, or none. It succeeds too when afterwards all are where they should be.
-// Commits that the store did not make must be on the remote already. Unlike Publish it does not look whether a new commit
-// is built on the expected one.
+// Push updates several branches atomically. It also succeeds if all are already at their new commits. Commits that the
+// store did not create must be on the remote; see [Store.EnsurePushable]. Unlike Publish, it does not require a
+// fast-forward.
 func (s *Store) Push(ctx context.Context, updates []RefUpdate) error {
 	if len(updates) == 0 {
 		return nil
@@ -46,13 +44,13 @@ func (s *Store) Push(ctx context.Context, updates []RefUpdate) error {
 	return err
 }
 
-// publish pushes updates with those in company, which are not looked at when the outcome is in doubt: they moved if the others
-// did, and may have moved on.
-func (s *Store) publish(ctx context.Context, updates, company []RefUpdate, others ...RefUpdate) (revision string, err error) {
+// publish pushes updates and additional atomically. If the outcome is unknown, only updates are checked, because the
+// additional refs may have moved again.
+func (s *Store) publish(ctx context.Context, updates, additional []RefUpdate, others ...RefUpdate) (revision string, err error) {
 	if err := s.MayPush(); err != nil {
 		return "", err
 	}
-	all := slices.Concat(updates, company)
+	all := slices.Concat(updates, additional)
 	commands := make([]*packp.Command, len(all))
 	var heads []plumbing.Hash
 	deletes := true // alone: then no pack is sent, else there must be one, even if it is empty
@@ -75,41 +73,37 @@ func (s *Store) publish(ctx context.Context, updates, company []RefUpdate, other
 			return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 		}
 	}
-	said, err := s.remote.push(ctx, commands, pack, expect)
-	if err == nil {
+	refusal := s.remote.Push(ctx, commands, pack, expect)
+	if refusal == nil {
 		s.published(heads)
-		s.noteHeads(all)
+		s.recordHeads(all)
 		return updates[0].New, nil
 	}
-	refusal := s.remote.pushError(ctx, updates[0].Ref, err, said)
-	if errors.Is(err, errMoved) {
-		refusal.Kind, refusal.Fix = Moved, pushRemedies[Moved]
-	}
-	if refusal.Kind == Auth || refusal.Kind == NotFound || refusal.Kind == Locked || refusal.Kind == Limited {
+	switch refusal.Kind {
+	case transport.Auth, transport.NotFound, transport.Locked, transport.Limited:
 		return "", refusal // nothing was accepted
 	}
-	revision, moved, checkErr := s.landed(ctx, updates, errors.Is(err, errNoReport))
-	moved = moved || checkErr == nil && s.remote.elsewhere(company)
+	revision, moved, checkErr := s.landed(ctx, updates, refusal.Unconfirmed)
+	moved = moved || checkErr == nil && s.anyMoved(additional)
 	switch {
 	case checkErr != nil:
-		refusal.Detail += "; the remote could not be asked for the outcome: " + s.remote.redactor.clean(shorten(checkErr.Error()))
+		refusal.Detail += "; the remote could not be asked for the outcome: " + checkErr.Error()
 	case revision != "":
 		s.published(heads)
 		return revision, nil
-	case moved && refusal.Kind == Other:
-		refusal.Kind, refusal.Fix = Moved, pushRemedies[Moved]
+	case moved && refusal.Kind == transport.Other:
+		refusal.MarkMoved()
 	}
 	return "", refusal
 }
 
-// noteHeads notes where a push has left branches.
-func (s *Store) noteHeads(updates []RefUpdate) {
+// recordHeads caches the heads after a push.
+func (s *Store) recordHeads(updates []RefUpdate) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, u := range updates {
 		s.heads[u.Ref] = plumbing.NewHash(u.New)
 	}
-	s.remote.noteUpdates(updates)
 }
 
 func command(u RefUpdate) (*packp.Command, error) {
@@ -134,7 +128,7 @@ func command(u RefUpdate) (*packp.Command, error) {
 	return c, nil
 }
 
-// published notes that the remote has these commits with their history.
+// published records that the remote has these commits with their history.
 func (s *Store) published(heads []plumbing.Hash) {
 	for queue := slices.Clone(heads); len(queue) > 0; queue = queue[1:] {
 		if !s.objects.marked(s.objects.created, queue[0]) {
@@ -147,12 +141,12 @@ func (s *Store) published(heads []plumbing.Hash) {
 	}
 }
 
-// outcomeTimeout bounds the question for the outcome of a push that was cancelled.
+// outcomeTimeout limits the check for the outcome of a cancelled push.
 const outcomeTimeout = 10 * time.Second
 
-// landed asks the remote whether a failed push was carried out after all, and at which revision the first ref is then;
-// moved says that a ref is neither where we wanted it nor where we expected it. The answer may have been lost when
-// unclear is set; then others may have built on our commit already.
+// landed checks whether a failed push took effect, and if so returns the revision of the first ref. moved reports a ref at
+// neither its old nor its new commit. If unclear is set the response was lost, and others may already have built on our
+// commit.
 func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (revision string, moved bool, err error) {
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
@@ -177,7 +171,7 @@ func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (
 		if at == u.New {
 			continue
 		}
-		ours, err := s.carriesOurs(ctx, heads[u.Ref], u, unclear)
+		ours, err := s.publishedAs(ctx, heads[u.Ref], u, unclear)
 		if err != nil {
 			return "", moved, err
 		}
@@ -194,9 +188,8 @@ func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (
 	return revision, moved, nil
 }
 
-// carriesOurs says at which revision a branch that is not at the wanted commit has its content all the same; "" if it
-// does not.
-func (s *Store) carriesOurs(ctx context.Context, head *Snapshot, u RefUpdate, unclear bool) (string, error) {
+// publishedAs returns the revision under which a branch contains the update's content, or "".
+func (s *Store) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unclear bool) (string, error) {
 	if head == nil || head.Revision() == u.Expected || u.New == "" {
 		return "", nil
 	}
@@ -215,4 +208,14 @@ func (s *Store) carriesOurs(ctx context.Context, head *Snapshot, u RefUpdate, un
 		return "", err
 	}
 	return u.New, nil
+}
+
+// A RefUpdate moves one branch, if it still is where it is expected to be.
+type RefUpdate struct {
+	Ref string // short branch name
+	// New is the commit that the branch shall point to; "" deletes it.
+	New string
+	// Expected is where the branch must be now; "" means that it must not exist. Expected equal to New moves nothing but
+	// makes the whole push fail when the branch is elsewhere.
+	Expected string
 }

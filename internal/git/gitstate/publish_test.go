@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // next commits files on top of a snapshot without publishing.
@@ -115,8 +116,8 @@ func TestPublishRefusesMovedRef(t *testing.T) {
 			base = gitstate.EmptySnapshot()
 		}
 		_, err := s.Publish(ctx, "b", next(t, s, base, map[string]string{"f": name}).Revision(), expected)
-		var refusal *gitstate.PushError
-		if !errors.As(err, &refusal) || refusal.Kind != gitstate.Moved || refusal.Ref != "b" || refusal.Fix == "" {
+		var refusal *transport.PushError
+		if !errors.As(err, &refusal) || refusal.Kind != transport.Moved || refusal.Ref != "b" || refusal.Fix == "" {
 			t.Errorf("%s: error = %#v, want Moved", name, err)
 		}
 	}
@@ -146,8 +147,8 @@ func TestPublishIsComparedByServer(t *testing.T) {
 				ref, expected = "new", gitstate.EmptySnapshot()
 			}
 			_, err := s.Publish(t.Context(), ref, next(t, s, expected, map[string]string{"f": "2"}).Revision(), expected.Revision())
-			var refusal *gitstate.PushError
-			if !errors.As(err, &refusal) || refusal.Kind != gitstate.Moved {
+			var refusal *transport.PushError
+			if !errors.As(err, &refusal) || refusal.Kind != transport.Moved {
 				t.Errorf("error = %v, want Moved", err)
 			}
 		})
@@ -181,12 +182,12 @@ func TestPublishRefusals(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		script string
-		want   gitstate.Kind
+		want   transport.Kind
 		detail string
 	}{
-		"hook":       {"echo 'no deployments on Friday' >&2; exit 1", gitstate.HookDeclined, "no deployments on Friday"},
-		"protection": {"echo 'error: GH006: Protected branch update failed for refs/heads/b.' >&2; exit 1", gitstate.Protected, "GH006"},
-		"ruleset":    {"echo 'error: GH013: Repository rule violations found for refs/heads/b.' >&2; exit 1", gitstate.Protected, "GH013"},
+		"hook":       {"echo 'no deployments on Friday' >&2; exit 1", transport.HookDeclined, "no deployments on Friday"},
+		"protection": {"echo 'error: GH006: Protected branch update failed for refs/heads/b.' >&2; exit 1", transport.Protected, "GH006"},
+		"ruleset":    {"echo 'error: GH013: Repository rule violations found for refs/heads/b.' >&2; exit 1", transport.Protected, "GH013"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -194,7 +195,7 @@ func TestPublishRefusals(t *testing.T) {
 			hook(t, remote, "pre-receive", "echo run >> calls\n"+c.script)
 			s := open(t, gitstate.Options{RemoteURL: remote})
 			_, err := s.Update(t.Context(), "b", put("m", map[string]string{"f": "1"}))
-			var refusal *gitstate.PushError
+			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != c.want {
 				t.Fatalf("error = %v, want %s", err, c.want)
 			}
@@ -214,8 +215,8 @@ func TestPublishToRefBelowAnother(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	publish(t, s, "state", "m", map[string]string{"f": "1"})
 	_, err := s.Update(t.Context(), "state/dev", put("m", map[string]string{"f": "1"}))
-	var refusal *gitstate.PushError
-	if !errors.As(err, &refusal) || refusal.Kind != gitstate.Other || !strings.Contains(refusal.Fix, "rename") {
+	var refusal *transport.PushError
+	if !errors.As(err, &refusal) || refusal.Kind != transport.Other || !strings.Contains(refusal.Fix, "rename") {
 		t.Errorf("error = %v, want Other with the remedy to rename", err)
 	}
 }
@@ -233,8 +234,8 @@ func TestPushIsAtomic(t *testing.T) {
 		{Ref: "a", New: a2.Revision(), Expected: a.Revision()},
 		{Ref: "b", New: b.Revision(), Expected: a.Revision()},
 	})
-	var refusal *gitstate.PushError
-	if !errors.As(err, &refusal) || refusal.Kind != gitstate.Moved {
+	var refusal *transport.PushError
+	if !errors.As(err, &refusal) || refusal.Kind != transport.Moved {
 		t.Errorf("a fence in the wrong place: error = %v, want Moved", err)
 	}
 	if got := gittest.Run(t, remote, "rev-parse", "a"); got != a.Revision() {

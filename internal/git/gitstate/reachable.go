@@ -8,39 +8,16 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
 )
 
-// noteRefs remembers what a session told of the remote's refs; tags are peeled.
-func (r *remote) noteRefs(a *packp.AdvRefs) {
-	refs := maps.Clone(a.References)
-	if refs == nil {
-		refs = map[string]plumbing.Hash{}
-	}
-	maps.Copy(refs, a.Peeled)
-	if a.Head != nil {
-		refs["HEAD"] = *a.Head
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.refs = refs
-}
-
-func (r *remote) notedRefs() map[string]plumbing.Hash {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.refs
-}
-
-// IsOnRemote tells whether a commit is on any branch or tag of the remote, or on the head of a pull request. What the last session told
-// of them is enough for a yes; before a no, the remote is asked again. What of their history the clone does not have is fetched, without
-// files. Branches that leave says are ours are left out.
+// IsOnRemote reports whether a commit is reachable from a branch or tag of the remote, or is the head of a pull request.
+// Branches for which leave returns true are ignored. Cached refs suffice for a yes; before a no, they are listed again.
 func (s *Store) IsOnRemote(ctx context.Context, revision string, leave func(branch string) bool) (bool, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
 		return false, err
 	}
-	noted := s.remote.notedRefs()
+	noted := s.remote.Refs()
 	if noted != nil {
 		if on, err := s.isOn(ctx, id, noted, leave); on || err != nil {
 			return on, err
@@ -49,14 +26,14 @@ func (s *Store) IsOnRemote(ctx context.Context, revision string, leave func(bran
 	if _, err := s.Heads(ctx, ""); err != nil {
 		return false, err
 	}
-	refs := s.remote.notedRefs()
+	refs := s.remote.Refs()
 	if maps.Equal(refs, noted) {
 		return false, nil
 	}
 	return s.isOn(ctx, id, refs, leave)
 }
 
-// isOn tells whether a commit is on any of the refs but those to leave out.
+// isOn reports whether a commit is on any of the refs but those to leave out.
 func (s *Store) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, leave func(branch string) bool) (bool, error) {
 	var tips []plumbing.Hash
 	for name, tip := range refs {
@@ -90,8 +67,8 @@ func (s *Store) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plum
 	return false, nil
 }
 
-// reachedFrom follows parents from some commits, all at the same pace, until it meets another one, through what the store has.
-// Missing are the commits that the store does not have.
+// reachedFrom searches the stored ancestors of tips breadth-first. If it does not find wanted, it returns the commits that
+// the store lacks.
 func (o *objects) reachedFrom(ctx context.Context, tips []plumbing.Hash,
 	wanted plumbing.Hash) (found bool, missing []plumbing.Hash, err error) {
 	seen := map[plumbing.Hash]bool{}

@@ -10,8 +10,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 )
 
-// errCutPack is a download that ended before its time: half a pack looks like any other until its end does not come.
-var errCutPack = errors.New("the connection ended before all objects had come")
+// errTruncatedPack reports an incomplete or damaged download.
+var errTruncatedPack = errors.New("the connection ended before all objects had come")
 
 // memoryPackLimit is the size in bytes of the largest pack that is unpacked into memory.
 const memoryPackLimit = 16 << 20
@@ -23,7 +23,7 @@ func (o *objects) receive(pack io.Reader) error {
 	case err == nil:
 		return o.receiveToDisk(io.MultiReader(&start, pack))
 	case !errors.Is(err, io.EOF):
-		return fmt.Errorf("%w: %w", errCutPack, err)
+		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
 	staged := &staging{objects: o, received: map[plumbing.Hash]plumbing.EncodedObject{}}
 	parser, err := packfile.NewParserWithStorage(packfile.NewScanner(bytes.NewReader(start.Bytes())), staged)
@@ -31,7 +31,7 @@ func (o *objects) receive(pack io.Reader) error {
 		_, err = parser.Parse()
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %w", errCutPack, err)
+		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
 	staged.keep()
 	return nil
@@ -44,13 +44,12 @@ func (o *objects) receiveToDisk(pack io.Reader) error {
 	defer o.diskMu.Unlock()
 	o.packed = true
 	if err := packfile.WritePackfileToObjectStorage(o.private, pack); err != nil {
-		return fmt.Errorf("%w: %w", errCutPack, err)
+		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
 	return nil
 }
 
-// A staging holds the objects of a pack while it is being read. It shows those of the store below them, which deltas may
-// build on.
+// A staging holds the objects of a pack until it is complete. Deltas may also refer to objects of the store.
 type staging struct {
 	*objects
 	received map[plumbing.Hash]plumbing.EncodedObject

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A download that ends anywhere before its end is made again, and what came of it is not taken for the whole: a commit and
@@ -60,17 +61,17 @@ func TestCutDownloadIsRepeated(t *testing.T) {
 }
 
 // What ends by itself is waited for when reading; what a person has to repair is not.
-func TestReadingIsPatient(t *testing.T) {
+func TestReadsAreRetried(t *testing.T) {
 	t.Parallel()
 	for code, want := range map[int]struct {
 		requests int32
-		kind     gitstate.Kind // of the error, "" for success
+		kind     transport.Kind // of the error, "" for success
 	}{
 		http.StatusTooManyRequests:     {requests: 2},
 		http.StatusServiceUnavailable:  {requests: 2},
 		http.StatusInternalServerError: {requests: 2},
-		http.StatusForbidden:           {1, gitstate.Denied},
-		http.StatusNotFound:            {1, gitstate.NotFound},
+		http.StatusForbidden:           {1, transport.Denied},
+		http.StatusNotFound:            {1, transport.NotFound},
 	} {
 		t.Run(http.StatusText(code), func(t *testing.T) {
 			t.Parallel()
@@ -84,7 +85,7 @@ func TestReadingIsPatient(t *testing.T) {
 				next.ServeHTTP(w, r)
 			})
 			head, _, err := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Head(t.Context(), "main")
-			var fault *gitstate.FetchError
+			var fault *transport.FetchError
 			if errors.As(err, &fault); want.kind == "" && (err != nil || head != ids[0]) || want.kind != "" && (fault == nil || fault.Kind != want.kind) {
 				t.Errorf("Head = %q, %v; want %q, error of kind %q", head, err, ids[0], want.kind)
 			}

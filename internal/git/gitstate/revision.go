@@ -41,7 +41,7 @@ func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 }
 
 // ResolveIn finds the full id of a commit in the history of another one: by its full id, by an abbreviation that is
-// unique there, or by an expression that [Store.Resolve] understands (chapter F, 6.2).
+// unique there, or by an expression that [Store.Resolve] understands.
 func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, error) {
 	from, err := parseRevision(head)
 	if err != nil {

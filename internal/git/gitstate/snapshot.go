@@ -10,6 +10,8 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A Snapshot is the immutable tree of one commit. It is an [fs.FS] whose files are read on demand.
@@ -30,7 +32,7 @@ var (
 	_ fs.StatFS     = (*Snapshot)(nil)
 )
 
-// EmptySnapshot is what a ref that does not exist holds: no files, and the revision "".
+// EmptySnapshot represents a missing ref: it has no files and the revision "".
 func EmptySnapshot() *Snapshot {
 	return &Snapshot{files: files{root: &tree{plain: true}}}
 }
@@ -59,7 +61,7 @@ func (s *Store) AuthorOf(revision string) string {
 	return c.Author.Name
 }
 
-// Time is when the commit was made, as its committer says; the zero time for the empty snapshot.
+// Time returns the committer date, or the zero time for the empty snapshot.
 func (s *Snapshot) Time() time.Time { return s.when }
 
 // Subject is the first line of the commit message.
@@ -84,25 +86,25 @@ func (s *Snapshot) ReadBlob(id string) ([]byte, error) {
 	return s.objects.blob(plumbing.NewHash(id))
 }
 
-// Fetch reads the present heads of branches, given by their short names, as one consistent view of the remote. A branch
-// that does not exist is absent from the result. Only what is not yet known is downloaded, without history.
+// Fetch reads the current heads of branches as one consistent view of the remote. Missing branches are absent from the
+// result. Only new objects are downloaded, without history.
 func (s *Store) Fetch(ctx context.Context, refs ...string) (map[string]*Snapshot, error) {
 	heads := map[string]plumbing.Hash{}
-	err := s.remote.fetch(ctx, func(a advertised) request {
-		r := request{depth: 1}
+	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		r := transport.Request{Depth: 1}
 		clear(heads)
 		for _, ref := range refs {
-			id, ok := a.refs[headsPrefix+ref]
+			id, ok := a.Refs[headsPrefix+ref]
 			if !ok {
 				continue
 			}
 			heads[ref] = id
 			if !s.objects.hasSnapshot(id) {
-				r.wants = append(r.wants, id)
+				r.Wants = append(r.Wants, id)
 			}
 		}
-		if len(r.wants) > 0 {
-			r.haves = s.objects.wholeCommits()
+		if len(r.Wants) > 0 {
+			r.Haves = s.objects.completeCommits()
 		}
 		return r
 	}, s.objects.receive)
@@ -126,15 +128,14 @@ func (s *Store) Fetch(ctx context.Context, refs ...string) (map[string]*Snapshot
 	return out, nil
 }
 
-// notAlone notes that others publish a branch too: its head is read before every publication from now on.
-func (s *Store) notAlone(ref string) {
+// markContended records that another run publishes the branch, so its head is fetched before every publication.
+func (s *Store) markContended(ref string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.shared[ref] = true
 }
 
-// known are the heads of branches as the store saw or left them last, without asking the remote; false when it does not know
-// all of them, or when others publish the branch ref too.
+// known returns the cached heads of refs, or false if one is not cached or ref is contended.
 func (s *Store) known(ref string, refs []string) (map[string]*Snapshot, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,14 +162,14 @@ func (s *Store) known(ref string, refs []string) (map[string]*Snapshot, bool) {
 
 // Head reads the present head of a branch from the remote; false when the branch does not exist.
 func (s *Store) Head(ctx context.Context, ref string) (revision string, ok bool, err error) {
-	err = s.remote.fetch(ctx, func(a advertised) request {
+	err = s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		var id plumbing.Hash
-		id, ok = a.refs[headsPrefix+ref]
+		id, ok = a.Refs[headsPrefix+ref]
 		revision = ""
 		if ok {
 			revision = id.String()
 		}
-		return request{}
+		return transport.Request{}
 	}, nil)
 	if err != nil {
 		return "", false, fmt.Errorf("read %s: %w", ref, err)
@@ -179,14 +180,14 @@ func (s *Store) Head(ctx context.Context, ref string) (revision string, ok bool,
 // Heads lists the branches whose short names start with a prefix, with their present heads.
 func (s *Store) Heads(ctx context.Context, prefix string) (map[string]string, error) {
 	heads := map[string]string{}
-	err := s.remote.fetch(ctx, func(a advertised) request {
+	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		clear(heads)
-		for name, id := range a.refs {
+		for name, id := range a.Refs {
 			if short, ok := strings.CutPrefix(name, headsPrefix); ok && strings.HasPrefix(short, prefix) {
 				heads[short] = id.String()
 			}
 		}
-		return request{}
+		return transport.Request{}
 	}, nil)
 	if err != nil {
 		return nil, fmt.Errorf("list branches %s*: %w", prefix, err)
@@ -202,7 +203,7 @@ func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot,
 	}
 	found, err := s.remoteSnapshot(ctx, id)
 	if err != nil && ctx.Err() == nil {
-		if other := s.fromElsewhere(ctx, revision); other != nil {
+		if other := s.fromExternal(ctx, revision); other != nil {
 			return other, nil
 		}
 	}
@@ -221,40 +222,40 @@ func (s *Store) remoteSnapshot(ctx context.Context, id plumbing.Hash) (*Snapshot
 
 // fetchCommit downloads one commit with its tree. Servers that give only branch heads are asked for everything.
 func (s *Store) fetchCommit(ctx context.Context, id plumbing.Hash) error {
-	err := s.remote.fetch(ctx, func(a advertised) request {
-		if a.gives(id) {
-			return request{wants: []plumbing.Hash{id}, depth: 1}
+	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		if a.Serves(id) {
+			return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
 		}
-		return request{wants: a.tips()}
+		return transport.Request{Wants: a.Tips()}
 	}, s.objects.receiveToDisk)
 	if err == nil {
 		if _, err = s.objects.commit(id); err == nil {
-			s.objects.mark(s.objects.whole, id, true)
+			s.objects.mark(s.objects.complete, id, true)
 			return nil
 		}
 	}
-	var remoteError *FetchError
-	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.As(err, &remoteError) && remoteError.Kind == NotFound {
-		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, s.remote.shown)
+	var remoteError *transport.FetchError
+	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.As(err, &remoteError) && remoteError.Kind == transport.NotFound {
+		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, s.remote.String())
 	}
 	return fmt.Errorf("fetch commit %s: %w", id, err)
 }
 
-// hasSnapshot says whether a commit and its whole tree can be read without the remote.
+// hasSnapshot reports whether a commit and its whole tree can be read without the remote.
 func (o *objects) hasSnapshot(id plumbing.Hash) bool {
-	if o.marked(o.whole, id) {
+	if o.marked(o.complete, id) {
 		return true
 	}
 	return !o.partial && o.hasFetched(id)
 }
 
-// wholeCommits are commits that the remote should know and that need not be downloaded again.
-func (o *objects) wholeCommits() []plumbing.Hash {
+// completeCommits are commits that the remote should know and that need not be downloaded again.
+func (o *objects) completeCommits() []plumbing.Hash {
 	o.mu.RLock()
 	defer o.mu.RUnlock()
 	var out []plumbing.Hash
-	for id := range o.whole {
-		if len(out) < maxHaves && !o.created[id] && !o.brought[id] {
+	for id := range o.complete {
+		if len(out) < transport.MaxHaves && !o.created[id] && !o.imported[id] {
 			out = append(out, id)
 		}
 	}
@@ -270,7 +271,7 @@ func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("commit %s: %w", id, err)
 	}
-	o.mark(o.whole, id, true)
+	o.mark(o.complete, id, true)
 	return o.newSnapshot(c, root), nil
 }
 

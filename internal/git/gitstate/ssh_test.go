@@ -18,6 +18,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // sshServer runs what clients with the user key ask for in a shell, and returns its address and host key.
@@ -130,7 +131,7 @@ func TestSSH(t *testing.T) {
 	known, wrong := knownHosts("known_hosts", host), knownHosts("wrong_hosts", otherKey)
 
 	url := "ssh://git@" + address + remote
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: gitstate.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}})
+	s := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}})
 	if got := fetch(t, s, "main").Revision(); got != ids[1] {
 		t.Errorf("main = %s, want %s", got, ids[1])
 	}
@@ -140,20 +141,20 @@ func TestSSH(t *testing.T) {
 		t.Errorf("state = %s, want %s", got, r.After.Revision())
 	}
 
-	for title, c := range map[string]gitstate.Credentials{
+	for title, c := range map[string]transport.Credentials{
 		"unknown user": {SSHKeyFile: otherFile, KnownHostsFiles: []string{known}},
 		"wrong host":   {SSHKeyFile: keyFile, KnownHostsFiles: []string{wrong}},
 	} {
 		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: c}).Fetch(t.Context(), "main")
-		var fault *gitstate.FetchError
-		if !errors.As(err, &fault) || fault.Kind != gitstate.Auth {
+		var fault *transport.FetchError
+		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s: error = %v, want Auth", title, err)
 		}
 	}
-	_, err := open(t, gitstate.Options{RemoteURL: url + "x", Credentials: gitstate.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).
+	_, err := open(t, gitstate.Options{RemoteURL: url + "x", Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).
 		Fetch(t.Context(), "main")
-	var fault *gitstate.FetchError
-	if !errors.As(err, &fault) || fault.Kind != gitstate.NotFound {
+	var fault *transport.FetchError
+	if !errors.As(err, &fault) || fault.Kind != transport.NotFound {
 		t.Errorf("no such repository: error = %v, want NotFound", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A lock that a crash left in a path remote is named at once, with the file to remove; a fresh one is waited for.
@@ -26,8 +27,8 @@ func TestStaleLockIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := s.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
-	var push *gitstate.PushError
-	if !errors.As(err, &push) || push.Kind != gitstate.Locked || !strings.Contains(push.Fix, "remove the lock that one left behind: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
+	var push *transport.PushError
+	if !errors.As(err, &push) || push.Kind != transport.Locked || !strings.Contains(push.Fix, "remove the lock that one left behind: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
 		t.Fatalf("want the lock named, got %v", err)
 	}
 	// Behind a server its age cannot be seen: it is named once it has been in the way for a while.

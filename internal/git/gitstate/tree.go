@@ -16,17 +16,16 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A tree is one directory of a Git tree with everything below it. Trees are immutable and share what did not change, so that
-// a new version of a tree costs little more than what an edit touches: not even a directory of ten thousand files is copied
-// for one of them.
+// A tree is an immutable directory. Versions share unchanged subtrees and chunks, so editing one file does not copy a
+// large directory.
 type tree struct {
 	id plumbing.Hash
 	// chunks are the entries in Git's order, as if the names of directories ended in "/", in pieces that versions share.
 	// None is empty.
 	chunks [][]entry
-	// plain says that all files at any depth are regular and not executable, as published trees are.
+	// plain reports that all files at any depth are regular and not executable, as published trees are.
 	plain bool
-	// made says that the tree was made here: its object is encoded from the entries whenever it is asked for.
+	// made reports that the tree was made here: its object is encoded from the entries whenever it is asked for.
 	made bool
 }
 
@@ -141,7 +140,7 @@ func (t *tree) walk(base string, visit func(path string, e entry)) {
 	}
 }
 
-// count is the number of entries below t that are no directories.
+// count is the number of entries below t that are not directories.
 func (t *tree) count() int {
 	n := 0
 	for e := range t.all() {
@@ -196,10 +195,10 @@ func (o *objects) loadTree(id plumbing.Hash, depth int) (*tree, error) {
 	return t, nil
 }
 
-// errBadTree is a tree object that is none.
+// errBadTree reports a malformed tree object.
 var errBadTree = errors.New("is cut short or no tree")
 
-// decodeEntry reads the first entry of a tree object: mode, blank, name, NUL, id.
+// decodeEntry reads the first entry of a tree object: mode, space, name, NUL, ID.
 func decodeEntry(raw []byte) (e entry, rest []byte, err error) {
 	mode, rest, ok := bytes.Cut(raw, []byte{' '})
 	name, rest, ended := bytes.Cut(rest, []byte{0})

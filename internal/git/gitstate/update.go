@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A Change is one commit to make: its message and its edits to what comes before it.
+// A Change is the message and the edits of one commit.
 type Change struct {
 	Message string
 	Edits   []Edit
@@ -17,7 +17,7 @@ type Change struct {
 	Together string
 }
 
-// An UpdateResult says what an [Store.Update] did.
+// An UpdateResult describes a finished [Store.Update].
 type UpdateResult struct {
 	// Before and After are the branch's head as it was read, and as it was left. Before has the revision "" when the
 	// branch did not exist. They are the same snapshot when nothing was to do.
@@ -29,40 +29,35 @@ type UpdateResult struct {
 	Attempts int
 }
 
-// Update changes a branch, whatever others do to it meanwhile: it reads the head, lets build say what to change, commits
-// and publishes, and begins again from the new head when somebody else was faster. The branch is created if need be.
-//
-// build gets the newest tree, an empty snapshot if there is none, and may be called several times, from another
-// goroutine too. No changes mean that nothing is to do. Its error ends the update as it is.
-//
-// Updates of one branch that come in while another is under way are published together, in one push.
+// Update reads a branch, commits the changes that build returns and pushes them, starting over after a lost race. A
+// missing branch is created from the empty snapshot. build may be called several times and from another goroutine; its
+// error is returned unchanged. Concurrent updates of one branch share a push.
 func (s *Store) Update(ctx context.Context, ref string, build func(current *Snapshot) ([]Change, error)) (UpdateResult, error) {
 	return s.UpdateReading(ctx, ref, nil, func(current *Snapshot, _ map[string]*Snapshot) ([]Change, error) { return build(current) })
 }
 
-// UpdateReading is as Update, for changes that depend on other branches too: build also gets the heads of those, as they are
-// when the branch is published and not before UpdateReading was called. A branch that does not exist is absent.
+// UpdateReading is Update for changes that depend on other branches. build also gets their heads, which are not older than
+// this call. Missing branches are absent.
 func (s *Store) UpdateReading(
-	ctx context.Context, ref string, beside []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
+	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, beside: beside, build: build, done: make(chan struct{})})
+	return s.update(ref, &update{ctx: ctx, others: others, build: build, done: make(chan struct{})})
 }
 
 // UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Store.Gather], and takes the updates
 // that have gathered along.
 func (s *Store) UpdateNow(
-	ctx context.Context, ref string, beside []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
+	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, beside: beside, urgent: true, build: build, done: make(chan struct{})})
+	return s.update(ref, &update{ctx: ctx, others: others, urgent: true, build: build, done: make(chan struct{})})
 }
 
-// UpdatePinned is UpdateReading that publishes only if the other branches are where build saw them: one atomic push holds the
-// server's locks on all of them, so that nobody can move one of them in between. A branch that does not exist cannot be
-// locked; then, and with a server that knows no atomic pushes, the push looks at it when it begins.
+// UpdatePinned is UpdateReading that fails the push if any of the other branches has moved; the atomic push locks them
+// all. A missing branch, or any branch on a server without atomic pushes, is only checked at the start of the push.
 func (s *Store) UpdatePinned(
 	ctx context.Context, ref string, pins []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, beside: pins, pinned: true, build: build, done: make(chan struct{})})
+	return s.update(ref, &update{ctx: ctx, others: pins, pinned: true, build: build, done: make(chan struct{})})
 }
 
 func (s *Store) update(ref string, u *update) (UpdateResult, error) {
@@ -75,7 +70,7 @@ func (s *Store) update(ref string, u *update) (UpdateResult, error) {
 		if !u.finished() {
 			q.gather(ctx, s.retry.Gather)
 			begun := time.Now()
-			s.publishTogether(ref, q.drain())
+			s.publishBatch(ref, q.drain())
 			q.published(begun, time.Now())
 		}
 		<-q.turn
@@ -88,9 +83,9 @@ func (s *Store) update(ref string, u *update) (UpdateResult, error) {
 	return u.result, u.err
 }
 
-// A queue holds the updates of one branch that wait for their turn. Whoever has the turn publishes all of them.
+// A queue holds the pending updates of one branch. The goroutine that has the turn publishes all of them.
 type queue struct {
-	turn   chan struct{} // capacity 1; full while somebody publishes
+	turn   chan struct{} // capacity 1; full while another caller publishes
 	urgent chan struct{} // capacity 1; full while an urgent update waits
 
 	mu      sync.Mutex
@@ -105,8 +100,8 @@ type queue struct {
 // gatherShare is how many times longer than the last publication took the next one waits for more updates.
 const gatherShare = 3
 
-// Gather says whether updates of a branch may wait for others after each publication, so that a quarter of the time is spent on pushes,
-// and the server has fewer of them: while more work goes on and nobody waits for the updates. Those that wait go out at once when it ends.
+// Gather turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
+// of the time. Turning it off publishes the waiting updates at once.
 func (s *Store) Gather(ref string, on bool) {
 	q := s.queue(ref)
 	q.mu.Lock()
@@ -146,9 +141,9 @@ func (q *queue) published(begun, ended time.Time) {
 
 type update struct {
 	ctx    context.Context
-	beside []string
+	others []string
 	urgent bool // it must not wait for more updates
-	pinned bool // the branches beside must not move
+	pinned bool // the other branches must not move
 	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
 	done   chan struct{} // closed when result and err are set
 	result UpdateResult
@@ -214,14 +209,14 @@ func (u *update) finish(err error) {
 	close(u.done)
 }
 
-// publishTogether carries out updates until each is published or has failed. It is cancelled when all of them are.
-func (s *Store) publishTogether(ref string, updates []*update) {
+// publishBatch carries out updates until each is published or has failed. It is cancelled when all of them are.
+func (s *Store) publishBatch(ref string, updates []*update) {
 	ctx, cancel := joinContexts(updates)
 	defer cancel()
 	attempt := 0
 	err := s.retry.publish(ctx, func() (err error) {
 		attempt++
-		if updates, err = s.tryTogether(ctx, ref, updates, attempt); len(updates) == 0 {
+		if updates, err = s.tryBatch(ctx, ref, updates, attempt); len(updates) == 0 {
 			return nil
 		}
 		return err

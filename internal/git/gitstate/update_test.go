@@ -16,6 +16,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 func TestUpdateChainsChangesInOnePush(t *testing.T) {
@@ -114,8 +115,8 @@ func TestUpdateGivesUp(t *testing.T) {
 		publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(builds)})
 		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"g": "1"})}}, nil
 	})
-	var refusal *gitstate.PushError
-	if !errors.As(err, &refusal) || refusal.Kind != gitstate.Moved || builds != 3 {
+	var refusal *transport.PushError
+	if !errors.As(err, &refusal) || refusal.Kind != transport.Moved || builds != 3 {
 		t.Errorf("error after %d builds = %v, want Moved after 3", builds, err)
 	}
 }

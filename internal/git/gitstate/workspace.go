@@ -28,10 +28,10 @@ type workspace struct {
 	commonDir  string   // holds config, refs and objects; equals gitDir outside linked worktrees
 	objectDirs []string // the clone's object directory and its alternates, each named "objects"
 	environ    []string // for Git commands; nil means the process's own
-	// foreign tells that the clone belongs to another user. Then its configuration is read, but nothing that it names runs as
+	// untrusted reports that the clone belongs to another user. Then its configuration is read, but nothing that it names runs as
 	// us: no credential helper, no filter, no hook.
-	foreign bool
-	partial bool // objects may be missing because the clone was made with a filter
+	untrusted bool
+	partial   bool // objects may be missing because the clone was made with a filter
 }
 
 func openWorkspace(dir string) (*workspace, error) {
@@ -76,7 +76,7 @@ func newWorkspace(root string) (*workspace, error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
-	w.foreign = !ours(w.root, w.gitDir, w.commonDir, filepath.Join(w.commonDir, "config"))
+	w.untrusted = !ours(w.root, w.gitDir, w.commonDir, filepath.Join(w.commonDir, "config"))
 	if err := w.addObjectDir(filepath.Join(w.commonDir, "objects"), 0); err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}

@@ -15,9 +15,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A Worktree is the non-ignored part of the clone's working directory: tracked files, and untracked files that no ignore
-// rule covers; what is deleted is left out. The list of files is as it was when the Worktree was made, content is read
-// when it is asked for. Nothing outside the working directory is read, whatever symbolic links say.
+// A Worktree holds the tracked and the untracked, non-ignored files of the working directory. The list is fixed at
+// creation and content is read on demand. Symbolic links cannot lead outside the directory.
 type Worktree struct {
 	files
 	dir *os.Root
@@ -63,7 +62,7 @@ func (s *Store) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
 	return &Worktree{files: files{root: root, content: disk{dir}}, dir: dir}, nil
 }
 
-// isRealDirectory says whether a path is a directory without symbolic links in it. It remembers answers in known.
+// isRealDirectory reports whether a path is a directory without symbolic links in it. It remembers answers in known.
 func isRealDirectory(root *os.Root, dir string, known map[string]bool) bool {
 	answer, ok := known[dir]
 	if !ok {
@@ -149,12 +148,10 @@ func (w *workspace) listFiles(ctx context.Context) ([]string, error) {
 	return slices.Compact(paths), nil
 }
 
-// Modified returns the files at and below the named directories that Git takes for others in the working directory than in HEAD, sorted.
-// Git compares what the index knows of each, and reads few of them. known is false where it cannot be asked.
-//
-// It asks git status, since git diff HEAD searches the whole index for each file of a directory that it is limited to.
+// Modified returns the sorted files below dirs that differ from HEAD. known is false if Git cannot be used. It runs "git
+// status" because "git diff HEAD" is quadratic with many paths.
 func (s *Store) Modified(ctx context.Context, dirs []string) (files []string, known bool) {
-	if s.workspace == nil || s.workspace.foreign { // git status runs the filters of the clone's configuration
+	if s.workspace == nil || s.workspace.untrusted { // git status runs the filters of the clone's configuration
 		return nil, false
 	}
 	out, err := s.workspace.git(ctx, nil, withPaths(dirs, "status", "--porcelain", "-z", "--no-renames",
@@ -189,7 +186,7 @@ func (s *Store) Modified(ctx context.Context, dirs []string) (files []string, kn
 	return files, true
 }
 
-// withPaths are the arguments of a Git command that is limited to these paths, which it takes as they are.
+// withPaths appends literal pathspecs to a Git command.
 func withPaths(paths []string, args ...string) []string {
 	args = append(args, "--")
 	for _, p := range paths {

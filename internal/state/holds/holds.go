@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // file is what the branch holds.
@@ -118,8 +119,8 @@ func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
 		return err
 	}
 	err := store.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(h.Desired), Expected: h.Revision}})
-	var push *gitstate.PushError
-	if errors.As(err, &push) && push.Kind == gitstate.Moved {
+	var push *transport.PushError
+	if errors.As(err, &push) && push.Kind == transport.Moved {
 		if heads, err := store.Fetch(ctx, Ref(h.Desired)); err == nil && heads[Ref(h.Desired)] == nil {
 			return nil // somebody else has just lifted it
 		}

@@ -10,19 +10,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A Keeper keeps the pins of one environment.
+// A Keeper creates and removes the pins of one environment.
 type Keeper struct {
 	Store       *gitstate.Store
 	Environment string
-	// Now tells which claims have expired.
+	// Now decides which claims have expired.
 	Now func() time.Time
-	// Lost is told of commits that a desired tree names and that nobody has any more; they cannot be pinned.
+	// Lost is called for each required commit that exists nowhere and cannot be pinned.
 	Lost func(Pin)
 
 	candidates map[string]bool // by commit, whether they may still be merged
 }
 
-// A ConflictError tells that a pin points to another commit than its name says. Nothing that keeps to the rules writes that.
+// A ConflictError reports a pin that was moved away from the commit in its name.
 type ConflictError struct{ Ref, Revision, Want string }
 
 func (e *ConflictError) Error() string {
@@ -65,7 +65,7 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{retaining}}, err
 }
 
-// secured are the pins whose commits the remote has or will be sent.
+// secured returns the pins whose commits the remote has or will be sent, and reports the others as lost.
 func (k *Keeper) secured(ctx context.Context, refs map[string]string, required []Pin) ([]Pin, error) {
 	have := map[string]bool{}
 	for _, at := range refs {
@@ -76,7 +76,7 @@ func (k *Keeper) secured(ctx context.Context, refs map[string]string, required [
 		known, asked := have[pin.Revision]
 		if !asked {
 			var err error
-			if known, err = k.Store.Secure(ctx, pin.Revision); err != nil {
+			if known, err = k.Store.EnsurePushable(ctx, pin.Revision); err != nil {
 				return nil, fmt.Errorf("pin the source commit %s: %w", pin.Revision, err)
 			}
 			have[pin.Revision] = known

@@ -1,11 +1,9 @@
-// Package pins keeps the source commits that desired Stacks name from being lost with the branches that they came from
-// (chapters E 9 and F 6.5): branches of the remote that point to them.
+// Package pins keeps the source commits of desired Stacks reachable on the remote after their branches are deleted or
+// rewritten (docs/spec/e-stacks.md, section 9).
 //
-// Its central idea is that what is needed follows from a desired tree alone, and that pins move with what needs them: the push
-// that publishes a tree creates, in the same atomic step, the pins of all that it names and the owner refs that say who named it.
-// So at no moment a published tree lacks a pin. What is no longer needed is removed afterwards, by comparing all refs with the
-// accepted tree; a run that dies before leaves that to the next one. The package reads no branch but by name, and knows no
-// drivers.
+// The required pins follow from a desired tree alone, and are created in the atomic push that publishes the tree.
+// Unneeded refs are removed afterwards by comparing all refs with the desired head, so the next run finishes the cleanup
+// of a killed one.
 package pins
 
 import (
@@ -26,12 +24,12 @@ const (
 	Pins = "gitopsctr/pins/"
 	// Owners say which publication needs which pin.
 	Owners = "gitopsctr/owners/"
-	// Locks change with each publication that has pins, so that who removes an owner notices a publication meanwhile.
+	// Locks change with each publication that has pins, so that a cleanup notices a concurrent publication.
 	Locks  = "gitopsctr/locks/"
 	claims = Pins + "claims/"
 )
 
-// A Pin is a commit that has to stay.
+// A Pin is a source commit that must stay reachable.
 type Pin struct {
 	// Name says for whom, and ends in the commit: stack-templates/ENVIRONMENT/TEMPLATE/UID/COMMIT, or
 	// stack-templates/ENVIRONMENT/TEMPLATE/UID/stacks/STACK/UID/COMMIT.
@@ -40,8 +38,8 @@ type Pin struct {
 	Revision string
 }
 
-// Required are the pins that a desired tree of an environment needs, sorted by name: the source commit of each template, and
-// those of each Stack's declared Units and of the Units that stand for them.
+// Required returns the pins that a desired tree needs, sorted by name: the source commits of each StackTemplate and of
+// each Stack's declared and active Units.
 func Required(environment string, state *observed.State) ([]Pin, error) {
 	roots, err := state.Roots()
 	if err != nil {
@@ -90,7 +88,7 @@ func fields(n *document.Node) []document.Field {
 	return n.Fields()
 }
 
-// of tells whether a pin's name is one of the environment.
+// of reports whether a pin's name is one of the environment.
 func of(environment, name string) bool {
 	return strings.HasPrefix(name, "stack-templates/"+environment+"/")
 }
@@ -102,7 +100,7 @@ func ownerRef(branch, revision, pin string) string {
 	return Owners + escape(branch) + "/" + revision + "/" + pin
 }
 
-// parseOwner reads an owner ref; false for a branch that is none as we write them.
+// parseOwner parses an owner ref, and returns false for any other branch.
 func parseOwner(ref string) (owner, bool) {
 	rest, ok := strings.CutPrefix(ref, Owners)
 	parts := strings.SplitN(rest, "/", 3)
@@ -118,7 +116,7 @@ var claimName = regexp.MustCompile(`^([0-9]{20})-[0-9a-f]{16}-[0-9a-f]{12}/(.+)$
 // claimLife is how long a claim counts: the time that a publication may take, and a margin for clocks.
 const claimLife = (3600 + 900) * time.Second
 
-// parseClaim reads a claim: the pin that somebody is about to publish, and until when it counts.
+// parseClaim parses a claim, by which the Python implementation reserves a pin until the returned time.
 func parseClaim(ref string) (pin string, until time.Time, ok bool) {
 	rest, ok := strings.CutPrefix(ref, claims)
 	found := claimName.FindStringSubmatch(rest)

@@ -9,23 +9,23 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// Complete creates the pins that the accepted tree of the desired branch needs and that are not there: those of a merged
-// candidate, of a tree that an older version published, or that somebody deleted. Where candidates that are over have left owner
-// refs, or a run that was killed has left pins, it tidies. Nothing is asked or moved when all is as it should be; owner refs of former
-// heads alone, which the reference keeps, are no reason.
+// Complete creates the missing pins of the desired head, for example after a merge. It calls Tidy if closed candidates or
+// killed runs left refs behind. Owner refs of earlier heads alone, which the Python implementation keeps, do not cause a
+// push.
 func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
 	refs, err := k.Store.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
 		return err // whoever published meanwhile looks after it
 	}
-	doomed, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+	unneeded, err := superfluous(k.Environment, desired, refs, required, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
 	if err != nil {
 		return err
 	}
-	for _, ref := range doomed {
+	for _, ref := range unneeded {
 		if o, isOwner := parseOwner(ref); !isOwner || o.branch != desired {
 			return k.Tidy(ctx, desired, head, required)
 		}
@@ -37,10 +37,8 @@ func (k *Keeper) Complete(ctx context.Context, desired, head string, required []
 	return ignoreRace(k.update(ctx, refs, desired, required, updates, nil))
 }
 
-// Tidy removes what the accepted tree of the desired branch does not need: owner refs of its former heads, pins that nobody
-// owns, and claims of runs that are over. What a candidate needs that may still be merged stays, and so does what the present head
-// needs. It goes by the branches as the last session told of them, and is one atomic push, which fails when any of these or the
-// desired one has moved on.
+// Tidy creates missing pins, and removes outdated owner refs, unowned pins and expired claims. The pins of the desired
+// head and of mergeable candidates stay. It uses cached refs, and does nothing if one of them has moved.
 func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin) error {
 	refs, err := k.Store.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
@@ -50,13 +48,13 @@ func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin)
 	if err != nil {
 		return err
 	}
-	doomed, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+	unneeded, err := superfluous(k.Environment, desired, refs, required, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
-	if err != nil || len(updates)+len(doomed) == 0 {
+	if err != nil || len(updates)+len(unneeded) == 0 {
 		return err
 	}
 	var deletions []gitstate.RefUpdate
-	for _, ref := range doomed {
+	for _, ref := range unneeded {
 		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 	}
 	return ignoreRace(k.update(ctx, refs, desired, required, updates, deletions))
@@ -77,7 +75,7 @@ func (k *Keeper) update(
 		}
 		return k.Store.Push(ctx, updates)
 	}
-	if err := push(slices.Concat(creations, deletions)); !gitstate.Rejected(err) {
+	if err := push(slices.Concat(creations, deletions)); !transport.Rejected(err) {
 		return err
 	}
 	if len(creations) > 0 {
@@ -95,15 +93,15 @@ func (k *Keeper) update(
 
 // ignoreRace leaves the cleanup to the run that won a race.
 func ignoreRace(err error) error {
-	var push *gitstate.PushError
-	if errors.As(err, &push) && push.Kind == gitstate.Moved {
+	var push *transport.PushError
+	if errors.As(err, &push) && push.Kind == transport.Moved {
 		return nil
 	}
 	return err
 }
 
-// alive tells whether the owner ref of another branch than the desired one counts: the branch is at its commit, and that is no
-// proposal on a former head, which can no longer be merged as it is. A branch of another history is another desired branch.
+// alive reports whether an owner ref of another branch still counts: the branch is at the owner's commit, and is not a
+// candidate based on an earlier desired head.
 func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string, o owner) (bool, error) {
 	if refs[o.branch] != o.revision {
 		return false, nil
@@ -132,7 +130,7 @@ func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string,
 	return alive, nil
 }
 
-// Own gives a candidate that is on its branch the pins and owner refs that it lacks.
+// Own adds the missing pins and owner refs of an existing candidate.
 func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []Pin) error {
 	if len(required) == 0 {
 		return nil
@@ -148,18 +146,18 @@ func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []P
 	if open, err := k.unretained(ctx, refs, branch, required); err != nil || len(open) == 0 {
 		return err
 	}
-	if err := k.Store.Push(ctx, append(additional.Updates, still(branch, candidate))); !gitstate.Rejected(err) {
+	if err := k.Store.Push(ctx, append(additional.Updates, still(branch, candidate))); !transport.Rejected(err) {
 		return err
 	}
 	return k.Store.Push(ctx, append(additional.Fallback, still(branch, candidate)))
 }
 
-// still is the update that moves nothing, and fails the whole push when the branch is elsewhere.
+// still returns an update that only asserts the head of a branch.
 func still(branch, at string) gitstate.RefUpdate {
 	return gitstate.RefUpdate{Ref: branch, New: at, Expected: at}
 }
 
-// missing are the creations of canonical pins.
+// missing returns the updates that create the required pins which neither exist nor are retained by the lock.
 func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired string, required []Pin) ([]gitstate.RefUpdate, error) {
 	var open []Pin
 	for _, pin := range required {
@@ -185,10 +183,8 @@ func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired st
 	return updates, nil
 }
 
-// superfluous are the branches of an environment's pins that nothing needs, sorted: given all branches of the remote, of which
-// the desired one is at the tree that requires these pins.
-//
-// An owner ref counts when it is the accepted head's, or when it is alive, which is asked of those of other branches.
+// superfluous returns the environment's unneeded pins, owner refs and claims, sorted. An owner ref is needed if it belongs
+// to the desired head, or to another branch for which alive is true.
 func superfluous(
 	environment, desired string, refs map[string]string, required []Pin, now time.Time, alive func(owner) (bool, error),
 ) ([]string, error) {

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"strings"
@@ -38,7 +38,7 @@ func TestAddressHidesPasswords(t *testing.T) {
 		if a.shown != tt.shown || (err == nil) != (tt.problem == "") || err != nil && !strings.Contains(err.Error(), tt.problem) {
 			t.Errorf("%s: shown %q, error %v, want %q and %q", tt.raw, a.shown, err, tt.shown, tt.problem)
 		}
-		if _, err = newRemote(tt.raw, Credentials{}, nil, 0, 0); err != nil && strings.Contains(err.Error(), "canary") {
+		if _, err = New(tt.raw, Options{Credentials: Credentials{}, IdleTimeout: 0}); err != nil && strings.Contains(err.Error(), "canary") {
 			t.Errorf("%s: %v", tt.raw, err)
 		}
 		r := &redactor{}

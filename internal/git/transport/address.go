@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"errors"
@@ -10,14 +10,14 @@ import (
 	"unicode"
 )
 
-// An address is a remote's URL or path, taken apart once. Its raw form may hold secrets and is for the transport only.
+// An address is a parsed remote URL or path.
 type address struct {
-	// shown is for people: no user name or password of a URL, no query, no fragment.
+	// shown is for messages: no user name or password of a URL, no query, no fragment.
 	shown   string
 	secrets []secret
 }
 
-// A secret is what an address holds, with the user name that it belongs to.
+// A secret is a password or token found in an address, with its user name.
 type secret struct{ user, text string }
 
 // minQuerySecret is the length from which a value in a query counts as a secret; shorter ones would blank out innocent text.
@@ -25,8 +25,7 @@ const minQuerySecret = 6
 
 var schemeOf = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
 
-// parseAddress reads a remote's URL as Git takes it: a URL, user@host:path, or a path. Its errors never repeat the input, which
-// may hold a password even where it is no valid URL.
+// parseAddress parses a URL, user@host:path or a path. Its errors never quote the input, which may contain a password.
 func parseAddress(raw string) (address, error) {
 	if strings.ContainsFunc(raw, unicode.IsControl) {
 		return address{}, errors.New("the remote's URL has a control character in it; set it anew with: git remote set-url")
@@ -43,7 +42,7 @@ func parseAddress(raw string) (address, error) {
 		return address{}, errors.New("the remote's URL has the form user:password@host, but SSH takes no password from there; " +
 			"write user@host:path and use a key, or an https:// URL with a token from the environment")
 	}
-	a := address{shown: redactURLs(raw)}
+	a := address{shown: RedactURLs(raw)}
 	if found := scpInText.FindString(raw); found != "" && a.shown != raw { // "//user:password@host": a URL that lost its scheme
 		_, password, _ := strings.Cut(found[:strings.LastIndex(found, "@")], ":")
 		a.secrets = append(a.secrets, secret{"", password})
@@ -89,7 +88,7 @@ func parseURL(raw string, authority int) (address, error) {
 	return a, nil
 }
 
-// isPort tells whether a URL's port can be one. Where a password with a slash in it stands there, its beginning is no port mostly.
+// isPort reports whether port is empty or a valid number. An unescaped slash in a password usually yields an invalid port.
 func isPort(port string) bool {
 	_, err := strconv.ParseUint(port, 10, 16)
 	return port == "" || err == nil
@@ -100,9 +99,9 @@ var (
 	scpInText = regexp.MustCompile(`[^\s"'<>/@:]+:[^\s"'<>@]+@([A-Za-z0-9][A-Za-z0-9.-]*[:/])`)
 )
 
-// redactURLs removes from every URL in a text its user name and password, query and fragment (chapter F, 6.4), and the
-// user:password of what looks like user:password@host:path.
-func redactURLs(text string) string {
+// RedactURLs removes credentials, queries and fragments from every URL in text, including the form
+// user:password@host:path.
+func RedactURLs(text string) string {
 	text = urlInText.ReplaceAllStringFunc(text, func(found string) string {
 		scheme := schemeOf.FindString(found)
 		rest := found[len(scheme):]
@@ -123,5 +122,11 @@ func redactURLs(text string) string {
 	return scpInText.ReplaceAllString(text, "***@$1")
 }
 
-// trailing is the punctuation that ends a sentence behind a URL.
+// trailing returns the punctuation that follows a URL in a sentence.
 func trailing(text string) string { return text[len(strings.TrimRight(text, ".,;:)]")):] }
+
+// DisplayAddress returns an address without credentials, query and fragment.
+func DisplayAddress(raw string) (string, error) {
+	a, err := parseAddress(raw)
+	return a.shown, err
+}

@@ -1,12 +1,14 @@
-package gitstate
+package transport
 
 import (
 	"bytes"
 	"context"
+	"crypto/sha1"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
@@ -14,31 +16,21 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
-// A RefUpdate moves one branch, if it still is where it is expected to be.
-type RefUpdate struct {
-	Ref string // short branch name
-	// New is the commit that the branch shall point to; "" deletes it.
-	New string
-	// Expected is where the branch must be now; "" means that it must not exist. Expected equal to New moves nothing but
-	// makes the whole push fail when the branch is elsewhere.
-	Expected string
-}
-
-// errMoved is the outcome of a push that found a ref elsewhere before it sent anything.
+// errMoved reports that a ref had moved before anything was sent.
 var errMoved = errors.New("the ref is not where it was expected")
 
-// errNoReport is the outcome of a push whose result the server did not tell.
+// errNoReport reports that the server did not confirm the result of a push.
 var errNoReport = errors.New("the connection ended before the server told the result")
 
-// push sends all updates in one request; several are atomic. The server compares each branch with Expected while it
-// holds the lock, so this is a compare-and-swap. Nothing is sent unless the branches in expect are there too when the session
-// begins. It returns what the server wrote beside the error.
-func (r *remote) push(ctx context.Context, updates []*packp.Command, pack []byte,
-	expect map[plumbing.ReferenceName]plumbing.Hash) (said string, err error) {
+// Push applies updates atomically and returns nil on success. The server compares each ref with its old value under a
+// lock, so this is a compare-and-swap. Nothing is sent unless the advertised refs also match expect.
+func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte,
+	expect map[plumbing.ReferenceName]plumbing.Hash) *PushError {
 	var progress tail
-	ctx, done := r.uninterrupted(ctx)
+	ref := shortName(updates[0])
+	pushCtx, done := r.uninterrupted(ctx)
 	defer done()
-	err = r.session(ctx, func(
+	err := r.session(pushCtx, func(
 		ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod,
 	) error {
 		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
@@ -65,19 +57,28 @@ func (r *remote) push(ctx context.Context, updates []*packp.Command, pack []byte
 		}
 		return send(ctx, session, server.Capabilities, updates, pack, &progress)
 	})
-	return progress.String(), err
+	if err == nil {
+		r.recordUpdates(updates)
+		return nil
+	}
+	refusal := r.pushError(ctx, ref, err, progress.String())
+	if errors.Is(err, errMoved) {
+		refusal.MarkMoved()
+	}
+	refusal.Unconfirmed = errors.Is(err, errNoReport)
+	return refusal
 }
 
-// send asks for the updates, and returns what the server made of them. progress takes what it writes beside.
+// send sends the updates and returns their outcome. The server's messages go to progress.
 func send(ctx context.Context, session transport.ReceivePackSession, server *capability.List, updates []*packp.Command,
 	pack []byte, progress io.Writer) error {
 	req, err := newUpdateRequest(server, updates, pack)
 	if err != nil {
 		return err
 	}
-	req.Progress = exchangeOf(ctx).writer(progress)
+	req.Progress = monitorOf(ctx).writer(progress)
 	if req.Packfile != nil {
-		req.Packfile = movingBody{exchangeOf(ctx).reader(req.Packfile), req.Packfile}
+		req.Packfile = monitoredBody{monitorOf(ctx).reader(req.Packfile), req.Packfile}
 	}
 	report, err := session.ReceivePack(ctx, req)
 	return outcome(report, err, updates)
@@ -130,6 +131,8 @@ func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) er
 	return nil
 }
 
+func shortName(c *packp.Command) string { return strings.TrimPrefix(c.Name.String(), "refs/heads/") }
+
 func refState(id plumbing.Hash) string {
 	if id.IsZero() {
 		return "no commit"
@@ -137,7 +140,7 @@ func refState(id plumbing.Hash) string {
 	return id.String()
 }
 
-// tail keeps the end of what a server writes.
+// tail keeps the end of the server's output.
 type tail struct{ buf []byte }
 
 func (t *tail) Write(p []byte) (int, error) {
@@ -149,3 +152,35 @@ func (t *tail) Write(p []byte) (int, error) {
 }
 
 func (t *tail) String() string { return string(bytes.ToValidUTF8(t.buf, nil)) }
+
+// Probe sends an update that the server's compare-and-swap must refuse, to learn whether a hook or rule refuses it first.
+// It sends nothing if the update could succeed.
+func (r *Remote) Probe(ctx context.Context, c *packp.Command) *PushError {
+	var progress tail
+	err := r.session(ctx, func(ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod) error {
+		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = session.Close() }()
+		server, err := session.AdvertisedReferencesContext(ctx)
+		if err != nil {
+			return err
+		}
+		if at := server.References[string(c.Name)]; at != c.New && !at.IsZero() || at == c.Old {
+			return errMoved // it could succeed
+		}
+		return send(ctx, session, server.Capabilities, []*packp.Command{c}, emptyPack(), &progress)
+	})
+	if err == nil {
+		return nil
+	}
+	return r.pushError(ctx, shortName(c), err, progress.String())
+}
+
+// emptyPack holds no objects.
+func emptyPack() []byte {
+	pack := []byte("PACK\x00\x00\x00\x02\x00\x00\x00\x00")
+	sum := sha1.Sum(pack) // Git's own checksum of packs
+	return append(pack, sum[:]...)
+}

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"context"
@@ -12,23 +12,20 @@ import (
 	"golang.org/x/net/proxy"
 )
 
-// go-git dials ssh servers and greets them without a context, so a server that accepts and is silent would hold the run for
-// ever. The one thing that it lets others do is to name a proxy, which it dials through golang.org/x/net/proxy. So each
-// session names one of a scheme of ours, behind which its own connection is made: it is closed when the session's context
-// ends, and tells the session's exchange what passes.
+// go-git dials SSH servers without a context, so an unresponsive server would hang the run. Its only hook is the proxy
+// URL. Each session therefore names a pseudo-proxy whose connection closes with the session and reports to its monitor.
 
 // dialScheme is the scheme of those proxies. The host is the number of the session.
 const dialScheme = "gitopsctr-session"
 
-// dialing are the contexts of the sessions that are about to dial, by their numbers. The registry of schemes is the
-// library's, and for the whole process; so this is too.
+// dialing maps session numbers to their contexts. It is global because the proxy package's registry of schemes is.
 var dialing struct {
 	once     sync.Once
 	last     atomic.Uint64
 	sessions sync.Map
 }
 
-// dialWithin has go-git dial the endpoint within a context. The returned function has to be called when it has dialled.
+// dialWithin binds go-git's connection to ctx. Call done after dialing.
 func dialWithin(ctx context.Context, ep *transport.Endpoint) (done func()) {
 	dialing.once.Do(func() {
 		proxy.RegisterDialerType(dialScheme, func(u *url.URL, _ proxy.Dialer) (proxy.Dialer,
@@ -42,7 +39,7 @@ func dialWithin(ctx context.Context, ep *transport.Endpoint) (done func()) {
 	return func() { dialing.sessions.Delete(number) }
 }
 
-// A sessionDialer dials for the session with its number behind an s.
+// A sessionDialer dials for one session. Its value is "s" followed by the session's number.
 type sessionDialer string
 
 var _ proxy.ContextDialer = sessionDialer("")
@@ -67,7 +64,7 @@ func (d sessionDialer) DialContext(limited context.Context, network, address str
 	if err != nil {
 		return nil, err
 	}
-	c := &sessionConn{Conn: conn, x: exchangeOf(ctx)}
+	c := &sessionConn{Conn: conn, x: monitorOf(ctx)}
 	c.stop = context.AfterFunc(ctx, func() { _ = conn.Close() })
 	return c, nil
 }
@@ -75,19 +72,19 @@ func (d sessionDialer) DialContext(limited context.Context, network, address str
 // A sessionConn ends with its session.
 type sessionConn struct {
 	net.Conn
-	x    *exchange
+	x    *monitor
 	stop func() bool
 }
 
 func (c *sessionConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	c.x.moved(n)
+	c.x.transferred(n)
 	return n, err
 }
 
 func (c *sessionConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	c.x.moved(n)
+	c.x.transferred(n)
 	return n, err
 }
 
@@ -96,7 +93,8 @@ func (c *sessionConn) Close() error {
 	return c.Conn.Close()
 }
 
-// within calls what knows no context and gives up on it when ctx ends; what comes of it then is given to late.
+// within runs a call that takes no context, and returns early when ctx ends. A result that arrives afterwards goes to
+// late.
 func within[T any](ctx context.Context, call func() (T, error), late func(T)) (T, error) {
 	type outcome struct {
 		value T

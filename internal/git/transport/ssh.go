@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"errors"
@@ -58,7 +58,7 @@ func newSSHAuth(ep *transport.Endpoint, c Credentials, timeout time.Duration) (*
 	return a, nil
 }
 
-// encrypted tells whether a private key needs a passphrase.
+// encrypted reports whether a private key needs a passphrase.
 func encrypted(file string) bool {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -69,7 +69,7 @@ func encrypted(file string) bool {
 	return errors.As(err, &missing)
 }
 
-// ClientConfig asks the server for the sorts of host key that are known, and limits the time of connecting.
+// ClientConfig negotiates only the known host key algorithms and sets the dial timeout.
 func (a *sshAuth) ClientConfig() (*ssh.ClientConfig, error) {
 	cfg, err := a.AuthMethod.ClientConfig()
 	if err != nil {

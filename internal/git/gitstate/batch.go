@@ -6,18 +6,17 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// tryTogether makes one attempt. It returns the updates that are not finished, and why.
-//
-// The first attempt begins with the heads that the store knows already: the push itself begins with a look at the server's
-// present ones, and nothing is sent when they are others. So a publication costs one session with the remote where nobody
-// else publishes. What is decided without a push, that there is nothing to do or that it must not be done, is decided on
-// heads that were read for it.
-func (s *Store) tryTogether(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
+// tryBatch makes one attempt and returns the unfinished updates with the reason. The first attempt builds on cached heads,
+// which the push verifies, so an uncontended publication takes one session. Outcomes that need no push (no change, or an
+// error) are decided only on freshly fetched heads.
+func (s *Store) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
 	refs := []string{ref}
 	for _, u := range updates {
-		refs = append(refs, u.beside...)
+		refs = append(refs, u.others...)
 	}
 	slices.Sort(refs)
 	refs = slices.Compact(refs)
@@ -26,7 +25,7 @@ func (s *Store) tryTogether(ctx context.Context, ref string, updates []*update, 
 	if attempt == 1 {
 		if guess, guessed = s.known(ref, refs); guessed {
 			if err = s.publishOn(ctx, ref, refs, guess, updates, attempt, true); err == nil ||
-				!errors.Is(err, errUnsure) && kindOf(err) != Moved {
+				!errors.Is(err, errNeedFetch) && transport.KindOf(err) != transport.Moved {
 				return unfinished(updates), err
 			}
 		}
@@ -35,8 +34,8 @@ func (s *Store) tryTogether(ctx context.Context, ref string, updates []*update, 
 	if fetchErr != nil {
 		return updates, fetchErr
 	}
-	if guessed && kindOf(err) == Moved && heads[ref].revisionOrNone() != guess[ref].revisionOrNone() {
-		s.notAlone(ref)
+	if guessed && transport.KindOf(err) == transport.Moved && heads[ref].revisionOrNone() != guess[ref].revisionOrNone() {
+		s.markContended(ref)
 		return updates, err
 	}
 	err = s.publishOn(ctx, ref, refs, heads, updates, attempt, false)
@@ -47,18 +46,18 @@ func unfinished(updates []*update) []*update {
 	return slices.DeleteFunc(slices.Clone(updates), (*update).finished)
 }
 
-// errUnsure ends an attempt on known heads that would come to something else than a push.
-var errUnsure = errors.New("the heads have to be read")
+// errNeedFetch ends an attempt on cached heads that would not result in a push.
+var errNeedFetch = errors.New("the heads have to be read")
 
-// publishOn commits and publishes the updates on the given heads; those that it carried out or that failed are finished.
-// With unsure, the heads may be old: the push compares all of them, and nothing is finished without one.
+// publishOn commits the updates on top of heads, pushes them and finishes them. If the heads are cached, the push verifies
+// all of them and no update finishes without it.
 func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads map[string]*Snapshot, updates []*update,
-	attempt int, unsure bool) error {
+	attempt int, cached bool) error {
 	before := heads[ref]
 	if before == nil {
 		before = EmptySnapshot()
 	}
-	r := round{store: s, heads: heads, head: before, sharing: sharing(before, len(updates)), unsure: unsure}
+	r := round{store: s, heads: heads, head: before, sharing: sharing(before, len(updates)), cached: cached}
 	for _, u := range updates {
 		if err := r.add(u); err != nil {
 			return err
@@ -76,8 +75,8 @@ func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads 
 		for _, other := range refs {
 			at := heads[other].revisionOrNone()
 			pinned := other != ref && slices.ContainsFunc(updates,
-				func(u *update) bool { return u.pinned && slices.Contains(u.beside, other) })
-			if other != ref && (unsure || pinned) {
+				func(u *update) bool { return u.pinned && slices.Contains(u.others, other) })
+			if other != ref && (cached || pinned) {
 				expect = append(expect, RefUpdate{Ref: other, Expected: at})
 			}
 			if pinned && at != "" {
@@ -88,7 +87,7 @@ func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads 
 		if err != nil {
 			return err
 		}
-		if revision != r.head.Revision() { // somebody published the very same
+		if revision != r.head.Revision() { // another caller published the very same
 			for _, u := range r.open {
 				if n := len(u.result.Commits); n > 0 && u.result.Commits[n-1] == r.head.Revision() {
 					u.result.Commits[n-1] = revision
@@ -120,17 +119,16 @@ func (s *Snapshot) revisionOrNone() string {
 	return s.revision
 }
 
-// separateFiles bounds how many files all the trees of one round may have together while each change gets a commit of its
-// own. A commit costs a tree, and a tree of a flat directory costs all its files: ten thousand Receipts with a commit each
-// would be a hundred million entries to write, send and check.
+// separateFiles limits files times changes in a round that gives each change its own commit. Every commit rewrites a whole
+// directory, so one commit for each of 10,000 Receipts would write 100 million entries.
 const separateFiles = 4096
 
-// sharing tells whether the changes of a round share commits where they may.
+// sharing reports whether the changes of a round share commits where they may.
 func sharing(head *Snapshot, changes int) bool {
 	return changes > 1 && !head.root.fewerThan(separateFiles/changes)
 }
 
-// fewerThan tells whether the tree has fewer than n files.
+// fewerThan reports whether the tree has fewer than n files.
 func (t *tree) fewerThan(n int) bool {
 	var count func(t *tree) int
 	count = func(t *tree) int {
@@ -159,7 +157,7 @@ type round struct {
 	heads   map[string]*Snapshot
 	head    *Snapshot // with the commits so far
 	sharing bool
-	unsure  bool
+	cached  bool
 	open    []*update // that are in the commits so far, or in the shared one to come, or need none
 
 	shared  []Change  // of the shared commit to come
@@ -197,8 +195,8 @@ func (r *round) add(u *update) error {
 		err = r.commit(c, u)
 	}
 	switch {
-	case r.unsure && (err != nil || len(u.result.Commits) == 0):
-		return errUnsure
+	case r.cached && (err != nil || len(u.result.Commits) == 0):
+		return errNeedFetch
 	case err != nil:
 		u.finish(err)
 	default:
@@ -255,7 +253,7 @@ func (r *round) share(u *update, c Change) {
 	}
 }
 
-// touches tells whether a change edits what the shared commit edits already.
+// touches reports whether a change edits what the shared commit edits already.
 func (r *round) touches(c Change) bool {
 	for _, e := range c.Edits {
 		if r.parents[e.Path] {
@@ -273,8 +271,8 @@ func (r *round) touches(c Change) bool {
 // parent is the directory of a path, "" at the root.
 func parent(path string) string { return path[:max(0, strings.LastIndexByte(path, '/'))] }
 
-// flush makes the shared commit. One change alone gets its own commit; changes that cannot be committed together are
-// committed one by one, so that the fault of one is not that of all.
+// flush creates the shared commit. If that fails, the changes are committed separately, so that one invalid change does
+// not fail the others.
 func (r *round) flush() error {
 	changes, sharers := r.shared, r.sharers
 	r.shared, r.sharers = nil, nil
@@ -292,8 +290,8 @@ func (r *round) flush() error {
 		together.Message = fmt.Sprintf(together.Together, len(changes)) + "\n\n" + strings.Join(messages, "\n")
 	}
 	if err := r.commit(together, sharers...); err != nil {
-		if r.unsure {
-			return errUnsure
+		if r.cached {
+			return errNeedFetch
 		}
 		if len(changes) == 1 {
 			sharers[0].finish(err)

@@ -1,4 +1,4 @@
-package gitstate_test
+package transport_test
 
 import (
 	"os"
@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // The identities of recorded addresses (vectors of chapter E), and of some more; none holds a password.
@@ -40,7 +40,7 @@ func TestRepositoryIdentity(t *testing.T) {
 		{"https://h/p?x=1", ""}, {"https://h/p#x", ""}, {"ftp://h/x", ""}, {"ext::sh", ""}, {"-x", ""}, {"https://[::1]:8/p", ""}, {"", ""},
 		{"file://other/a", ""}, {"https://u:s3cret/x@h/p", ""}, {"https:///p", ""},
 	} {
-		got, err := gitstate.RepositoryIdentity(c.address, dir, "/home/ada")
+		got, err := transport.RepositoryIdentity(c.address, dir, "/home/ada")
 		if got != c.want || (err != nil) != (c.want == "") {
 			t.Errorf("%s: want %q, got %q, %v", c.address, c.want, got, err)
 		}

@@ -9,10 +9,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A commit of another repository comes with its own credentials, and the remote can keep it; later ones bring only what is new.
-func TestElsewhereIsReadWithItsOwnToken(t *testing.T) {
+func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
 	other, ids := sourceRemote(t, 5)
@@ -25,7 +26,7 @@ func TestElsewhereIsReadWithItsOwnToken(t *testing.T) {
 	})
 	s := open(t, gitstate.Options{RemoteURL: remote, ExternalCredentials: tokenFor(url)})
 	publish(t, s, "b", "one", map[string]string{"f": "1"})
-	x, err := s.Elsewhere(t.Context(), url)
+	x, err := s.OpenExternal(t.Context(), url)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +47,7 @@ func TestElsewhereIsReadWithItsOwnToken(t *testing.T) {
 		if c, err := x.Commit(t.Context(), revision, known...); err != nil || c.Revision() != revision {
 			t.Fatalf("%s: %v, %v", revision, c, err)
 		}
-		if ok, err := s.Secure(t.Context(), revision); !ok || err != nil {
+		if ok, err := s.EnsurePushable(t.Context(), revision); !ok || err != nil {
 			t.Fatalf("secure %s: %t, %v", revision, ok, err)
 		}
 		if err := s.Push(t.Context(), []gitstate.RefUpdate{{Ref: pin, New: revision}}); err != nil {
@@ -64,15 +65,15 @@ func TestElsewhereIsReadWithItsOwnToken(t *testing.T) {
 	if _, err := again.Heads(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
-	y, err := again.Elsewhere(t.Context(), url)
+	y, err := again.OpenExternal(t.Context(), url)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := y.Commit(t.Context(), ids[4]); err != nil || sent.Load() != before {
 		t.Errorf("a commit that the remote keeps: %v, and %d bytes of the other repository", err, sent.Load()-before)
 	}
-	var refused *gitstate.FetchError
-	if _, err := y.Resolve(t.Context(), "main"); !errors.As(err, &refused) || refused.Kind != gitstate.Auth || strings.Contains(err.Error(), canary) {
+	var refused *transport.FetchError
+	if _, err := y.Resolve(t.Context(), "main"); !errors.As(err, &refused) || refused.Kind != transport.Auth || strings.Contains(err.Error(), canary) {
 		t.Errorf("without a token: %v", err)
 	}
 }
@@ -88,18 +89,18 @@ func (w *countingWriter) Write(p []byte) (int, error) {
 }
 
 // A commit whose pin is lost is taken from where it came from.
-func TestLostCommitIsFoundElsewhere(t *testing.T) {
+func TestLostCommitIsFoundExternalRepository(t *testing.T) {
 	t.Parallel()
 	other, ids := sourceRemote(t, 2)
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	if _, err := s.SourceSnapshot(t.Context(), ids[1]); err == nil {
 		t.Fatal("it is there already")
 	}
-	s.LookElsewhere(func(string) []string { return []string{"file://" + other} })
+	s.SetSourceRepositories(func(string) []string { return []string{"file://" + other} })
 	if c, err := s.SourceSnapshot(t.Context(), ids[1]); err != nil || c.Revision() != ids[1] {
 		t.Errorf("got %v, %v", c, err)
 	}
-	if ok, err := s.Secure(t.Context(), ids[1]); !ok || err != nil {
+	if ok, err := s.EnsurePushable(t.Context(), ids[1]); !ok || err != nil {
 		t.Errorf("secure: %t, %v", ok, err)
 	}
 }

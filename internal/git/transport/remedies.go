@@ -1,7 +1,7 @@
-package gitstate
+package transport
 
-// phrases are words by which servers say why they refuse, in lower case; the first match decides. The order matters:
-// a hosting service reports protection as a declined hook, and a race as a failed update.
+// phrases classify lower-case server messages; the first match wins. The order matters, because forges report branch
+// protection as a declined hook and a race as a failed update.
 var phrases = [...]struct {
 	kind Kind
 	any  []string
@@ -46,7 +46,7 @@ var phrases = [...]struct {
 	}},
 }
 
-// pushRemedies say what a person can do when a push fails.
+// pushRemedies are the default remedies for failed pushes.
 var pushRemedies = map[Kind]string{
 	Moved:        "somebody else published at the same time; run again",
 	Protected:    "allow this identity to bypass the ruleset or branch protection of the ref, or configure a ref outside it; a GitHub App token can be given a bypass, the workflow's own token cannot",
@@ -61,7 +61,7 @@ var pushRemedies = map[Kind]string{
 	NotGit:       "check the remote's URL, the token, and whether a proxy or a login page stands before the server",
 }
 
-// readRemedies say what a person can do when reading fails.
+// readRemedies are the default remedies for failed reads.
 var readRemedies = map[Kind]string{
 	Denied:      "give the token the permission to read: in a workflow, permissions: contents: read",
 	Auth:        pushRemedies[Auth],

@@ -1,16 +1,10 @@
-// Package gitstate reads and publishes the controller's state in Git, its only database.
+// Package gitstate reads and publishes the controller's state in Git. It knows paths and bytes, not documents.
 //
-// A [Store] belongs to one run. It reads branch heads of one remote as immutable [Snapshot] values, and publishes edits
-// as commits by a compare-and-swap on the remote branch: the push names the head that the edits were built on, and the
-// server refuses it when somebody else was faster. Nothing is ever forced.
+// A [Store] belongs to one run. It reads the branches of one remote as immutable [Snapshot] values, and publishes commits
+// by compare-and-swap: the server refuses a push unless the branch is still at the head that the commits build on.
 //
-// The package knows no documents, environments or drivers: paths and bytes go in, paths and bytes come out. It is the
-// only package that imports go-git.
-//
-// The central idea is an object store of its own, in layers: objects received or created by this run are held in memory
-// (large downloads in a private bare repository), and below them lie, read-only, the objects of the user's clone. The
-// clone is never fetched into, deepened, reconfigured or written, and need not be complete: what is missing because the
-// clone is shallow is fetched from the remote into the private layers.
+// Fetched and created objects go to memory or to a private bare repository, layered over the user's clone. The clone is
+// never written, and may be shallow or partial: missing objects are fetched from the remote.
 package gitstate
 
 import (
@@ -24,24 +18,26 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/config"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // Identity is the author and committer of every commit that a [Store] makes.
 type Identity struct{ Name, Email string }
 
-// DefaultIdentity is used for the parts of an [Identity] that are empty (chapter F, 6.1).
+// DefaultIdentity fills the empty fields of an [Identity].
 var DefaultIdentity = Identity{Name: "gitopsctr", Email: "gitopsctr@users.noreply.github.com"}
 
-// Retry bounds how often [Store.Update] builds its commits anew after it lost a race. Zero fields mean the defaults.
+// Retry limits the retries of [Store.Update]. Zero fields select the defaults.
 type Retry struct {
-	Races    int           // how often others may be faster; default 500, so that the window decides
-	Attempts int           // how often the remote may be unavailable; default 500, so that the window decides
+	Races    int           // limit of lost races; default 500, so that the window decides
+	Attempts int           // limit of outages; default 500, so that the window decides
 	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
 	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
 	Gather   time.Duration // how long an update waits for others at most, see [Store.Gather]; default 1 second
 }
 
-// Options say where a [Store] finds the user's clone and the remote, and who it is.
+// Options configure a [Store].
 type Options struct {
 	// Workspace is any directory inside the user's clone; "" when there is none, then RemoteURL must be set.
 	Workspace string
@@ -54,32 +50,32 @@ type Options struct {
 	RemoteName string
 	// RemoteURL replaces the URL that the clone's configuration has for RemoteName.
 	RemoteURL   string
-	Credentials Credentials
-	// ExternalCredentials are for other repositories, see [Store.Elsewhere]: a token for those below its TokenURLs, and a key for
-	// ssh. Where they say nothing, Credentials count.
-	ExternalCredentials Credentials
+	Credentials transport.Credentials
+	// ExternalCredentials override Credentials for [Store.OpenExternal].
+	ExternalCredentials transport.Credentials
 	Identity            Identity
 	// SigningKey, if set, signs every commit.
 	SigningKey *SigningKey
-	// Now tells the time of commits, in the time zone that they record; default time.Now.
+	// Now returns the time of commits, in the time zone that they record; default time.Now.
 	Now func() time.Time
-	// Timeout is for how long nothing may come or go in a network operation; default 1 minute. What arrives steadily is not cut.
+	// Timeout is the idle timeout of network operations; default 1 minute.
 	Timeout time.Duration
 	Retry   Retry
 }
 
 // A Store is the Git state of one remote as one run sees it. Its methods are safe for concurrent use.
 type Store struct {
-	workspace  *workspace // nil without a clone
-	objects    *objects
-	remote     *remote
-	identity   Identity
-	signingKey *SigningKey
-	now        func() time.Time
-	retry      Retry
-	tempDir    string // to remove on Close
-	// pushElsewhere is set where Git would push to another repository than the one that is read.
-	pushElsewhere *PushURLError
+	workspace   *workspace // nil without a clone
+	objects     *objects
+	remote      *transport.Remote
+	identity    Identity
+	signingKey  *SigningKey
+	now         func() time.Time
+	retry       Retry
+	idleTimeout time.Duration
+	tempDir     string // to remove on Close
+	// pushURLErr is set where Git would push to another repository than the one that is read.
+	pushURLErr *PushURLError
 
 	mu     sync.Mutex
 	queues map[string]*queue // by branch name
@@ -90,19 +86,20 @@ type Store struct {
 	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
 	restricted atomic.Bool
 
-	credentials, elsewhereCredentials Credentials
-	elsewheres                        map[string]*Elsewhere // by address
-	elsewhereOf                       func(revision string) []string
+	credentials, externalCredentials transport.Credentials
+	externals                        map[string]*External // by address
+	sourceRepositories               func(revision string) []string
 }
 
-// Open prepares a Store. It reads the clone's configuration and makes the private repository; it does not use the
-// network. Close must be called in the end.
+// Open reads the clone's configuration and creates the private repository. It does not use the network. The caller must
+// close the Store.
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	s := &Store{
-		identity: o.Identity, signingKey: o.SigningKey, now: o.Now, retry: o.Retry.withDefaults(), queues: map[string]*queue{},
+		identity: o.Identity, signingKey: o.SigningKey, now: o.Now, idleTimeout: o.Timeout,
+		retry: o.Retry.withDefaults(), queues: map[string]*queue{},
 		heads: map[string]plumbing.Hash{}, shared: map[string]bool{},
-		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, elsewhereCredentials: o.ExternalCredentials,
-		elsewheres: map[string]*Elsewhere{},
+		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, externalCredentials: o.ExternalCredentials,
+		externals: map[string]*External{},
 	}
 	if s.now == nil {
 		s.now = time.Now
@@ -126,7 +123,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		if err := s.workspace.checkObjectFormat(settings); err != nil {
 			return nil, err
 		}
-		o.Credentials.Web.proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
+		o.Credentials.Web.Proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
 	}
 	url := o.RemoteURL
 	if url == "" {
@@ -137,7 +134,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 			return nil, err
 		}
 	}
-	if s.remote, err = newRemote(url, o.Credentials, s.workspace, o.Timeout, min(maxReadWait, s.retry.Window)); err != nil {
+	if s.remote, err = s.newRemote(url, o.Credentials); err != nil {
 		return nil, err
 	}
 	if s.workspace != nil && o.RemoteURL == "" {
@@ -158,12 +155,12 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 
 // Close releases files and connections; with Options.Dir unset it removes the private repository.
 func (s *Store) Close() error {
-	s.remote.close()
+	s.remote.Close()
 	return errors.Join(s.objects.close(), s.removeTempDir())
 }
 
 // RemoteURL is the URL of the remote without user name and password, insteadOf rules applied.
-func (s *Store) RemoteURL() string { return s.remote.shown }
+func (s *Store) RemoteURL() string { return s.remote.String() }
 
 // Root is the top level of the clone's worktree; "" when the Store was opened without a clone.
 func (s *Store) Root() string {
@@ -171,6 +168,14 @@ func (s *Store) Root() string {
 		return ""
 	}
 	return s.workspace.root
+}
+
+func (s *Store) newRemote(address string, c transport.Credentials) (*transport.Remote, error) {
+	o := transport.Options{Credentials: c, IdleTimeout: s.idleTimeout, MaxWait: min(maxReadWait, s.retry.Window)}
+	if s.workspace != nil {
+		o.Dir, o.Git = s.workspace.root, s.workspace.git
+	}
+	return transport.New(address, o)
 }
 
 func (s *Store) removeTempDir() error {

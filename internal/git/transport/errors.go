@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ import (
 	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 )
 
-// A Kind says why a remote did not do what was asked. Callers decide by it whether to try again.
+// A Kind classifies the failure of a remote operation.
 type Kind string
 
 // The kinds. Only Moved is a race that building on the new head solves; Timeout, Unavailable, Limited and, since gateways show
@@ -34,29 +34,31 @@ const (
 	Unavailable  Kind = "unavailable"   // the server or the way to it is broken
 	Limited      Kind = "limited"       // too many requests; the server says for how long
 	Certificate  Kind = "certificate"   // the server cannot prove who it is
-	NotGit       Kind = "not-git"       // a page for people came instead of Git's protocol
+	NotGit       Kind = "not-git"       // a web page came instead of Git's protocol
 	Other        Kind = "other"
 )
 
-// transient says whether trying again can help without anybody doing anything.
-func (k Kind) transient() bool {
+// Transient reports whether a retry can succeed without the user's intervention.
+func (k Kind) Transient() bool {
 	return k == Moved || k == Timeout || k == Unavailable || k == Limited || k == NotGit
 }
 
-// A PushError says why refs could not be published. Nothing was changed on the remote, except when Kind is Timeout or
-// Unavailable and the remote could not be asked afterwards, as Detail then says.
+// A PushError reports a failed push. The remote is unchanged, unless Detail reports that the outcome could not be checked.
 type PushError struct {
 	Kind   Kind
 	Ref    string // short branch name
-	Detail string // what the server said, secrets removed
-	Fix    string // what a person can do about it
+	Detail string // the server's message, secrets removed
+	Fix    string // the remedy
+	// LockFile reports that a lock file on the server blocked the push.
+	LockFile bool
+	// Unconfirmed reports that the connection ended before the server sent the result.
+	Unconfirmed bool
 
-	cause  error
-	locked bool          // a lock file is in the way
-	after  time.Duration // that the server asks to wait, 0 when it does not
+	cause error
+	after time.Duration // that the server asks to wait, 0 when it does not
 }
 
-// Error returns the ref, what the server said, and the remedy.
+// Error returns the ref, the server's message, and the remedy.
 func (e *PushError) Error() string {
 	return sentence(fmt.Sprintf("publish %s", e.Ref), e.Detail, e.Fix)
 }
@@ -64,7 +66,10 @@ func (e *PushError) Error() string {
 // Unwrap gives the context's error when the push was cancelled or timed out.
 func (e *PushError) Unwrap() error { return e.cause }
 
-// A FetchError says why the remote could not be read.
+// MarkMoved reclassifies the failure as a lost race.
+func (e *PushError) MarkMoved() { e.Kind, e.Fix = Moved, pushRemedies[Moved] }
+
+// A FetchError reports a failure to read the remote.
 type FetchError struct {
 	Kind   Kind
 	Remote string // the URL, user name and password removed
@@ -91,8 +96,8 @@ func sentence(subject, detail, fix string) string {
 	return text
 }
 
-// fetchError turns an error of a session into one that may be shown.
-func (r *remote) fetchError(ctx context.Context, err error) error {
+// fetchError classifies and redacts the error of a fetch.
+func (r *Remote) fetchError(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -105,18 +110,18 @@ func (r *remote) fetchError(ctx context.Context, err error) error {
 		kind = Other
 	}
 	fix := remedy(readRemedies[kind], kind, detail, err)
-	if c, known := r.causeOf(err, detail); known {
+	if c, known := r.diagnose(err, detail); known {
 		kind, detail, fix = c.kind, cmp.Or(c.detail, detail), c.fix
 	}
 	return &FetchError{Kind: kind, Remote: r.shown, Detail: detail, Fix: r.unusedSettings(ctx, fix, kind),
-		cause: contextCause(ctx, err), after: askedToWait(err)}
+		cause: contextCause(ctx, err), after: requestedWait(err)}
 }
 
-// pushError turns the outcome of a push into an error that may be shown. said is what the server wrote beside it.
-func (r *remote) pushError(ctx context.Context, ref string, err error, said string) *PushError {
+// pushError classifies and redacts the error of a push. output holds the server's messages.
+func (r *Remote) pushError(ctx context.Context, ref string, err error, output string) *PushError {
 	detail := shorten(err.Error())
-	if said = strings.TrimSpace(said); said != "" {
-		detail += ": " + shorten(said)
+	if output = strings.TrimSpace(output); output != "" {
+		detail += ": " + shorten(output)
 	}
 	detail = r.redactor.clean(detail)
 	kind := classify(err, detail)
@@ -124,8 +129,8 @@ func (r *remote) pushError(ctx context.Context, ref string, err error, said stri
 	if text := unreachable(err); text != "" {
 		detail = r.redactor.clean(text)
 	}
-	if kind == HookDeclined && said != "" { // the hook's own words say most
-		detail = r.redactor.clean(shorten(said))
+	if kind == HookDeclined && output != "" { // the hook's own words say most
+		detail = r.redactor.clean(shorten(output))
 	}
 	if strings.Contains(detail, "exists; cannot create") {
 		fix = "a branch and a directory of branches cannot have the same name; rename one of the refs"
@@ -135,25 +140,25 @@ func (r *remote) pushError(ctx context.Context, ref string, err error, said stri
 		if kind = Moved; stale {
 			kind = Locked
 		}
-		return &PushError{Kind: kind, Ref: ref, Detail: detail, Fix: fix, cause: contextCause(ctx, err), locked: true}
+		return &PushError{Kind: kind, Ref: ref, Detail: detail, Fix: fix, cause: contextCause(ctx, err), LockFile: true}
 	}
-	if c, known := r.causeOf(err, detail); known {
+	if c, known := r.diagnose(err, detail); known {
 		kind, detail, fix = c.kind, cmp.Or(c.detail, detail), c.fix
 	}
 	return &PushError{Kind: kind, Ref: ref, Detail: detail, Fix: r.unusedSettings(ctx, fix, kind),
-		cause: contextCause(ctx, err), after: askedToWait(err)}
+		cause: contextCause(ctx, err), after: requestedWait(err)}
 }
 
-// askedToWait is how long the server wants us to wait, 0 when it does not say.
-func askedToWait(err error) time.Duration {
-	var refused *refusedError
+// requestedWait returns the wait that the server asked for, or 0.
+func requestedWait(err error) time.Duration {
+	var refused *responseError
 	if errors.As(err, &refused) {
-		return refused.answer.after
+		return refused.response.after
 	}
 	return 0
 }
 
-// unreachable says which host cannot be connected to and why, "" for other errors.
+// unreachable describes a DNS or dial failure, and returns "" for other errors.
 func unreachable(err error) string {
 	var lookup *net.DNSError
 	var op *net.OpError
@@ -173,18 +178,18 @@ func unreachable(err error) string {
 	return ""
 }
 
-// remedy is the one of a kind, and until when to wait where the server says that.
+// remedy refines the default remedy for unknown host keys and rate limits.
 func remedy(fix string, kind Kind, detail string, err error) string {
 	if kind == Auth && unknownHostKey(detail) {
 		return "the server's host key is not known: compare it with what the server's documentation says and add it (ssh-keyscan HOST >> ~/.ssh/known_hosts), or name a file that has it in GITOPSCTR_SSH_KNOWN_HOSTS or SSH_KNOWN_HOSTS"
 	}
-	if after := askedToWait(err); kind == Limited && after > 0 {
+	if after := requestedWait(err); kind == Limited && after > 0 {
 		return fmt.Sprintf("%s; it asks to wait %s", fix, after.Round(time.Second))
 	}
 	return fix
 }
 
-// unknownHostKey tells whether an SSH server was turned away by us, not we by it.
+// unknownHostKey reports whether the client rejected the SSH server.
 func unknownHostKey(detail string) bool {
 	detail = strings.ToLower(detail)
 	return strings.Contains(detail, "known_hosts") || strings.Contains(detail, "knownhosts: key is unknown")
@@ -221,13 +226,13 @@ func classify(err error, detail string) Kind {
 		err = errors.Join(err, unexpected.Err)
 	}
 	text := strings.ToLower(detail)
-	var refused *refusedError
+	var refused *responseError
 	if errors.As(err, &refused) {
 		switch {
-		case refused.answer.status == http.StatusTooManyRequests,
-			refused.answer.status == http.StatusForbidden && (refused.answer.after > 0 || strings.Contains(text, "rate limit")):
+		case refused.response.status == http.StatusTooManyRequests,
+			refused.response.status == http.StatusForbidden && (refused.response.after > 0 || strings.Contains(text, "rate limit")):
 			return Limited
-		case refused.answer.notGit:
+		case refused.response.notGit:
 			return NotGit
 		}
 	}

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"context"
@@ -18,10 +18,10 @@ func TestClassify(t *testing.T) {
 	t.Parallel()
 	status := func(text string) error { return errors.New("command error on refs/heads/b: " + text) }
 	for _, c := range []struct {
-		title string
-		err   error
-		said  string
-		want  Kind
+		title  string
+		err    error
+		output string
+		want   Kind
 	}{
 		{"Git, file: moved", status("failed to update ref"), "error: cannot lock ref 'refs/heads/b': is at 1f2e but expected 9c8d", Moved},
 		{"Git, file: created meanwhile", status("failed to update ref"), "error: cannot lock ref 'refs/heads/b': reference already exists", Moved},
@@ -68,8 +68,8 @@ func TestClassify(t *testing.T) {
 		{"DNS timeout", &net.DNSError{Err: "i/o timeout", IsTimeout: true}, "", Timeout},
 		{"unknown", status("something new"), "", Other},
 	} {
-		r := &remote{shown: "https://git.example.com/x.git", redactor: &redactor{}}
-		got := r.pushError(t.Context(), "b", c.err, c.said)
+		r := &Remote{shown: "https://git.example.com/x.git", redactor: &redactor{}}
+		got := r.pushError(t.Context(), "b", c.err, c.output)
 		if got.Kind != c.want {
 			t.Errorf("%s: want %s, got %s: %s", c.title, c.want, got.Kind, got)
 		}
@@ -91,7 +91,7 @@ func TestCauses(t *testing.T) {
 		"a full disk":                  {errors.New("unpack error: unable to write file: No space left on device"), Quota, "the server's disk is full"},
 		"a lock on the server":         {errors.New("error: cannot lock ref 'refs/heads/b': Unable to create '/srv/r.git/refs/heads/b.lock': File exists."), Moved, "remove the lock that one left behind on the server: /srv/r.git/refs/heads/b.lock"},
 	} {
-		r := &remote{shown: "https://git.example.com/x.git", redactor: &redactor{}}
+		r := &Remote{shown: "https://git.example.com/x.git", redactor: &redactor{}}
 		if got := r.pushError(t.Context(), "b", tc.err, ""); got.Kind != tc.kind || !strings.Contains(got.Fix, tc.fix) {
 			t.Errorf("%s: want %s and %q, got %s: %s", name, tc.kind, tc.fix, got.Kind, got)
 		}
@@ -104,10 +104,10 @@ func TestOnlyRacesAndOutagesAreRetried(t *testing.T) {
 		Moved: true, Timeout: true, Unavailable: true, Protected: false, Denied: false, HookDeclined: false, Auth: false,
 		NotFound: false, Quota: false, Certificate: false, Other: false,
 	} {
-		if got := kindOf(fmt.Errorf("x: %w", &PushError{Kind: kind})).transient(); got != want {
+		if got := KindOf(fmt.Errorf("x: %w", &PushError{Kind: kind})).Transient(); got != want {
 			t.Errorf("push, %s: want %v, got %v", kind, want, got)
 		}
-		if got := kindOf(&FetchError{Kind: kind}).transient(); got != want {
+		if got := KindOf(&FetchError{Kind: kind}).Transient(); got != want {
 			t.Errorf("fetch, %s: want %v, got %v", kind, want, got)
 		}
 	}
@@ -115,7 +115,7 @@ func TestOnlyRacesAndOutagesAreRetried(t *testing.T) {
 
 func TestReadingDoesNotTalkOfPushing(t *testing.T) {
 	t.Parallel()
-	r := &remote{shown: "x", redactor: &redactor{}}
+	r := &Remote{shown: "x", redactor: &redactor{}}
 	err := r.fetchError(t.Context(), errors.New("cannot lock ref"))
 	var fault *FetchError
 	if !errors.As(err, &fault) || fault.Kind != Other || strings.Contains(err.Error(), "publish") {

@@ -1,8 +1,7 @@
-package gitstate
+package transport
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -15,7 +14,7 @@ import (
 	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 )
 
-// Credentials say who we are to the remote. They are held in memory, and sent only where they belong.
+// Credentials authenticate to a remote. They stay in memory and are sent only to the servers that they belong to.
 type Credentials struct {
 	// Token is sent as the password of HTTP basic authentication, to remotes below one of TokenURLs only.
 	Token string
@@ -38,23 +37,22 @@ type Credentials struct {
 	// clone's configuration, and credential helpers once the server asks. They are only read, never told to store or erase.
 	// Other headers in http.extraHeader are sent beside a token too.
 	GitFallback bool
-	// Web is how HTTP remotes are reached and proven.
-	Web WebSettings
+	// Web configures TLS and proxies for HTTP remotes.
+	Web HTTPSettings
 }
 
 // String hides the secrets.
 func (Credentials) String() string { return "credentials" }
 
 // GoString hides the secrets.
-func (Credentials) GoString() string { return "gitstate.Credentials{}" }
+func (Credentials) GoString() string { return "transport.Credentials{}" }
 
-// Covers says whether a token that belongs to one of the prefixes (see [Credentials].TokenURLs) may be sent to a URL.
+// Covers reports whether a token for the URL prefixes may be sent to target; see [Credentials].TokenURLs.
 func Covers(prefixes []string, target string) bool {
 	u, err := url.Parse(target)
 	return err == nil && u.Scheme != "" && u.Host != "" && covers(prefixes, u)
 }
 
-// covers says whether a token that belongs to one of the prefixes may be sent to a URL.
 func covers(prefixes []string, target *url.URL) bool {
 	for _, p := range prefixes {
 		u, err := url.Parse(p)
@@ -84,28 +82,28 @@ func port(u *url.URL) string {
 
 // An authenticator chooses how to authenticate to one remote.
 type authenticator struct {
-	url         *url.URL // nil for remotes that are no http URLs
+	url         *url.URL // nil for remotes that are not http URLs
 	endpoint    *transport.Endpoint
 	credentials Credentials
-	workspace   *workspace
+	git         GitCommand
 	redactor    *redactor
 	timeout     time.Duration
 
-	mu      sync.Mutex
-	decided bool
-	chosen  transport.AuthMethod
-	beside  []headerAuth // that Git's configuration sends with every request
+	mu           sync.Mutex
+	decided      bool
+	chosen       transport.AuthMethod
+	extraHeaders []headerAuth // that Git's configuration sends with every request
 }
 
 func newAuthenticator(
-	rawURL string, ep *transport.Endpoint, c Credentials, w *workspace, r *redactor, timeout time.Duration,
+	rawURL string, ep *transport.Endpoint, c Credentials, git GitCommand, r *redactor, timeout time.Duration,
 ) *authenticator {
 	if c.TokenUser == "" {
 		c.TokenUser = "x-access-token"
 	}
 	r.add(c.TokenUser, c.Token)
 	r.add("", c.SSHKeyPassphrase)
-	a := &authenticator{endpoint: ep, credentials: c, workspace: w, redactor: r, timeout: timeout}
+	a := &authenticator{endpoint: ep, credentials: c, git: git, redactor: r, timeout: timeout}
 	if ep.Protocol == "http" || ep.Protocol == "https" {
 		if u, err := url.Parse(rawURL); err == nil {
 			a.url = u
@@ -114,7 +112,7 @@ func newAuthenticator(
 	return a
 }
 
-// method is what to authenticate with at first; nil means what the URL has, or nothing.
+// method returns the credentials for the first attempt; nil means those in the URL, if any.
 func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -123,13 +121,13 @@ func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error
 	}
 	var authorization *headerAuth
 	if a.url != nil && a.fallback() {
-		for _, h := range a.workspace.extraHeaders(ctx, a.url) {
+		for _, h := range a.git.extraHeaders(ctx, a.url) {
 			a.redactor.add(h.secret())
 			if h.name == "Authorization" {
 				authorization = &h
 				continue
 			}
-			a.beside = append(a.beside, h)
+			a.extraHeaders = append(a.extraHeaders, h)
 		}
 	}
 	switch {
@@ -149,14 +147,14 @@ func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error
 	return a.chosen, nil
 }
 
-// ask looks for credentials after the server refused to talk without, or with what method gave.
+// ask queries the credential helpers after the server demanded authentication.
 func (a *authenticator) ask(ctx context.Context) (transport.AuthMethod, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.url == nil || a.chosen != nil || !a.fallback() {
 		return nil, false
 	}
-	basic, ok := a.workspace.credentialFill(ctx, a.url)
+	basic, ok := a.git.credentialFill(ctx, a.url)
 	if !ok {
 		return nil, false
 	}
@@ -165,22 +163,21 @@ func (a *authenticator) ask(ctx context.Context) (transport.AuthMethod, bool) {
 	return basic, true
 }
 
-// sshCommands are the settings by which Git would reach an ssh remote in another way than we do, as actions/checkout leaves one;
-// none when we are told both the key and the host keys.
+// sshCommands lists Git's SSH settings that are set but ignored, unless both a key and known hosts are configured.
 func (a *authenticator) sshCommands(ctx context.Context) []string {
 	if a.credentials.SSHKeyFile != "" && len(a.credentials.KnownHostsFiles) > 0 {
 		return nil
 	}
 	names := slices.Clone(a.credentials.SSHVariables)
-	if a.workspace != nil {
-		if out, err := a.workspace.git(ctx, nil, "config", "core.sshCommand"); err == nil && len(out) > 1 {
+	if a.git != nil {
+		if out, err := a.git(ctx, nil, "config", "core.sshCommand"); err == nil && len(out) > 1 {
 			names = append(names, "core.sshCommand")
 		}
 	}
 	return names
 }
 
-func (a *authenticator) fallback() bool { return a.credentials.GitFallback && a.workspace != nil }
+func (a *authenticator) fallback() bool { return a.credentials.GitFallback && a.git != nil }
 
 // A headerAuth is one HTTP header that authenticates, to the server or to a gateway before it.
 type headerAuth struct{ name, value string }
@@ -189,8 +186,8 @@ func (h *headerAuth) Name() string              { return "http-header-auth" }
 func (h *headerAuth) String() string            { return h.Name() }
 func (h *headerAuth) SetAuth(req *http.Request) { req.Header.Set(h.name, h.value) }
 
-// minSecret is how long the value of a header that is no authorization has to be to count as a secret: gateways take tokens in
-// such headers, and a short word would be missing in every message.
+// minSecret is the length from which the value of a header other than Authorization is redacted. Gateways take tokens in
+// such headers, but redacting short words would garble messages.
 const minSecret = 8
 
 // secret is the user name and the secret in the value: those of basic authentication, or the value without its scheme.
@@ -210,14 +207,14 @@ func (h *headerAuth) secret() (user, secret string) {
 	return "", strings.TrimSpace(secret)
 }
 
-// headed sends headers beside those of a request, to one server only: a redirect to another one does not take them along.
-type headed struct {
+// headerTransport adds headers to the requests for one server. They do not follow a redirect to another server.
+type headerTransport struct {
 	next    http.RoundTripper
 	server  *url.URL
 	headers []headerAuth
 }
 
-func (t headed) RoundTrip(req *http.Request) (*http.Response, error) {
+func (t headerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if len(t.headers) == 0 || req.URL.Scheme != t.server.Scheme || req.URL.Host != t.server.Host {
 		return t.next.RoundTrip(req)
 	}
@@ -231,87 +228,7 @@ func (t headed) RoundTrip(req *http.Request) (*http.Response, error) {
 	return t.next.RoundTrip(req)
 }
 
-// extraHeaders are the headers that Git's configuration sends to a URL (http.extraHeader), as actions/checkout leaves one. As
-// with Git an empty value drops those before it, and one for a less exact URL than an earlier one does not count.
-func (w *workspace) extraHeaders(ctx context.Context, target *url.URL) []headerAuth {
-	out, err := w.git(ctx, nil, "config", "-z", "--get-regexp", `^http\.(.*\.)?extraheader$`)
-	if err != nil { // none, or no Git
-		return nil
-	}
-	// Git tells one value of a name that is for a URL. So it is asked again, with a name for each of the values.
-	entries := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
-	patterns := make([]string, len(entries))
-	var question strings.Builder
-	for i, entry := range entries {
-		key, _, _ := strings.Cut(entry, "\n")
-		patterns[i] = strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(key, "http."), "extraheader"), ".")
-		section := "http"
-		if patterns[i] != "" {
-			section += ` "` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(patterns[i]) + `"`
-		}
-		fmt.Fprintf(&question, "[%s]\nh%d = x\n", section, i)
-	}
-	if out, err = w.git(ctx, []byte(question.String()), "config", "-z", "--file", "-", "--get-urlmatch", "http",
-		withoutUser(target)); err != nil {
-		return nil
-	}
-	var headers []headerAuth
-	var best [2]int
-	for i, entry := range entries {
-		exact := exactness(patterns[i])
-		if !strings.Contains("\x00"+string(out), fmt.Sprintf("\x00http.h%d\n", i)) || slices.Compare(exact[:], best[:]) < 0 {
-			continue
-		}
-		best = exact
-		_, header, _ := strings.Cut(entry, "\n")
-		if header == "" {
-			headers = nil
-		}
-		if name, value, ok := strings.Cut(header, ":"); ok {
-			headers = append(headers, headerAuth{name: http.CanonicalHeaderKey(strings.TrimSpace(name)), value: strings.TrimSpace(value)})
-		}
-	}
-	return headers
-}
-
-// exactness orders the URLs of Git's settings that are for one URL: by the length of the host, then of the path.
-func exactness(pattern string) [2]int {
-	u, err := url.Parse(pattern)
-	if err != nil {
-		return [2]int{}
-	}
-	return [2]int{len(strings.ReplaceAll(u.Host, "*", "")), len(strings.TrimSuffix(u.Path, "/"))}
-}
-
-// credentialFill asks Git's credential helpers for a user name and password, without prompting.
-func (w *workspace) credentialFill(ctx context.Context, target *url.URL) (*githttp.BasicAuth, bool) {
-	question := "url=" + withoutUser(target) + "\n"
-	if user := target.User.Username(); user != "" {
-		question += "username=" + user + "\n"
-	}
-	out, err := w.git(ctx, []byte(question+"\n"), "credential", "fill")
-	if err != nil {
-		return nil, false
-	}
-	var basic githttp.BasicAuth
-	for line := range strings.Lines(string(out)) {
-		switch key, value, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "="); key {
-		case "username":
-			basic.Username = value
-		case "password":
-			basic.Password = value
-		}
-	}
-	return &basic, basic.Password != ""
-}
-
-func withoutUser(u *url.URL) string {
-	bare := *u
-	bare.User = nil
-	return bare.String()
-}
-
-// isRelativePath says whether a remote URL is a path that Git takes relative to the clone.
+// isRelativePath reports whether Git resolves a remote URL relative to the clone.
 func isRelativePath(remote string) bool {
 	return strings.HasPrefix(remote, "./") || strings.HasPrefix(remote, "../") ||
 		!strings.Contains(remote, ":") && !filepath.IsAbs(remote)

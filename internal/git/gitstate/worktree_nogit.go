@@ -15,8 +15,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/index"
 )
 
-// listFilesWithoutGit does with go-git what listFiles does with Git. The user's and the system's ignore files are not
-// read.
+// listFilesWithoutGit is listFiles for machines without Git. It does not read global ignore files.
 func (w *workspace) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 	tracked, err := w.index()
 	if err != nil {

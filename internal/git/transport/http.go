@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"cmp"
@@ -20,31 +20,31 @@ import (
 	"golang.org/x/net/http/httpproxy"
 )
 
-// WebSettings are how Git's environment variables have HTTP remotes reached. What they leave out is taken from Git's
-// configuration: http.sslCAInfo, http.proxy and others, with their forms for one URL.
-type WebSettings struct {
+// HTTPSettings hold Git's environment variables for HTTP. Unset fields default to Git's configuration for the URL.
+type HTTPSettings struct {
 	// CAFile and CADir hold certificate authorities that are trusted beside the system's (GIT_SSL_CAINFO, GIT_SSL_CAPATH).
 	CAFile, CADir string
 	// CertificateFile and KeyFile are a client certificate (GIT_SSL_CERT, GIT_SSL_KEY), in PEM format.
 	CertificateFile, KeyFile string
-	// Unverified tells that Git is told to accept any certificate (GIT_SSL_NO_VERIFY). That is never done; errors say so.
+	// Unverified reports that Git is told to accept any certificate (GIT_SSL_NO_VERIFY). That is never done; errors say so.
 	Unverified bool
 
-	proxy string // of the remote (remote.NAME.proxy)
+	// Proxy is the value of remote.NAME.proxy.
+	Proxy string
 }
 
-// web is how one remote is reached over HTTP.
-type web struct {
+// httpTransport is the HTTP transport of one remote.
+type httpTransport struct {
 	http.Transport
-	settings WebSettings
+	settings HTTPSettings
 	once     sync.Once
 	err      error
 	// unused are settings of Git that could matter and are not honoured.
 	unused []string
 }
 
-func newWeb(settings WebSettings) *web {
-	return &web{settings: settings, Transport: http.Transport{
+func newHTTPTransport(settings HTTPSettings) *httpTransport {
+	return &httpTransport{settings: settings, Transport: http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
 		ForceAttemptHTTP2:     true,
 		MaxIdleConnsPerHost:   4,
@@ -55,31 +55,31 @@ func newWeb(settings WebSettings) *web {
 	}}
 }
 
-// notHonoured are Git's settings that decide whether a server can be reached and that nothing here does.
-var notHonoured = []string{"cookiefile", "curloptresolve", "delegation", "pinnedpubkey", "proxyauthmethod", "proxysslcainfo",
+// unsupportedSettings are the http.* settings that can affect connectivity but are ignored.
+var unsupportedSettings = []string{"cookiefile", "curloptresolve", "delegation", "pinnedpubkey", "proxyauthmethod", "proxysslcainfo",
 	"proxysslcert", "sslcertpasswordprotected"}
 
 // configure applies Git's settings, once. An error names the setting that cannot be used.
-func (x *web) configure(ctx context.Context, w *workspace, target string) error {
+func (x *httpTransport) configure(ctx context.Context, git GitCommand, target string) error {
 	x.once.Do(func() {
-		if err := x.apply(x.configuration(ctx, w, target)); err != nil {
+		if err := x.apply(x.configuration(ctx, git, target)); err != nil {
 			x.err = &settingError{err}
 		}
 	})
 	return x.err
 }
 
-// A settingError tells that one of Git's settings cannot be used.
+// A settingError reports an invalid Git setting.
 type settingError struct{ error }
 
-// configuration are Git's settings of http for a URL, by their names in lower case.
-func (x *web) configuration(ctx context.Context, w *workspace, target string) map[string]string {
+// configuration returns Git's http.* settings for a URL, keyed by lower-case name.
+func (x *httpTransport) configuration(ctx context.Context, git GitCommand, target string) map[string]string {
 	found := map[string]string{}
 	u, err := url.Parse(target)
-	if w == nil || err != nil {
+	if git == nil || err != nil {
 		return found
 	}
-	out, err := w.git(ctx, nil, "config", "-z", "--type=path", "--get-urlmatch", "http", withoutUser(u))
+	out, err := git(ctx, nil, "config", "-z", "--type=path", "--get-urlmatch", "http", withoutUser(u))
 	if err != nil { // none, or no Git
 		return found
 	}
@@ -90,9 +90,9 @@ func (x *web) configuration(ctx context.Context, w *workspace, target string) ma
 	return found
 }
 
-func (x *web) apply(git map[string]string) error {
+func (x *httpTransport) apply(git map[string]string) error {
 	s := x.settings
-	for _, name := range notHonoured {
+	for _, name := range unsupportedSettings {
 		if git[name] != "" {
 			x.unused = append(x.unused, "http."+name)
 		}
@@ -104,8 +104,8 @@ func (x *web) apply(git map[string]string) error {
 		x.unused = append(x.unused, "GIT_SSL_NO_VERIFY")
 	}
 	proxy, proxied := git["proxy"]
-	if s.proxy != "" {
-		proxy, proxied = s.proxy, true
+	if s.Proxy != "" {
+		proxy, proxied = s.Proxy, true
 	}
 	if proxied {
 		if proxy != "" && !strings.Contains(proxy, "://") {
@@ -168,7 +168,7 @@ func trust(config *tls.Config, file, dir string) error {
 }
 
 // proxyFor is the proxy that a URL is reached through, without its password; "" for none.
-func (x *web) proxyFor(target string) string {
+func (x *httpTransport) proxyFor(target string) string {
 	req, err := http.NewRequest(http.MethodGet, target, nil) //nolint:noctx // it is never sent
 	if err != nil {
 		return ""

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"encoding/base64"
@@ -9,13 +9,13 @@ import (
 	"unicode"
 )
 
-// A redactor removes secrets from texts that people will see. The zero value knows no secrets.
+// A redactor removes secrets from messages. The zero value is ready to use.
 type redactor struct {
 	mu      sync.RWMutex
 	secrets []string // longest first
 }
 
-// add makes the redactor know a secret in the forms in which it can occur in messages.
+// add registers a secret in every encoding in which a message may contain it.
 func (r *redactor) add(user, secret string) {
 	if secret == "" {
 		return
@@ -42,7 +42,7 @@ func (r *redactor) clean(text string) string {
 		text = strings.ReplaceAll(text, s, "***")
 	}
 	r.mu.RUnlock()
-	text = redactURLs(text)
+	text = RedactURLs(text)
 	return strings.Map(func(c rune) rune {
 		if c != '\n' && unicode.IsControl(c) {
 			return -1

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"errors"
@@ -15,9 +15,8 @@ var identitySchemes = []string{"file", "git", "http", "https", "ssh"}
 
 var scpAddress = regexp.MustCompile(`^(?:[^/@:]+@)?([^/@:]+):(.*)$`)
 
-// RepositoryIdentity is how documents name the repository at an address (chapter E, 4.5): without user name, password and what else is not
-// the repository itself. Paths are taken relative to root, "~" is home, and links are followed. An address that may hold more
-// than a repository is an error, which does not repeat it.
+// RepositoryIdentity returns the canonical, credential-free form of an address (docs/spec/e-stacks.md, section 4.5). Paths
+// are relative to root, "~" is home, and symbolic links are resolved. Errors do not quote the address.
 func RepositoryIdentity(address, root, home string) (string, error) {
 	switch {
 	case address == ".":
@@ -55,19 +54,22 @@ func RepositoryIdentity(address, root, home string) (string, error) {
 }
 
 func pathIdentity(path, root, home string) string {
-	path = localPath(path, root, home)
+	path = LocalPath(path, root, home)
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		path = real
 	}
 	return "file://" + escapePath(path)
 }
 
-// localPath is a path to a repository as an absolute one.
-func localPath(path, root, home string) string {
+// LocalPath makes the path of a repository absolute, expanding "~".
+func LocalPath(path, root, home string) string {
 	if rest, ok := strings.CutPrefix(path, "~"); ok && home != "" && (rest == "" || rest[0] == '/') {
 		path = home + rest
 	}
-	return absoluteFrom(root, path)
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(root, path)
 }
 
 // escapePath percent-encodes all but letters, digits, and the signs that URLs take as they are.
@@ -82,4 +84,9 @@ func escapePath(path string) string {
 		}
 	}
 	return b.String()
+}
+
+// IsPath reports whether an address is a local path.
+func IsPath(address string) bool {
+	return !schemeOf.MatchString(address) && !scpAddress.MatchString(address)
 }

@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"crypto/ed25519"
@@ -63,7 +63,7 @@ func TestAuthMethodOfHTTPRemote(t *testing.T) {
 		"token of another place": {"https://u:p@example.com/a/b", Credentials{Token: "T", TokenURLs: []string{"https://github.com/"}}, ""},
 		"token without a place":  {"https://github.com/a/b", Credentials{Token: "T"}, ""},
 	} {
-		r, err := newRemote(c.remote, c.credentials, nil, time.Second, 0)
+		r, err := New(c.remote, Options{Credentials: c.credentials, IdleTimeout: time.Second})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,7 +86,7 @@ func TestAuthMethodOfHTTPRemote(t *testing.T) {
 func TestUnsupportedRemoteURLs(t *testing.T) {
 	t.Parallel()
 	for _, u := range []string{"ftp://u:hunter2@example.com/x", "ext::sh -c evil", "git://u:hunter2@example.com/x"} {
-		_, err := newRemote(u, Credentials{}, nil, time.Second, 0)
+		_, err := New(u, Options{Credentials: Credentials{}, IdleTimeout: time.Second})
 		if err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: error = %v", u, err)
 		}
@@ -184,27 +184,6 @@ func TestRedactor(t *testing.T) {
 	} {
 		if got := r.clean(text); got != want {
 			t.Errorf("%q: want %q, got %q", text, want, got)
-		}
-	}
-}
-
-func TestGitEnvironment(t *testing.T) {
-	t.Parallel()
-	got := gitEnvironment([]string{
-		"PATH=/bin", "GIT_DIR=/elsewhere", "GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=a.b", "GIT_CONFIG_VALUE_0=c", "GIT_TRACE_CURL=1", "GIT_PAGER=evil",
-	}, "/clone")
-	for _, want := range []string{
-		"PATH=/bin", "GIT_CONFIG_KEY_0=a.b", "GIT_CONFIG_KEY_1=core.fsmonitor", "GIT_CONFIG_VALUE_1=false",
-		"GIT_CONFIG_KEY_3=safe.directory", "GIT_CONFIG_VALUE_3=/clone", "GIT_CONFIG_COUNT=4", "GIT_ALLOW_PROTOCOL=none", "GIT_TERMINAL_PROMPT=0",
-		"GIT_OPTIONAL_LOCKS=0",
-	} {
-		if !slices.Contains(got, want) {
-			t.Errorf("%s is missing in %v", want, got)
-		}
-	}
-	for _, v := range got {
-		if strings.HasPrefix(v, "GIT_DIR=") || strings.HasPrefix(v, "GIT_TRACE_CURL=") || strings.HasPrefix(v, "GIT_PAGER=") || v == "GIT_CONFIG_COUNT=1" {
-			t.Errorf("%s was passed on", v)
 		}
 	}
 }

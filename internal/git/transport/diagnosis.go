@@ -1,4 +1,4 @@
-package gitstate
+package transport
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 	"golang.org/x/crypto/ssh/knownhosts"
 )
 
-// A cause is what is known of a failure beyond its kind, and the one thing that helps.
-type cause struct {
+// A diagnosis is a specific cause of a failure and its remedy.
+type diagnosis struct {
 	kind Kind
 	// detail replaces what the library or the server said, where that says too little; "" keeps it.
 	detail, fix string
@@ -22,64 +22,64 @@ type cause struct {
 
 var dubious = regexp.MustCompile(`detected dubious ownership in repository at '([^'\n]+)'`)
 
-// causeOf recognizes failures whose remedy depends on more than their kind.
-func (r *remote) causeOf(err error, detail string) (c cause, known bool) {
+// diagnose recognizes failures whose remedy depends on more than their kind.
+func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	var key *knownhosts.KeyError
 	var certificate *tls.CertificateVerificationError
 	var wrongHost x509.HostnameError
-	var refused *refusedError
+	var refused *responseError
 	var setting *settingError
 	status := 0
 	if errors.As(err, &refused) {
-		status = refused.answer.status
+		status = refused.response.status
 	}
 	lower := strings.ToLower(detail)
 	switch {
 	case errors.As(err, &setting):
-		return cause{Other, "", "correct the setting, or remove it"}, true
+		return diagnosis{Other, "", "correct the setting, or remove it"}, true
 	case strings.Contains(detail, "object-format=sha256"):
-		return cause{Other, "the repository has the object format sha256, which is not supported",
+		return diagnosis{Other, "the repository has the object format sha256, which is not supported",
 			"documents name commits and files by SHA-1; use a repository with SHA-1"}, true
 	case errors.As(err, &key) && len(key.Want) > 0:
 		was := key.Want[0]
-		return cause{Auth, fmt.Sprintf("the server's host key is another one than %s:%d has", was.Filename, was.Line),
+		return diagnosis{Auth, fmt.Sprintf("the server's host key is another one than %s:%d has", was.Filename, was.Line),
 			"somebody may be listening in. If the server did get a new key, compare it with what its operator publishes, and replace that line"}, true
 	case errors.As(err, &key):
-		return cause{Auth, "the server's host key is in no known_hosts file",
+		return diagnosis{Auth, "the server's host key is in no known_hosts file",
 			"add the key that its operator publishes to ~/.ssh/known_hosts or to the file that GITOPSCTR_SSH_KNOWN_HOSTS names; ssh-keyscan shows the one that it has now"}, true
 	case errors.As(err, &wrongHost):
-		return cause{Certificate, "", "write the server's name as its certificate has it"}, true
+		return diagnosis{Certificate, "", "write the server's name as its certificate has it"}, true
 	case errors.As(err, &certificate):
-		return cause{Certificate, "", "name the certificate authority of the server in SSL_CERT_FILE (a file in PEM format), in GIT_SSL_CAINFO or in Git's setting http.sslCAInfo"}, true
+		return diagnosis{Certificate, "", "name the certificate authority of the server in SSL_CERT_FILE (a file in PEM format), in GIT_SSL_CAINFO or in Git's setting http.sslCAInfo"}, true
 	case status == http.StatusProxyAuthRequired, strings.Contains(detail, "Proxy Authentication Required"):
-		return cause{Auth, "the proxy " + r.proxy() + " asks for a user name and a password",
+		return diagnosis{Auth, "the proxy " + r.proxy() + " asks for a user name and a password",
 			"write them into its address, in HTTPS_PROXY or Git's setting http.proxy: http://user:password@host:port"}, true
 	case status == http.StatusRequestEntityTooLarge:
-		return cause{Quota, "", "the server, or a proxy before it, takes no request as large as this one; raise its limit (nginx: client_max_body_size)"}, true
+		return diagnosis{Quota, "", "the server, or a proxy before it, takes no request as large as this one; raise its limit (nginx: client_max_body_size)"}, true
 	case dubious.MatchString(detail):
 		trust := "git config --global --add safe.directory " + dubious.FindStringSubmatch(detail)[1]
 		if r.protocol != "file" {
-			return cause{Denied, "", "on the server, that repository belongs to another user than the one who logs in there; give it to that user, or have that user trust it, there: " + trust}, true
+			return diagnosis{Denied, "", "on the server, that repository belongs to another user than the one who logs in there; give it to that user, or have that user trust it, there: " + trust}, true
 		}
-		return cause{Denied, "", "that repository belongs to another user; run as that user, or trust it: " + trust}, true
+		return diagnosis{Denied, "", "that repository belongs to another user; run as that user, or trust it: " + trust}, true
 	case strings.Contains(lower, "must have verified signatures"), strings.Contains(lower, "must have valid signatures"):
-		return cause{Protected, "", "set the signing-key input or GITOPSCTR_SIGNING_KEY, and commit with the email address of the account that owns the key"}, true
+		return diagnosis{Protected, "", "set the signing-key input or GITOPSCTR_SIGNING_KEY, and commit with the email address of the account that owns the key"}, true
 	case strings.Contains(lower, "no space left on device"):
-		return cause{Quota, "", "the server's disk is full; whoever runs it has to make room"}, true
+		return diagnosis{Quota, "", "the server's disk is full; whoever runs it has to make room"}, true
 	}
-	return cause{}, false
+	return diagnosis{}, false
 }
 
-// proxy is the one that the remote is reached through, for people.
-func (r *remote) proxy() string {
+// proxy names the remote's proxy for messages.
+func (r *Remote) proxy() string {
 	if r.web == nil {
 		return "on the way"
 	}
 	return r.web.proxyFor(r.url)
 }
 
-// unusedSettings adds to a remedy the settings of Git that are not honoured, where they could be why.
-func (r *remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
+// unusedSettings appends the ignored Git settings that may explain the failure to a remedy.
+func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
 	if r.protocol == "ssh" && kind == Auth {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
 			fix += "; not honoured of Git's settings: " + strings.Join(names,

@@ -11,8 +11,8 @@ type Difference struct {
 	Mode fs.FileMode
 }
 
-// Since lists the files that differ from an earlier snapshot, in no particular order. It looks at what the two do not share
-// only, so that it costs what an edit of a tree touched, not what the tree holds.
+// Since lists the files that differ from an earlier snapshot, in no particular order. It skips shared subtrees, so its
+// cost follows the size of the change.
 func (s *Snapshot) Since(before *Snapshot) []Difference {
 	var out []Difference
 	var walk func(base string, a, b *tree)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // What Git does in the same clone: its settings for certificates and proxies count, or the error names them.
@@ -41,7 +42,7 @@ func TestGitsSettingsOfHTTP(t *testing.T) {
 	for name, tc := range map[string]struct {
 		url    string
 		git    []string // name and value of settings
-		web    gitstate.WebSettings
+		web    transport.HTTPSettings
 		says   []string // of an error; none: it works
 		unsaid string
 	}{
@@ -50,10 +51,10 @@ func TestGitsSettingsOfHTTP(t *testing.T) {
 		"http.sslCAInfo for this server":        {url: url, git: []string{"http." + server.URL + "/.sslCAInfo", authority}},
 		"http.sslCAInfo for another server":     {url: url, git: []string{"http.https://other.test/.sslCAInfo", authority}, says: []string{"unknown authority"}},
 		"http.sslCAPath":                        {url: url, git: []string{"http.sslCAPath", filepath.Dir(authority)}},
-		"GIT_SSL_CAINFO":                        {url: url, web: gitstate.WebSettings{CAFile: authority}},
-		"GIT_SSL_CAINFO that is not there":      {url: url, web: gitstate.WebSettings{CAFile: authority + "x"}, says: []string{authority + "x", "GIT_SSL_CAINFO"}},
+		"GIT_SSL_CAINFO":                        {url: url, web: transport.HTTPSettings{CAFile: authority}},
+		"GIT_SSL_CAINFO that is not there":      {url: url, web: transport.HTTPSettings{CAFile: authority + "x"}, says: []string{authority + "x", "GIT_SSL_CAINFO"}},
 		"http.sslVerify=false":                  {url: url, git: []string{"http.sslVerify", "false"}, says: []string{"not honoured of Git's settings: http.sslVerify=false"}},
-		"GIT_SSL_NO_VERIFY":                     {url: url, web: gitstate.WebSettings{Unverified: true}, says: []string{"not honoured of Git's settings: GIT_SSL_NO_VERIFY"}},
+		"GIT_SSL_NO_VERIFY":                     {url: url, web: transport.HTTPSettings{Unverified: true}, says: []string{"not honoured of Git's settings: GIT_SSL_NO_VERIFY"}},
 		"http.sslCert that is not there":        {url: url, git: []string{"http.sslCert", authority + "x"}, says: []string{"client certificate " + authority + "x"}},
 		"http.proxy":                            {url: "http://git.test/" + filepath.Base(remote), git: []string{"http.proxy", atProxy}},
 		"http.proxy without scheme":             {url: "http://git.test/" + filepath.Base(remote), git: []string{"http.proxy", strings.TrimPrefix(atProxy, "http://")}},

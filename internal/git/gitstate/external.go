@@ -1,0 +1,230 @@
+package gitstate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+)
+
+// An External is a repository other than the state remote. Its commits are fetched with their history, so that they can be
+// pinned on the state remote and published state never depends on it. It is safe for concurrent use.
+type External struct {
+	// Identity is how documents name the repository, see [transport.RepositoryIdentity].
+	Identity string
+
+	store  *Store
+	remote *transport.Remote
+
+	mu    sync.Mutex
+	asked bool // what refs there are
+}
+
+// A MissingRevisionError reports a revision that is missing from a repository or ambiguous in it.
+type MissingRevisionError struct {
+	Repository, Revision string
+	Ambiguous            bool
+}
+
+func (e *MissingRevisionError) Error() string {
+	if e.Ambiguous {
+		return fmt.Sprintf("%s has both a branch and a tag %q; write refs/heads/%s or refs/tags/%s", e.Repository,
+			e.Revision, e.Revision, e.Revision)
+	}
+	return fmt.Sprintf("%s has no branch, tag or commit %q; correct the name (a commit needs all 40 digits)", e.Repository, e.Revision)
+}
+
+// OpenExternal returns the repository at an address, or the state remote for ".". Git's insteadOf rules apply. Each
+// repository's refs are listed once per Store.
+func (s *Store) OpenExternal(ctx context.Context, address string) (*External, error) {
+	identity, err := s.RepositoryIdentity(address)
+	if err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	known := s.externals[address]
+	s.mu.Unlock()
+	if known != nil {
+		return known, nil
+	}
+	x := &External{Identity: identity, store: s, remote: s.remote}
+	if identity != "." {
+		at := address
+		if transport.IsPath(address) {
+			at = transport.LocalPath(address, s.Root(), s.home())
+		} else if s.workspace != nil {
+			if out, err := s.workspace.git(ctx, nil, "ls-remote", "--get-url", "--", address); err == nil &&
+				strings.TrimSpace(string(out)) != "" {
+				at = strings.TrimSpace(string(out))
+			}
+		}
+		if x.remote, err = s.newRemote(at, s.credentialsFor(at)); err != nil {
+			return nil, err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if known := s.externals[address]; known != nil {
+		return known, nil
+	}
+	s.externals[address] = x
+	return x, nil
+}
+
+// RepositoryIdentity is [transport.RepositoryIdentity] relative to the clone.
+func (s *Store) RepositoryIdentity(address string) (string, error) {
+	return transport.RepositoryIdentity(address, s.Root(), s.home())
+}
+
+// home is the user's home directory, "" when it is not known.
+func (s *Store) home() string {
+	if s.workspace == nil {
+		return ""
+	}
+	for _, entry := range s.workspace.environ {
+		if value, ok := strings.CutPrefix(entry, "HOME="); ok {
+			return value
+		}
+	}
+	return ""
+}
+
+// credentialsFor returns the credentials for an external repository, defaulting to those of the state remote.
+func (s *Store) credentialsFor(address string) transport.Credentials {
+	c, own := s.credentials, s.externalCredentials
+	if own.Token != "" && transport.Covers(own.TokenURLs, address) {
+		c.Token, c.TokenUser, c.TokenURLs = own.Token, own.TokenUser, own.TokenURLs
+	}
+	if own.SSHKeyFile != "" {
+		c.SSHKeyFile, c.SSHKeyPassphrase = own.SSHKeyFile, own.SSHKeyPassphrase
+	}
+	return c
+}
+
+// Resolve finds the full id of the commit that a branch, a tag, a whole ref name, HEAD or a full id names in the repository
+// . An error is a *[MissingRevisionError] or a *[transport.FetchError].
+func (x *External) Resolve(ctx context.Context, revision string) (string, error) {
+	if plumbing.IsHash(revision) {
+		return revision, nil
+	}
+	if x.Identity == "." && revision == "HEAD" {
+		return x.store.Resolve(ctx, revision)
+	}
+	refs, err := x.refs(ctx)
+	if err != nil {
+		return "", err
+	}
+	missing := &MissingRevisionError{Repository: x.remote.String(), Revision: revision}
+	if revision == "HEAD" || strings.HasPrefix(revision, "refs/") {
+		if id, ok := refs[revision]; ok {
+			return id.String(), nil
+		}
+		return "", missing
+	}
+	branch, isBranch := refs[headsPrefix+revision]
+	tag, isTag := refs["refs/tags/"+revision]
+	switch {
+	case isBranch && isTag:
+		missing.Ambiguous = true
+		return "", missing
+	case isBranch:
+		return branch.String(), nil
+	case isTag:
+		return tag.String(), nil
+	}
+	return "", missing
+}
+
+// refs returns the repository's peeled refs, listing them on first use.
+func (x *External) refs(ctx context.Context) (map[string]plumbing.Hash, error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if !x.asked && (x.Identity != "." || x.remote.Refs() == nil) {
+		if err := x.remote.Fetch(ctx, func(transport.Advertisement) transport.Request { return transport.Request{} }, nil); err != nil {
+			return nil, err
+		}
+	}
+	x.asked = true
+	return x.remote.Refs(), nil
+}
+
+// Commit reads a commit, fetching it with its history unless the clone or the state remote has it. The history of the
+// known commits is already on the state remote and is skipped.
+func (x *External) Commit(ctx context.Context, revision string, known ...string) (*Snapshot, error) {
+	id, err := parseRevision(revision)
+	if err != nil {
+		return nil, err
+	}
+	s := x.store
+	if x.Identity == "." || s.objects.hasSnapshot(id) || s.remote.HasTip(id) {
+		return s.remoteSnapshot(ctx, id)
+	}
+	if _, err := x.refs(ctx); err != nil {
+		return nil, err
+	}
+	var haves []plumbing.Hash
+	for _, other := range known {
+		if plumbing.IsHash(other) && s.remote.HasTip(plumbing.NewHash(other)) {
+			if _, err := s.remoteSnapshot(ctx, plumbing.NewHash(other)); err == nil {
+				haves = append(haves, plumbing.NewHash(other))
+			}
+		}
+	}
+	err = x.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		return transport.Request{Wants: a.WantsForPeeled(id, x.remote.Refs()),
+			Haves: haves}
+	}, s.objects.receive)
+	missing := &MissingRevisionError{Repository: x.remote.String(), Revision: revision}
+	var failed *transport.FetchError
+	switch {
+	case errors.As(err, &failed) && failed.Kind == transport.NotFound && len(x.remote.Refs()) > 0:
+		return nil, missing // the repository answered before
+	case err != nil:
+		return nil, err
+	}
+	if _, err := s.objects.commit(id); errors.Is(err, plumbing.ErrObjectNotFound) {
+		return nil, missing
+	} else if err != nil {
+		return nil, err
+	}
+	s.objects.mark(s.objects.imported, id, true)
+	return s.objects.snapshot(id)
+}
+
+// SetSourceRepositories names the external repositories to try for a commit that neither the clone nor the remote has, for
+// example after a pin was deleted.
+func (s *Store) SetSourceRepositories(repositories func(revision string) []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.sourceRepositories = repositories
+}
+
+// fromExternal returns the commit from the first source repository that has it, or nil.
+func (s *Store) fromExternal(ctx context.Context, revision string) *Snapshot {
+	s.mu.Lock()
+	repositories := s.sourceRepositories
+	s.mu.Unlock()
+	if repositories == nil {
+		return nil
+	}
+	for _, address := range repositories(revision) {
+		x, err := s.OpenExternal(ctx, address)
+		if err != nil || x.Identity == "." {
+			continue
+		}
+		if found, err := x.Commit(ctx, revision); err == nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// Secrets returns the repository's passwords and tokens, for redaction.
+func (x *External) Secrets() []string {
+	return x.remote.Secrets()
+}

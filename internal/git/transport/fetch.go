@@ -1,0 +1,159 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
+	"github.com/go-git/go-git/v5/plumbing/protocol/packp/capability"
+	"github.com/go-git/go-git/v5/plumbing/protocol/packp/sideband"
+	"github.com/go-git/go-git/v5/plumbing/transport"
+)
+
+// MaxHaves limits the number of known commits in a [Request].
+const MaxHaves = 32
+
+// An Advertisement lists the refs and capabilities that a server announces at the start of a session.
+type Advertisement struct {
+	Refs         map[string]plumbing.Hash
+	capabilities *capability.List
+}
+
+// Serves reports whether the server accepts a request for the commit by its ID.
+func (a Advertisement) Serves(id plumbing.Hash) bool {
+	if a.capabilities.Supports(capability.AllowReachableSHA1InWant) {
+		return true
+	}
+	for _, tip := range a.Refs {
+		if tip == id {
+			return true
+		}
+	}
+	return false
+}
+
+// WantsFor returns ids if the server serves them all, and otherwise every tip.
+func (a Advertisement) WantsFor(ids []plumbing.Hash) []plumbing.Hash {
+	for _, id := range ids {
+		if !a.Serves(id) {
+			return a.Tips()
+		}
+	}
+	return ids
+}
+
+// Tips returns the distinct commits and tags that refs point to.
+func (a Advertisement) Tips() []plumbing.Hash {
+	seen := map[plumbing.Hash]bool{}
+	var out []plumbing.Hash
+	for _, id := range a.Refs {
+		if !seen[id] {
+			seen[id] = true
+			out = append(out, id)
+		}
+	}
+	return out
+}
+
+// A Request selects the objects to download. Without Wants, nothing is downloaded.
+type Request struct {
+	Wants []plumbing.Hash
+	// Depth is how many commits of history to send; 0 means all.
+	Depth int
+	// Haves are commits whose trees we have. Their history we need not have.
+	Haves []plumbing.Hash
+	// CommitsOnly leaves out trees and files if the server can.
+	CommitsOnly bool
+}
+
+// Fetch passes the advertisement to plan, and the requested pack to receive. Both are called again on a retry. Errors wrap
+// a *[FetchError].
+func (r *Remote) Fetch(ctx context.Context, plan func(Advertisement) Request, receive func(io.Reader) error) error {
+	return r.retryRead(ctx, func() error { return r.fetchOnce(ctx, plan, receive) })
+}
+
+func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request, receive func(io.Reader) error) error {
+	err := r.session(ctx, func(
+		ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod,
+	) error {
+		session, err := within(ctx, func() (transport.UploadPackSession, error) { return t.NewUploadPackSession(ep, auth) }, closeLate)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = session.Close() }()
+		refs, err := session.AdvertisedReferencesContext(ctx)
+		if errors.Is(err, transport.ErrEmptyRemoteRepository) {
+			plan(Advertisement{capabilities: capability.NewList()})
+			return nil
+		} else if err != nil {
+			return err
+		}
+		r.recordDefaultBranch(refs.Capabilities)
+		r.recordRefs(refs)
+		req := plan(Advertisement{Refs: refs.References, capabilities: refs.Capabilities})
+		if len(req.Wants) == 0 {
+			return nil
+		}
+		return download(ctx, session, refs.Capabilities, req, receive)
+	})
+	return r.fetchError(ctx, err)
+}
+
+// closeLate closes a session that opened after its context ended.
+func closeLate[S io.Closer](session S) { _ = session.Close() }
+
+func download(
+	ctx context.Context, session transport.UploadPackSession, server *capability.List, r Request,
+	receive func(io.Reader) error,
+) (err error) {
+	req := packp.NewUploadPackRequestFromCapabilities(server)
+	req.Wants = r.Wants
+	set := func(c capability.Capability) bool {
+		return server.Supports(c) && req.Capabilities.Set(c) == nil
+	}
+	set(capability.NoProgress)
+	if r.Depth > 0 && set(capability.Shallow) {
+		req.Depth = packp.DepthCommits(r.Depth)
+	}
+	if len(r.Haves) > 0 && set(capability.Shallow) {
+		req.Haves = r.Haves
+		req.Shallows = r.Haves
+	}
+	if r.CommitsOnly && set(capability.Filter) {
+		req.Filter = packp.FilterTreeDepth(0)
+	}
+	response, err := session.UploadPack(ctx, req)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		// A server that is still sending would wait for us for ever: read to the end.
+		_, drain := io.Copy(io.Discard, response)
+		if closed := response.Close(); err == nil && drain == nil {
+			err = closed
+		}
+	}()
+	pack := monitorOf(ctx).reader(response)
+	switch {
+	case req.Capabilities.Supports(capability.Sideband64k):
+		pack = sideband.NewDemuxer(sideband.Sideband64k, pack)
+	case req.Capabilities.Supports(capability.Sideband):
+		pack = sideband.NewDemuxer(sideband.Sideband, pack)
+	}
+	return receive(pack)
+}
+
+// WantsForPeeled is WantsFor for one commit, but prefers an annotated tag that peels to it over fetching every tip.
+func (a Advertisement) WantsForPeeled(id plumbing.Hash, peeled map[string]plumbing.Hash) []plumbing.Hash {
+	if a.Serves(id) {
+		return []plumbing.Hash{id}
+	}
+	for name, at := range peeled {
+		if at == id && !a.Refs[name].IsZero() {
+			return []plumbing.Hash{a.Refs[name]}
+		}
+	}
+	return a.Tips()
+}
