@@ -23,14 +23,16 @@ func newHistoryFixture(t testing.TB) historyFixture {
 	t.Helper()
 	files := maps.Clone(stagingFiles)
 	files["deployment/environments/staging/environment.yaml"] = "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: staging}\nspec: {}\n"
-	return historyFixture{newGateFixture(t, files, nil), t}
+	f := newGateFixture(t, files, nil)
+	f.git(t, "-C", f.remote, "tag", "source", f.git(t, "-C", f.remote, "commit-tree", "-m", "source", f.git(t, "-C", f.remote, "mktree")))
+	return historyFixture{f, t}
 }
 
 // stackUID and its like are valid UIDs.
 const (
 	stackUID  = "d1-00000000000000000000000000000001"
 	otherUID  = "d1-00000000000000000000000000000002"
-	sourceRev = "1111111111111111111111111111111111111111"
+	sourceRev = "c6f9bc13a7f76bb376bb3e36423cf8e7e179c611" // the commit that newHistoryFixture makes
 	digestOne = "sha256:1111111111111111111111111111111111111111111111111111111111111111"
 )
 

@@ -90,7 +90,10 @@ func (m Maker) Prepare(ctx context.Context, view *environment.View, r Request) (
 	if err := b.selectUnits(); err != nil {
 		return nil, err
 	}
-	return b, b.prove(ctx, view)
+	if err := b.prove(ctx, view); err != nil {
+		return nil, err
+	}
+	return b, b.checkSources(ctx)
 }
 
 // Repeat is what a rollback that was proposed before changes. Leases are not asked for: they say when it may be made, not what it is.

@@ -1,0 +1,49 @@
+package rollback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// checkSources refuses a rollback whose drivers could not check out their source. The server drops a commit some time
+// after a force-push or a squash.
+func (b *Rollback) checkSources(ctx context.Context) error {
+	checked := map[string]bool{"": true}
+	for _, name := range b.materialized {
+		u := b.historic.Unit(name)
+		source := u.Source()
+		if source == nil || checked[source.Revision] || !reconciles(u) {
+			continue
+		}
+		deployed, err := b.current.Deployed(name, u.Blob)
+		if err != nil {
+			return err
+		}
+		if deployed {
+			continue // its driver will not run
+		}
+		checked[source.Revision] = true
+		if err := b.checkSource(ctx, u); err != nil {
+			return fmt.Errorf("cannot roll back %s: its source commit %s is not available (%w); push it from a clone that has it "+
+				"(git push origin %[2]s:refs/tags/restored-%.12[2]s), choose another revision, or revert the source instead",
+				name, source.Revision, err)
+		}
+	}
+	return nil
+}
+
+func (b *Rollback) checkSource(ctx context.Context, u *observed.Unit) error {
+	revision := u.Source().Revision
+	if b.historic.SourceRepository(u) != "." {
+		_, err := b.Store.SourceSnapshot(ctx, revision)
+		return err
+	}
+	// This clone may still have the commit, but the job that deploys the rollback has only the remote.
+	if served, err := b.Store.Serves(ctx, revision); err != nil || served {
+		return err
+	}
+	return errors.New("the remote does not have it")
+}
