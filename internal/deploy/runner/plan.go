@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -32,17 +33,25 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	return result, plan
 }
 
-// PlanTeardown asks the driver what the deletion of a marked Unit would remove. What cannot be told is no failure: the result is as of a
-// Unit that no driver was asked about, with the reason.
+// PlanTeardown previews Destroy, including its retry with the fallback source. A driver that cannot preview it is not a failure.
 func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
-	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
 		planner, ok := d.(driver.DestroyPlanner)
 		if !ok {
-			return account{}, fmt.Errorf("plan the teardown: %w", driver.ErrUnsupported)
+			return account{}, nil
 		}
 		plan, err := planner.PlanTeardown(ctx, u)
+		if errors.Is(err, driver.ErrUnsupported) {
+			return account{}, nil
+		}
 		return account{plan.Changes, plan.Text, plan.Warnings}, err
-	})
+	}
+	result := w.reportCall(ctx, t, report.Plan, call)
+	if result.Outcome == report.Failed {
+		if again, ok := w.withFallback(ctx, t, &result, nil); ok {
+			result = w.reportCall(ctx, again, report.Plan, call)
+		}
+	}
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
 	}

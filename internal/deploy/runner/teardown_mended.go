@@ -22,26 +22,35 @@ import (
 // destroyMended tries a failed teardown once more with the mended source, if there is one.
 func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitResult,
 	failure error) (report.UnitResult, *document.Node, error) {
+	if again, ok := w.withFallback(ctx, t, &result, failure); ok {
+		return w.destroy(ctx, again)
+	}
+	return result, nil, failure
+}
+
+// withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
+// the reason is added to result.
+func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
 	if t.Mended == nil || ctx.Err() != nil || effectUnknown(failure) {
-		return result, nil, failure
+		return t, false
 	}
 	newer, err := w.sourceID(ctx, t.Mended.Unit)
 	if err != nil {
-		return result, nil, failure // there is no fallback source
+		return t, false // there is no fallback source
 	}
 	if pinned, err := w.sourceID(ctx, t.Unit.Unit); err == nil && pinned == newer {
-		return result, nil, failure
+		return t, false
 	}
 	if why := w.keptElsewhere(ctx, t); why != "" {
 		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
-		return result, nil, failure
+		return t, false
 	}
 	w.executor.Emit(report.Note{Word: "MENDED",
 		Text: fmt.Sprintf("%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
 			t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Mended.Source().Revision))})
 	again := t
 	again.Unit, again.Reason = t.Mended, "marked for deletion; with the mended source"
-	return w.destroy(ctx, again)
+	return again, true
 }
 
 // sourceID identifies the content of a Unit's source directory and of its external inputs.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
@@ -102,23 +101,8 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 // fallback returns a marked Unit with the source of this run, for a teardown whose pinned source is broken. It is nil if there is
 // no other source that may be used without review.
 func (s *source) fallback(u *observed.Unit) *observed.Unit {
-	pinned, revision := u.Source(), s.units(s.view.State).Documents.Revision
-	if s.proposes() || pinned == nil || revision == "" || revision == pinned.Revision || s.view.State.SourceRepository(u) != "." {
+	if s.proposes() {
 		return nil
 	}
-	current, spec := *pinned, u.Spec
-	current.Revision = revision
-	for _, candidate := range []*desired.Candidate{s.candidate, s.initial} {
-		d, _ := candidate.Decision(u.Name)
-		if next := d.Declaration; next != nil && next.Unit != nil && next.Kind() == u.Kind && next.Unit.Source() != nil {
-			current.Path = next.Unit.Source().Path
-			if d.Next != nil {
-				spec = resource.TeardownSpec(u.Unit, d.Next)
-			}
-			break
-		}
-	}
-	copied, unit := *u, *u.Unit
-	unit.Spec, copied.Unit = spec.With("source", current.Node()), &unit
-	return &copied
+	return desired.TeardownFallback(s.view.State, u, s.units(s.view.State).Documents.Revision, s.candidate, s.initial)
 }

@@ -68,6 +68,9 @@ func (p *planning) complete(r *report.UnitResult) {
 		r.Reason = p.teardownReason(r.Unit, d)
 		if told, ok := p.teardowns[r.Unit]; ok {
 			r.Changes, r.PlanText, r.Warnings, r.Tool = told.Changes, told.PlanText, told.Warnings, told.Tool
+			if told.Outcome == report.Failed {
+				r.Outcome, r.Action, r.Err = told.Outcome, told.Action, told.Err
+			}
 		}
 	}
 	if d == nil {

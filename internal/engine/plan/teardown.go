@@ -8,10 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// planTeardowns asks the drivers of marked Units what their deletion will remove. A driver that cannot tell stops nobody: the report
-// says then that everything goes.
+// planTeardowns asks the drivers of marked Units what their deletion will remove. A teardown that the tool refuses
+// fails the plan.
 func (p *planning) planTeardowns(ctx context.Context) {
 	if p.request.Static {
 		return
@@ -32,6 +33,9 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	for i, name := range names {
 		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
 		t := runner.Task{Unit: p.next.Unit(name), DesiredRevision: p.view.Desired.Revision(), Reason: "marked for deletion"}
+		if !p.view.Gated() {
+			t.Mended = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
+		}
 		if dir := p.request.ReportDir; dir != "" {
 			t.ReportDir = unitDirectory(dir, name)
 		}
@@ -44,8 +48,6 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	p.teardowns = map[string]report.UnitResult{}
 	for i, name := range names {
 		p.ran = append(p.ran, name)
-		if results[i].Outcome == report.Planned {
-			p.teardowns[name] = results[i]
-		}
+		p.teardowns[name] = results[i]
 	}
 }
