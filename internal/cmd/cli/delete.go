@@ -47,6 +47,7 @@ func (o *globalOptions) deleteFlags(c *cobra.Command, r *engine.DeleteRequest, y
 	f := c.Flags()
 	f.StringVar(&r.Name, "name", "", "name of the resource, for scripts: the same as the argument")
 	f.StringVar(&r.UID, "uid", "", "UID of the resource that is meant: a later one of its name is left alone (default: the one that there is)")
+	f.BoolVar(&r.Cancel, "cancel", false, "cancel a deletion that has not finished")
 	yesFlag(c, yes)
 	f.BoolVar(&r.Dry, "dry", false, "check and tell, but publish nothing")
 }
@@ -113,6 +114,6 @@ state the new name goes on with: let go of the old name, then converge with the 
 		"the marked Unit's resources were removed by people: record that and finalize it")
 	c.Flags().BoolVar(&r.KeepResources, "keep-resources", false,
 		"take the Unit from the desired ref and leave everything that it made, for another Unit or for people")
-	c.MarkFlagsMutuallyExclusive("torn-down-by-hand", "keep-resources")
+	c.MarkFlagsMutuallyExclusive("torn-down-by-hand", "keep-resources", "cancel")
 	return c
 }

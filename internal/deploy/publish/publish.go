@@ -22,8 +22,8 @@ import (
 // A Change is what an operation wants to make of the desired ref. Directly published it is one commit; behind a change gate
 // the same commit stands on a candidate ref, to be reviewed and merged by people (chapter F, section 5).
 type Change struct {
-	// Operation is the token of chapter F, 2.3; Context is what identifies the change besides its content.
-	Operation string
+	// Operation and Context identify the change besides its content.
+	Operation Operation
 	Context   *document.Node
 	// Message is the commit's; it is compared when a candidate is used again, so its bytes matter.
 	Message string
@@ -220,7 +220,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	if err != nil {
 		return Publication{}, err
 	}
-	ref, err := view.ProposalRef(c.Operation, id)
+	ref, err := view.ProposalRef(c.Operation.Token(), id)
 	if err != nil {
 		return Publication{}, err
 	}
@@ -297,7 +297,10 @@ func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *
 
 // CandidateID is the id of a candidate: it covers the content and the base, so a rerun finds its own candidate again.
 func CandidateID(s *environment.Scope, base string, c *Change, tree *gitstate.Snapshot) (string, error) {
-	identity := resource.CandidateIdentity{Operation: c.Operation, Environment: s.Environment, TargetRef: s.Refs.Desired,
+	if c.Operation.Token() == "" {
+		return "", fmt.Errorf("cannot propose the operation %q: check-candidate does not know it", c.Operation)
+	}
+	identity := resource.CandidateIdentity{Operation: c.Operation.Token(), Environment: s.Environment, TargetRef: s.Refs.Desired,
 		TargetRevision: base, Context: c.Context}
 	for _, f := range tree.Files("") {
 		data, err := tree.ReadFile(f.Path)

@@ -97,7 +97,7 @@ func (b *Rollback) Change() (*publish.Change, error) {
 		return nil, err
 	}
 	edits := t.edits(b.Head)
-	c := &publish.Change{Operation: "rollback", Context: b.Provenance(), Message: b.message(), Edits: edits}
+	c := &publish.Change{Operation: publish.RollBack, Context: b.Provenance(), Message: b.message(), Edits: edits}
 	for _, u := range publish.Units(b.Head, edits) {
 		c.Units = append(c.Units, u.Unit)
 	}

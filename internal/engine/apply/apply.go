@@ -149,7 +149,7 @@ func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r R
 		return nil, err
 	}
 	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
-	purpose.Message = "Advance durable Stack projections in " + s.Environment
+	purpose.Operation, purpose.Message = publish.StackProgress, "Advance durable Stack projections in "+s.Environment
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))
 	return svc.applier(in, purpose), nil

@@ -30,7 +30,7 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 				return c, err
 			}
 			if confirmation == nil {
-				confirmation = svc.Confirm.Begin(operationName(c.Operation), view.Environment)
+				confirmation = svc.Confirm.Begin(c.Operation.Command(), view.Environment)
 			}
 			act := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
 			if view.Gated() {
@@ -50,14 +50,6 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 			return c.Edits, svc.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})
-}
-
-// operationName is the command that a change's operation is known by.
-func operationName(operation string) string {
-	if operation == "deletion-progression" {
-		return "recovery"
-	}
-	return operation
 }
 
 // editedActs are the Units that a change marks for deletion, or takes away.

@@ -19,7 +19,7 @@ import (
 // A Purpose is why an applier changes the desired state: what its commits say, and what identifies its candidates
 // (chapter F, 2.3). Apply and promote build and publish alike; they differ in this.
 type Purpose struct {
-	Operation string
+	Operation publish.Operation
 	Message   string
 	Context   *document.Node
 	// Review makes the title and the text of a candidate's pull request; nil is that of an apply.
@@ -74,7 +74,7 @@ func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Pub
 // DocumentsPurpose is that of apply, and of converge with documents.
 func DocumentsPurpose(environment string, in *builder.Documents, partition string) Purpose {
 	return Purpose{
-		Operation: "apply",
+		Operation: publish.Apply,
 		Message:   "Apply desired resources to " + environment,
 		Context: document.NewMap(
 			document.NewField("partition", document.TextOrNull(partition)),

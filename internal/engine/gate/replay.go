@@ -65,9 +65,11 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	for _, u := range publish.Units(base, editsBetween(base, head)) {
 		r.changed = append(r.changed, u.Unit)
 	}
-	for _, attempt := range []func(context.Context) (string, error){r.followUp, r.promotion, r.deletion, r.opaque,
-		r.progress, r.rollback, r.apply} {
-		if made, err := attempt(ctx); err != nil || made != "" {
+	if made, err := r.followUp(ctx); err != nil || made != "" {
+		return made, err
+	}
+	for _, operation := range publish.Operations() {
+		if made, err := r.try(ctx, operation); err != nil || made != "" {
 			return made, err
 		}
 	}

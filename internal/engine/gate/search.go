@@ -122,7 +122,7 @@ func (r *replay) idFits() func(revision string) bool {
 	}
 	return func(revision string) bool {
 		for _, partition := range partitions {
-			c := &publish.Change{Operation: "apply",
+			c := &publish.Change{Operation: publish.Apply,
 				Context: document.NewMap(document.NewField("partition", document.TextOrNull(partition)),
 					document.NewField("sourceRevision", document.TextOrNull(revision)))}
 			if id, err := publish.CandidateID(r.scope, r.view.Desired.Revision(), c, r.head); err == nil && slices.Contains(ids, id) {

@@ -66,7 +66,7 @@ func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReques
 		if err != nil {
 			return nil, err
 		}
-		return opaqueChange(view, "deletion-progression", "Recover opaque cleanup for "+r.Unit, r.Unit, []document.Field{
+		return opaqueChange(view, publish.RecoverOpaque, "Recover opaque cleanup for "+r.Unit, r.Unit, []document.Field{
 			document.NewField("unit", document.NewString(r.Unit)), document.NewField("uid", document.NewString(r.UID)),
 			document.NewField("operation", document.NewString("recover-opaque-unit")),
 		}, edits...)
@@ -146,7 +146,7 @@ func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReques
 		if err != nil {
 			return nil, err
 		}
-		return opaqueChange(view, "resolve-opaque-unit",
+		return opaqueChange(view, publish.ResolveOpaque,
 			fmt.Sprintf("Resolve opaque cleanup for %s: %s", r.Unit, reason), r.Unit, []document.Field{
 				document.NewField("unit", document.NewString(r.Unit)), document.NewField("uid", document.NewString(r.UID)),
 				document.NewField("reason", document.NewString(reason)),
@@ -195,7 +195,7 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 	return operation.Outcome{Run: run, Publication: publication}, nil
 }
 
-func opaqueChange(view *environment.View, operation, message, unit string, identity []document.Field,
+func opaqueChange(view *environment.View, operation publish.Operation, message, unit string, identity []document.Field,
 	edits ...gitstate.Edit) (*publish.Change, error) {
 	blocks, err := deletion.WithoutBlock(view.Desired, unit)
 	return &publish.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,

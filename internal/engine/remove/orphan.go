@@ -35,10 +35,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 			return nil, err
 		}
 		return &publish.Change{
-			Operation: "delete",
-			Context: document.NewMap(document.NewField("kind", document.NewString("Unit")),
-				document.NewField("name", document.NewString(r.Name)),
-				document.NewField("uid", document.NewString(r.UID)), document.NewField("keepResources", document.NewBool(true))),
+			Operation: publish.Orphan, Context: r.identity().With("keepResources", document.NewBool(true)),
 			Message: "Let go of Unit " + r.Name + " and keep its resources", Edits: edits, Units: []string{r.Name},
 		}, nil
 	}

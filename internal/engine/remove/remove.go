@@ -47,6 +47,14 @@ type Request struct {
 	TornDownByHand bool
 	// KeepResources takes the Unit from the desired ref at once, marked or not, and leaves what it made: no driver runs.
 	KeepResources bool
+	// Cancel removes the deletion mark instead of setting it.
+	Cancel bool
+}
+
+// identity names the resource in the ID of a candidate.
+func (r Request) identity() *document.Node {
+	return document.NewMap(document.NewField("kind", document.NewString(cmp.Or(r.Kind, "Unit"))),
+		document.NewField("name", document.NewString(r.Name)), document.NewField("uid", document.NewString(r.UID)))
 }
 
 // Delete marks a resource and what it owns for deletion; converge and reconcile then tear the Units down and finalize all of
@@ -76,6 +84,8 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	run := operation.NewRun("delete", view)
 	var publication publish.Publication
 	switch {
+	case r.Cancel:
+		publication, err = svc.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:
 		err = svc.deleteByHand(ctx, view, r)
 	case r.KeepResources:
@@ -146,10 +156,7 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 			return &publish.Change{}, err
 		}
 		return &publish.Change{
-			Operation: "delete",
-			Context: document.NewMap(
-				document.NewField("kind", document.NewString(kind)), document.NewField("name", document.NewString(r.Name)),
-				document.NewField("uid", document.NewString(r.UID))),
+			Operation: publish.Delete, Context: r.identity(),
 			Message: "Mark " + kind + " " + r.Name + " for deletion", Edits: edits, Units: units,
 		}, nil
 	}
@@ -239,7 +246,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	return err
 }
 
-// checkMark refuses to mark a Unit for deletion whose teardown would be refused, since a mark is never taken back.
+// checkMark refuses to mark a Unit for deletion whose teardown would be refused.
 func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Request) error {
 	u := view.State.Unit(r.Name)
 	if u == nil || u.Metadata.Deletion != nil {

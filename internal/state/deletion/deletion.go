@@ -1,7 +1,7 @@
 // Package deletion knows the rules by which marked resources go (chapter D, section 7): what stands before a Unit's teardown, which
 // evidence says that it is done, and what takes the place of the documents.
 //
-// It runs no driver and publishes nothing: it reads trees and states, and answers with names and edits. A mark is never taken back,
+// It runs no driver and publishes nothing: it reads trees and states, and answers with names and edits. A teardown cannot be undone,
 // so whatever cannot be told for certain stands in the way.
 package deletion
 

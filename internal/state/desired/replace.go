@@ -26,7 +26,7 @@ func (b *builder) standsInTheWay(in *unitInput, current *observed.Unit) error {
 		in.blocked = b.kindChange(in, current)
 	case current.Metadata.Deletion != nil && !b.FinishesDeletions:
 		return in.fault("/metadata/name", fmt.Sprintf("Unit %q is being deleted", in.name),
-			"wait until its deletion is finalized (run converge), then apply it again")
+			"wait until its deletion is finalized (run converge), then apply it again; or keep it with gitopsctr delete unit --cancel")
 	case current.Metadata.Deletion != nil:
 		in.blocked = "it is being deleted, and is made anew after that"
 	}

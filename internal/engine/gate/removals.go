@@ -1,0 +1,153 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+)
+
+// A changedResource is a resource of the base whose file the candidate changes or removes.
+type changedResource struct {
+	remove.Request
+	path string
+	// removed reports that the candidate has no such file, and marked that the file has a deletion mark there.
+	removed, marked bool
+	// opaque is nil for a readable resource.
+	opaque *resource.OpaqueRoot
+}
+
+// eachResource tries an operation on each changed resource. The operation returns no edits if it does not apply.
+func (r *replay) eachResource(ctx context.Context, what string,
+	operation func(context.Context, changedResource) ([]gitstate.Edit, error)) (string, error) {
+	resources, err := r.changedResources()
+	if err != nil {
+		return "", err
+	}
+	for _, c := range resources {
+		description := what + " " + c.Name
+		if c.opaque != nil {
+			description = what + " the opaque cleanup root " + c.Name
+		}
+		edits, err := operation(ctx, c)
+		same := false
+		if err != nil {
+			err = r.missed(ctx, description, err)
+		} else if len(edits) > 0 {
+			same, err = r.gives(ctx, edits)
+		}
+		if err != nil || same {
+			return description, err
+		}
+	}
+	return "", nil
+}
+
+func (r *replay) changedResources() ([]changedResource, error) {
+	var out []changedResource
+	add := func(kind, name, uid, path string, opaque *resource.OpaqueRoot) {
+		if blob := r.head.BlobID(path); blob != r.view.Desired.BlobID(path) {
+			out = append(out, changedResource{remove.Request{Kind: kind, Name: name, UID: uid}, path, blob == "", r.isMarked(path), opaque})
+		}
+	}
+	roots, err := r.view.State.Roots()
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range slices.Sorted(maps.Keys(roots)) {
+		add(roots[key].Kind, roots[key].Name, roots[key].Metadata.UID, roots[key].Path, nil)
+	}
+	for _, name := range r.changed {
+		if u := r.view.State.Unit(name); u != nil {
+			add("Unit", name, u.Metadata.UID, u.Path, nil)
+		}
+	}
+	for _, f := range r.view.Desired.Files(resource.CleanupPath) {
+		name, ok := resource.QualifiedNameOf(f.Path, resource.CleanupPath)
+		if !ok || r.head.BlobID(f.Path) == f.Blob {
+			continue
+		}
+		data, err := r.view.Desired.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		root, err := resource.DecodeOpaqueRoot(f.Path, data)
+		if err != nil {
+			return nil, err
+		}
+		add("Unit", name, root.Metadata.UID, f.Path, root)
+	}
+	return out, nil
+}
+
+// isMarked reports whether a file of the candidate has a deletion mark.
+func (r *replay) isMarked(path string) bool {
+	data, err := r.head.ReadFile(path)
+	if err != nil {
+		return false
+	}
+	n, err := document.DecodeLenient(path, data)
+	return err == nil && !n.Path("metadata", "deletion").IsNull()
+}
+
+func (r *replay) mark(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
+	if c.marked {
+		edits, _, err = remove.MarkEdits(r.view, c.Request)
+	}
+	return edits, err
+}
+
+func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
+	if c.removed && c.Kind == "Unit" && c.opaque == nil {
+		_, edits, err = remove.OrphanEdits(r.view, c.Request)
+	}
+	return edits, err
+}
+
+func (r *replay) cancel(_ context.Context, c changedResource) ([]gitstate.Edit, error) {
+	if c.removed || c.marked || c.opaque != nil {
+		return nil, nil
+	}
+	change, err := remove.CancelChange(r.view, c.Request)
+	if err != nil {
+		return nil, err
+	}
+	return change.Edits, nil
+}
+
+// readable returns the Unit inside an opaque cleanup root, or nil if it still cannot be read.
+func (c changedResource) readable() *resource.Unit {
+	if u, err := resource.UnitFromNode(c.path, c.opaque.Payload); err == nil {
+		return u
+	}
+	return nil
+}
+
+func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitstate.Edit, error) {
+	if c.opaque == nil || c.readable() == nil {
+		return nil, nil
+	}
+	u, repository := c.readable(), r.svc.Environments
+	kind, err := remove.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.DefaultBranch()], c.Name)
+	if err != nil {
+		return nil, err
+	}
+	edits, err := remove.RecoveredEdits(c.opaque, c.path, u, kind == u.Kind)
+	blocks, blocksErr := deletion.WithoutBlock(r.view.Desired, c.Name)
+	return append(edits, blocks...), errors.Join(err, blocksErr)
+}
+
+func (r *replay) resolveOpaque(_ context.Context, c changedResource) ([]gitstate.Edit, error) {
+	if c.opaque == nil || c.opaque.Metadata.Deletion == nil || c.readable() != nil {
+		return nil, nil
+	}
+	edits, err := remove.ResolvedEdits(c.opaque, c.path, c.Name)
+	blocks, blocksErr := deletion.WithoutBlock(r.view.Desired, c.Name)
+	return append(edits, blocks...), errors.Join(err, blocksErr)
+}

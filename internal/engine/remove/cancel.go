@@ -1,0 +1,127 @@
+package remove
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
+// being clean, so the next converge recreates whatever is missing.
+func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+	c, err := CancelChange(view, r)
+	if err != nil {
+		return publish.Publication{}, err
+	}
+	for _, name := range c.Units {
+		attempt, err := view.State.Attempt(name)
+		if err != nil {
+			return publish.Publication{}, err
+		}
+		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
+			svc.Report.Emit(report.Problem{Severity: report.Warning, Unit: name,
+				Message: "its teardown may have destroyed resources already; changed: " + report.FailureOf(attempt).Impact(),
+				Fix:     "run plan to see which resources the next converge recreates"})
+		}
+	}
+	switch {
+	case len(c.Edits) == 0:
+		svc.Report.Emit(report.Note{Word: "KEEP", Text: r.Name + " is not marked for deletion"})
+	case r.Dry:
+		svc.Report.Emit(report.Note{Word: "DRY", Text: "the deletion of " + r.Name + " would be cancelled"})
+	default:
+		return svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return CancelChange(view, r) })
+	}
+	return publish.Publication{}, nil
+}
+
+// CancelChange removes the mark of a resource. For a Stack it includes the marks of its Units and of its StackTemplate.
+func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
+	kind := cmp.Or(r.Kind, "Unit")
+	switch uid, err := presentUID(view, r); {
+	case err != nil:
+		return nil, err
+	case uid == "":
+		return nil, fmt.Errorf("environment %s has no %s %q; if its deletion has finished, apply its document to create a new one",
+			view.Environment, kind, r.Name)
+	case uid != r.UID:
+		return nil, fmt.Errorf("%s %s has the UID %s, not %s", kind, r.Name, uid, r.UID)
+	}
+	roots, err := view.State.Roots()
+	if err != nil {
+		return nil, err
+	}
+	c := cancellation{view, roots, &publish.Change{Operation: publish.CancelDeletion,
+		Context: r.identity().With("cancel", document.NewBool(true)), Message: "Cancel deletion of " + kind + " " + r.Name}}
+	if kind != "Unit" {
+		return c.change, c.unmarkRoot(roots[kind+" "+r.Name])
+	}
+	if owner := roots["Stack "+resource.StackOf(r.Name)]; owner != nil && owner.Metadata.Deletion != nil {
+		return nil, fmt.Errorf("%s is being deleted with its Stack; use gitopsctr delete stack %s --cancel", r.Name, owner.Name)
+	}
+	return c.change, c.unmarkUnit(r.Name)
+}
+
+// A cancellation collects the edits that remove marks.
+type cancellation struct {
+	view   *environment.View
+	roots  map[string]*observed.Root
+	change *publish.Change
+}
+
+func (c cancellation) unmarkUnit(name string) error {
+	tooLate := fmt.Errorf("cannot cancel the deletion: %s is already torn down; finish it with converge, then apply the document again", name)
+	u := c.view.State.Unit(name)
+	if u == nil {
+		return tooLate
+	}
+	if err := u.CheckMark(); err != nil || u.Metadata.Deletion == nil {
+		return err
+	}
+	if evidence, err := deletion.Evidence(c.view.Observed, u); err != nil || evidence != nil {
+		return cmp.Or(err, tooLate)
+	}
+	metadata := u.Metadata
+	metadata.Deletion = nil
+	c.change.Units = append(c.change.Units, name)
+	return c.write(u.Path, u.With(metadata).Encode)
+}
+
+func (c cancellation) unmarkRoot(root *observed.Root) error {
+	if root == nil || root.Metadata.Deletion == nil {
+		return nil
+	}
+	metadata := root.Metadata
+	metadata.Deletion = nil
+	if root.Kind == "StackTemplate" {
+		return c.write(root.Path, (&resource.StackTemplate{Metadata: metadata, Spec: root.Spec}).Encode)
+	}
+	if bound := root.Spec.Path("activeProjection", "units"); !bound.IsNull() {
+		for _, binding := range bound.Fields() {
+			if err := c.unmarkUnit(root.Name + "/" + binding.Key); err != nil {
+				return err
+			}
+		}
+		slices.Sort(c.change.Units)
+	}
+	if err := c.unmarkRoot(c.roots["StackTemplate "+root.Spec.Path("templateRef", "name").Str()]); err != nil {
+		return err
+	}
+	return c.write(root.Path, (&resource.Stack{Metadata: metadata, Spec: root.Spec}).Encode)
+}
+
+func (c cancellation) write(path string, encode func(document.Format) ([]byte, error)) error {
+	data, err := encode(document.FormatOf(path))
+	c.change.Edits = append(c.change.Edits, gitstate.Edit{Path: path, Content: data})
+	return err
+}
