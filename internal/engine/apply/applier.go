@@ -21,6 +21,8 @@ type Applier struct {
 	Confirm Guard
 	// KeepLeased leaves out the Units that a lease locks, instead of refusing the whole publication.
 	KeepLeased bool
+	// OnlyUnitChanges withdraws a candidate in which no Unit changes, waits or stops waiting.
+	OnlyUnitChanges bool
 	// Chain is the approved change that this applier continues, if any.
 	Chain *Chain
 
@@ -151,7 +153,8 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 	if err := a.recordApproval(view, candidate); err != nil {
 		return nil, err
 	}
-	if view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
+	idle := a.OnlyUnitChanges && len(candidate.ChangedUnits())+len(candidate.Blocks)+len(view.State.Blocks) == 0
+	if idle || view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
 		candidate.Withdraw() // there is nothing to review
 	}
 	return candidate, nil

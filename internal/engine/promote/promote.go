@@ -77,6 +77,11 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
+	if view.Gated() {
+		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
 	run := operation.NewRun("promote", view)
 	run.SourceRevision = t.revision
 	base := view.Desired

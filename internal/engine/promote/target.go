@@ -153,11 +153,13 @@ func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error)
 	if err := t.scope.CheckGate("promotion"); err != nil {
 		return nil, err
 	}
-	if t.source, err = svc.Sources.Pin(ctx, t.from, t.fromRefs, r.SourceDesiredRevision); err != nil {
-		return nil, err
+	if t.source == nil {
+		if t.source, err = svc.Sources.Pin(ctx, t.from, t.fromRefs, r.SourceDesiredRevision); err != nil {
+			return nil, err
+		}
+		svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
+			Subject: t.source.Desired.Subject()})
 	}
-	svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
-		Subject: t.source.Desired.Subject()})
 	purpose, err := t.purpose()
 	if err != nil {
 		return nil, err
@@ -174,20 +176,25 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 	return err
 }
 
-// purpose says what the promotion's commit, candidate and document are.
-func (t *target) purpose() (apply.Purpose, error) {
-	promotion := &resource.Promotion{
+// promotion returns the document that records the promotion.
+func (t *target) promotion() *resource.Promotion {
+	return &resource.Promotion{
 		Environment: t.from.Name,
 		DesiredRef:  t.fromRefs.Desired, DesiredRevision: t.source.Desired.Revision(),
 		ObservedRef: t.fromRefs.Observed, ObservedRevision: t.source.Observed.Revision(),
 		SpecificationRevision: t.revision,
 	}
+}
+
+// purpose says what the promotion's commit, candidate and document are.
+func (t *target) purpose() (apply.Purpose, error) {
+	promotion := t.promotion()
 	data, err := promotion.Encode(t.scope.Project.WriteFormat)
 	if err != nil {
 		return apply.Purpose{}, err
 	}
 	return apply.Purpose{
-		Operation: "promotion",
+		Operation: publish.Promote,
 		Message:   fmt.Sprintf("Promote %s to %s from %s", t.from.Name, t.scope.Environment, promotion.DesiredRevision),
 		Context:   promotion.CandidateContext(),
 		Promoting: &builder.Promoting{Document: promotion.Node(), From: &desired.Promotion{

@@ -1,0 +1,36 @@
+package desired
+
+import (
+	"cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+)
+
+// SameInputs reports whether two decisions, made with the promotions ours and theirs, give a Unit the same spec and
+// promoted values; source files are not compared. It needs no resolved document, so it works for a waiting Unit.
+func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
+	a, b := d.Declaration, other.Declaration
+	switch {
+	case d.Unit != other.Unit || d.Disposition != other.Disposition:
+		return false
+	case a == nil || b == nil:
+		return a == b
+	case a.Unit == nil || b.Unit == nil || a.Kind() != b.Kind(),
+		!document.Equal(a.Unit.Spec.Without("source"), b.Unit.Spec.Without("source")),
+		(a.Imports == nil) != (b.Imports == nil),
+		a.Imports != nil && (!document.Equal(a.Imports.Entries, b.Imports.Entries) || ours.Observed.Revision != theirs.Observed.Revision):
+		return false
+	}
+	same := true
+	err := expression.Walk("", a.Unit.Spec, func(r *expression.Reference) error {
+		if r.Kind != expression.FromPromotion {
+			return nil
+		}
+		_, x, errX := ours.unit(cmp.Or(r.Unit, d.Unit))
+		_, y, errY := theirs.unit(cmp.Or(r.Unit, d.Unit))
+		same = same && x == y
+		return cmp.Or(errX, errY)
+	})
+	return same && err == nil
+}
