@@ -104,21 +104,8 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		}
 		defer release()
 		u.SourceDir = dir
-		u.Beside = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
-		u.Unlike = func() []string {
-			index, err := w.checkouts.Index(ctx, src.Revision)
-			if err != nil {
-				return nil // it was read for the checkout
-			}
-			return index.Unlike()
-		}
-		if err := w.prepare(ctx, u, src); err != nil {
+		if err := w.prepareSource(ctx, t, &u); err != nil {
 			return err
-		}
-		if t.Unit.Metadata.Deletion == nil {
-			if err := w.checkUntracked(ctx, u, src); err != nil {
-				return err
-			}
 		}
 	}
 	if action == report.Apply || action == report.Destroy {

@@ -17,6 +17,24 @@ func (w *Session) checkout(ctx context.Context, d driver.Driver, src *resource.S
 	return w.checkouts.Private(ctx, src.Revision, src.Path)
 }
 
+// prepareSource makes the checkout in u.SourceDir ready for the driver.
+func (w *Session) prepareSource(ctx context.Context, t Task, u *driver.Unit) error {
+	src := t.Unit.Source()
+	index, err := w.checkouts.Index(ctx, src.Revision)
+	if err != nil {
+		return err
+	}
+	u.Unlike = index.Unlike
+	u.Beside = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
+	if err := w.prepare(ctx, *u, src); err != nil {
+		return err
+	}
+	if t.Unit.Metadata.Deletion != nil {
+		return nil // a teardown destroys everything anyway
+	}
+	return w.checkUntracked(ctx, *u, index)
+}
+
 // prepare runs the commands of spec.prepare in the Unit's checkout, under the same rules as a driver's tools.
 func (w *Session) prepare(ctx context.Context, u driver.Unit, src *resource.Source) error {
 	scripts := resource.SettingsOf(u.Spec).Prepare

@@ -51,7 +51,7 @@ func retryable(err error, patterns []string) bool {
 	_, fromDriver := errors.AsType[*driver.Error](err)
 	_, stopped := errors.AsType[*stoppedError](err)
 	switch {
-	case !fromDriver, stopped, errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
+	case !fromDriver, stopped, errors.Is(err, driver.ErrPostponed), errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
 		return false
 	case effectUnknown(err), driver.LeftoverOf(err) != nil:
 		return false

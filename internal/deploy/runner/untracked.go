@@ -7,21 +7,17 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkUntracked refuses a Unit that reads a path which exists only as untracked files in the user's working tree, such as
 // the output of an earlier job step. The tool would find nothing there and destroy the resources made from those files.
 // If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers.
-func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, src *resource.Source) error {
+func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
 	e := w.executor
-	index, err := w.checkouts.Index(ctx, src.Revision)
-	if err != nil {
-		return err
-	}
 	for _, read := range e.Drivers.AnalyzeFiles(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Reads {
 		visible := contentFiles(read, u.SourceDir)
 		missing, err := w.uncommitted(ctx, slices.DeleteFunc(contentFiles(read, e.Root), func(file string) bool {
