@@ -121,3 +121,11 @@ func (e PlanningReview) note() Note {
 	}
 	return notef("REVIEW", "%s", text)
 }
+
+// DriversDisabled reports that a plan of untrusted code only compares documents.
+type DriversDisabled struct{ Reason string }
+
+func (DriversDisabled) event() {}
+func (e DriversDisabled) note() Note {
+	return notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers with a stranger's code set allow-fork-plans", e.Reason)
+}

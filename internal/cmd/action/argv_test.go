@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 // argv renders a Request as the reference's wrapper calls its CLI (vectors f-promotion/action-argv.txt).
@@ -24,35 +26,51 @@ func argv(r Request) string {
 			args = append(args, flag)
 		}
 	}
-	if r.Operation == Prepare { // the reference ignores configured refs
-		ref := r.DesiredRef
+	documents := func(d engine.ApplyRequest, units ...string) {
+		add("--environment", d.Environment)
+		add("--unit", units...)
+		add("--file", d.Files...)
+		add("--partition", d.Partition)
+		add("--source-revision", d.SourceRevision)
+		add("--candidate-ref", d.CandidateRef)
+		on("--dry", d.Dry)
+	}
+	switch c := r.Call.(type) {
+	case *prepareCall: // the Python implementation ignores configured refs
+		ref := c.DesiredRef
 		if ref == "" {
-			ref = "gitopsctr/desired/" + r.Environment
+			ref = "gitopsctr/desired/" + c.Environment
 		}
 		args[2] = "resolve-desired"
 		add("--desired-ref", ref)
-		return "[" + strings.Join(args, "] [") + "]"
+	case *applyCall:
+		documents(engine.ApplyRequest(*c))
+	case *convergeCall:
+		documents(c.ApplyRequest, c.Units...)
+	case *reconcileCall:
+		add("--environment", c.Environment)
+		add("--unit", c.Unit)
+		add("--desired-revision", c.DesiredRevision)
+		add("--report", c.ReportDir)
+		on("--plan", c.Plan)
+		on("--reapply", c.Reapply)
+	case *promoteCall:
+		add("--from-environment", c.From)
+		add("--to-environment", c.To)
+		add("--specification-revision", c.SpecificationRevision)
+		add("--file", c.Files...)
+		add("--partition", c.Partition)
+		add("--source-desired-revision", c.SourceDesiredRevision)
+		add("--candidate-ref", c.CandidateRef)
+		on("--dry", c.Dry)
+	case *rollbackCall:
+		add("--environment", c.Environment)
+		add("--to-desired-revision", c.ToDesiredRevision)
+		add("--reason", c.Reason)
+		add("--unit", c.Units...)
+		add("--candidate-ref", c.CandidateRef)
+		on("--dry", c.Dry)
 	}
-	add("--environment", r.Environment)
-	add("--from-environment", r.FromEnvironment)
-	add("--to-environment", r.ToEnvironment)
-	add("--to-desired-revision", r.RollbackRevision)
-	add("--reason", r.Reason)
-	add("--specification-revision", r.SpecificationRevision)
-	add("--unit", r.Units...)
-	add("--file", r.Files...)
-	add("--partition", r.Partition)
-	add("--desired-revision", r.DesiredRevision)
-	if r.Operation == Promote {
-		add("--source-desired-revision", r.SourceRevision)
-	} else {
-		add("--source-revision", r.SourceRevision)
-	}
-	add("--candidate-ref", r.CandidateRef)
-	add("--report", r.ReportDir)
-	on("--plan", r.Plan)
-	on("--dry", r.Dry)
-	on("--reapply", r.Reapply)
 	return "[" + strings.Join(args, "] [") + "]"
 }
 

@@ -24,10 +24,11 @@ func driftMark(key string) string {
 // driftIssue keeps one issue an environment: opened when Units have drifted, updated while the drift changes, closed when a
 // verify finds everything as desired. A verify that failed says nothing about drift, so the issue is left alone.
 func (s *step) driftIssue(ctx context.Context, p Process, req Request, run report.Run, event Event) {
-	if req.Operation != Verify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
+	call, isVerify := req.Call.(*verifyCall)
+	if !isVerify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
 		return
 	}
-	if run.Result != report.RunDrifted && run.Result != report.RunClean || len(req.Units) > 0 && run.Result == report.RunClean {
+	if run.Result != report.RunDrifted && run.Result != report.RunClean || len(call.Units) > 0 && run.Result == report.RunClean {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, forgeTimeout)

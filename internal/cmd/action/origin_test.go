@@ -102,7 +102,7 @@ func TestUnknownSourcesAreStrangers(t *testing.T) {
 			about := Event{Name: event, SHA: "abc", Run: WorkflowRun{HeadSHA: "r"}, Candidate: engine.CandidateCheck{Head: "h", Base: "b"}}
 			job, err := parse(inputs, about)
 			switch {
-			case op == Plan && (err != nil || job.Requests[0].Static == ""):
+			case op == Plan && (err != nil || job.Requests[0].Untrusted == nil):
 				t.Errorf("%s on %q: error %v, want a static plan", op, event, err)
 			case op == Prepare || op == Comment || op == Plan || op == CheckCandidate || op == Status || op == Get || op == Validate:
 			case err == nil:
@@ -111,7 +111,7 @@ func TestUnknownSourcesAreStrangers(t *testing.T) {
 				t.Errorf("%s on %q: %v does not say what would allow it", op, event, err)
 			}
 			inputs["allow-unknown-source"] = "true"
-			if job, err = parse(inputs, about); err != nil || job.Requests[0].Static != "" || job.Requests[0].Vouched != nil {
+			if job, err = parse(inputs, about); err != nil || job.Requests[0].Untrusted != nil || job.Requests[0].TrustedCommits != nil {
 				t.Errorf("%s on %q with allow-unknown-source: %v, %+v", op, event, err, job.Requests)
 			}
 		}

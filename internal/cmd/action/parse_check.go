@@ -88,31 +88,6 @@ func (p *parser) checkDocuments(op Operation) {
 	}
 }
 
-// admit refuses operations that a stranger's code could misuse: those that publish, and those that run drivers with it.
-func (p *parser) admit(op Operation, origin Origin) {
-	if slices.Contains([]Operation{Prepare, Plan, Comment, CheckCandidate, Status, Get, Validate}, op) || op == Apply && p.boolean("dry") {
-		return
-	}
-	fix := "use plan, or run it when the pull request is merged"
-	if !origin.Fork {
-		if p.boolean("allow-unknown-source") {
-			return
-		}
-		fix = "use plan; or if everybody who can start this workflow, and everybody whose commit it checks out, may deploy, set allow-unknown-source"
-	}
-	p.fail("operation", fmt.Sprintf("is %s, which is not done with a stranger's code: %s", op, origin.Stranger), fix)
-}
-
-// static tells whether an operation's drivers must not run, and why not.
-func (p *parser) static(op Operation) string {
-	origin := p.event.Origin()
-	allowed := op == Plan && p.boolean("allow-fork-plans") || !origin.Fork && p.boolean("allow-unknown-source")
-	if allowed {
-		return ""
-	}
-	return origin.Stranger
-}
-
 func (p *parser) refuse(name string, operations []Operation) {
 	in, _ := params.OfName(name)
 	fix := "remove it"

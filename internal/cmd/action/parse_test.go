@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -66,7 +67,10 @@ func TestInputErrors(t *testing.T) {
 
 func TestParse(t *testing.T) {
 	t.Parallel()
-	abc := []string{"abc"}
+	abc, dev := Trust{TrustedCommits: []string{"abc"}}, engine.Target{Environment: "dev"}
+	repo, elsewhere := Settings{Directory: "/repo"}, Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
+	commit := engine.ApplyRequest{Target: dev, Authored: true, SourceRevision: "abc"}
+	plan := &planCall{PlanRequest: engine.PlanRequest{ApplyRequest: commit}, UnderReview: underReview{Configured: true}}
 	tests := []struct {
 		name   string
 		inputs map[string]string
@@ -77,81 +81,80 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo/app", FailOn: FailOn{Waiting: true, Drift: true}}}},
+			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit}, Trust: abc, Settings: Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
 			map[string]string{"environment": "dev", "files": "a.yaml\n\n b c.yaml \r\n", "source-revision": "def"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}, Directory: "/repo"}}},
+			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"schedule converges and verifies",
 			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
-				{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute},
-				{Vouched: abc, Operation: Verify, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute},
+				{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit}, Trust: abc, Settings: elsewhere},
+				{Operation: Verify, Environment: "dev", Call: &verifyCall{Target: dev, Able: true}, Trust: abc, Settings: elsewhere},
 			}},
 		},
 		{
 			"pull request plans",
 			map[string]string{"environment": "dev", "terraform-version": "1.9.8", "github-token": "tok"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: own},
-			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", TerraformVersion: "1.9.8", Token: "tok", Vouched: []string{"abc", "head"}}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Trust: Trust{TrustedCommits: []string{"abc", "head"}}, Settings: Settings{Directory: "/repo", TerraformVersion: "1.9.8", Token: "tok"}}}},
 		},
 		{
 			"foreign pull request plans without drivers",
 			map[string]string{"environment": "dev"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
-			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", Static: "the pull request comes from another repository, x/b"}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &Distrust{"the pull request comes from another repository, x/b"}}}}},
 		},
 		{
 			"merge group plans without drivers, as it does not say whose code it is",
 			map[string]string{"environment": "dev"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo",
-				Static: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &Distrust{"a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
 		},
 		{
 			"merge group that is allowed",
 			map[string]string{"environment": "dev", "allow-unknown-source": "true"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Plan, Configured: true, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo"}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo}}},
 		},
 		{
 			"a named converge does what an event's does",
 			map[string]string{"operation": "converge", "environment": "dev", "unit": "a"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}, Authored: true, SourceRevision: "abc"}, Directory: "/repo", Units: []string{"a"}}}},
+			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit, Units: []string{"a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"converge applies nothing when it is told so",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"b", "a"}}}},
+			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"what a rollback published is made true",
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
-				{Vouched: abc, Operation: Rollback, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"a"}, RollbackRevision: "r", Reason: "why"},
-				{Vouched: abc, Operation: Converge, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo"},
+				{Operation: Rollback, Environment: "dev", Call: &rollbackCall{Target: dev, Request: rollback.Request{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
+				{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev}}, Trust: abc, Settings: repo},
 			}},
 		},
 		{
 			"named verify fails on drift",
 			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
 			Event{Name: "schedule", SHA: "abc"},
-			Job{Requests: []Request{{Vouched: abc, Operation: Verify, ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"}}, Directory: "/repo", Units: []string{"a"}, FailOn: FailOn{Drift: true}}}},
+			Job{Requests: []Request{{Operation: Verify, Environment: "dev", Call: &verifyCall{Target: dev, Units: []string{"a"}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
 		},
 		{
 			"what an operation does not use is ignored aloud",
 			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "max-parallel": "3", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
 			Event{Name: "push", SHA: "abc"},
 			Job{
-				Requests: []Request{{Vouched: abc, Operation: Promote, ApplyRequest: engine.ApplyRequest{Files: []string{"f"}}, FromEnvironment: "a", ToEnvironment: "b", SpecificationRevision: "abc", Directory: "/repo", Author: gitstate.Identity{Name: "N"}}},
+				Requests: []Request{{Operation: Promote, Environment: "b", Call: &promoteCall{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}, Trust: abc, Settings: Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
 				Warnings: []string{
 					`input "max-parallel" is ignored: the operation promote does not use it`,
 					`input "comment-mode" is ignored: the operation promote does not use it`,
@@ -203,7 +206,7 @@ func TestForeignPullRequests(t *testing.T) {
 		inputs["allow-unknown-source"] = "true" // is not for forks
 		job, err := parse(inputs, Event{Name: "pull_request_target", Proposal: fork})
 		switch {
-		case tt.allowed && (err != nil || job.Requests[0].Static == ""):
+		case tt.allowed && (err != nil || job.Requests[0].Untrusted == nil):
 			t.Errorf("%s: error %v, want a static request", tt.op, err)
 		case !tt.allowed && err == nil:
 			t.Errorf("%s is not refused", tt.op)
@@ -216,7 +219,7 @@ func TestForeignPullRequests(t *testing.T) {
 
 func TestSecretsDoNotShow(t *testing.T) {
 	t.Parallel()
-	req := Request{Token: "hunter2"}
+	req := Request{Settings: Settings{Token: "hunter2"}}
 	encoded, err := json.Marshal(req)
 	if err != nil {
 		t.Fatal(err)

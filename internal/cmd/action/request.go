@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -32,102 +31,50 @@ const (
 	Validate       = params.Validate
 )
 
-// A Request is one checked call of an operation: what the engine is asked for, and how the step reports it. What the operation
-// does not use is zero; "" asks for the default.
+// A Request is one validated operation of a step.
 type Request struct {
 	Operation Operation
-	// Directory is the absolute path of the repository; Files are relative to it.
+	// Environment is the one that reports name: the target, in a promotion.
+	Environment string
+	// Call has the inputs that are specific to the operation. It is nil for Comment, which needs no engine.
+	Call Call
+	Settings
+	Reporting
+	Trust
+}
+
+// Settings configure the engine. Zero values select the defaults.
+type Settings struct {
+	// Directory is the absolute path of the repository.
 	Directory string
-	// ApplyRequest says where the operation works and, for those that take documents, on which. For Promote the SourceRevision is
-	// a commit of the source environment's desired ref.
-	engine.ApplyRequest
-	// Units are qualified names: exactly one for Reconcile, none means all.
-	Units []string
-	// Stacks are those that a Rollback brings back as a whole.
-	Stacks []string
-
-	FromEnvironment, ToEnvironment string // Promote
-	// DesiredRevision picks a commit of the desired ref, for Prepare and Reconcile.
-	DesiredRevision string
-	// SpecificationRevision is the commit that a promotion's target documents and configuration are read from.
-	SpecificationRevision string
-	RollbackRevision      string
-	// RequireProvenSource has a Promote refuse source files that the source environment has not run.
-	RequireProvenSource bool
-	Reason              string // of a Rollback
-
-	// Plan makes a Reconcile show what it would do, Reapply makes it run a clean Unit.
-	Plan, Reapply bool
-	// AcceptNewResult lets a Reconcile with Reapply record a result that differs from the recorded one.
-	AcceptNewResult bool
-	// Rebuild makes a Reconcile build anew what is published already.
-	Rebuild bool
-	// WithoutDependencies leaves out what the Units of a Converge or a Plan read from.
-	WithoutDependencies bool
-	MaxSteps            int // of a Converge, 0: no limit
-	FailOnRepeat        bool
-	// EqualInputs is what a Converge does about Units whose documents say the same as before.
-	EqualInputs runner.EqualInputs
-	// Static forbids every driver, for code that nobody vouches for: documents are resolved and compared only. It says why;
-	// "" allows them.
-	Static string
-	// Review names the commit that documents are read from, in the place of SourceRevision; the zero value is none.
-	Review engine.Review
-	// Configured has Project and Environment read from the same commit as the documents, not from the worktree.
-	Configured bool
-	// DocumentsOnly asks for a Plan without drivers.
-	DocumentsOnly bool
-	// Vouched are the commits that are vouched for, with their histories; code of any other commit is a stranger's. Empty: no
-	// commit is asked for.
-	Vouched []string
-	// ReportDir is where drivers put plan files, as given: relative to Directory, or absolute.
-	ReportDir string
-
-	Author gitstate.Identity // of the commits that the step publishes
-	Token  Secret            // for the forge and for pushes
-	// TemplateToken is for the repositories that StackTemplates are taken from.
-	TemplateToken Secret
+	Author    gitstate.Identity
+	// Token is for the forge and for pushes, TemplateToken for the repositories of StackTemplates.
+	Token, TemplateToken Secret
 	// SigningKey is the SSH private key that signs commits, or its path.
 	SigningKey Secret
-	// Terraform is the path of the tool to use, "" leaves that to the Unit.
+	// Terraform is the path of the tool; "" leaves the choice to the Unit.
 	Terraform, TerraformVersion, OpenTofuVersion string
-	MaxParallel                                  int           // 0: the default
-	LockTimeout                                  time.Duration // 0: the default
-	FailOn                                       FailOn
-	// CommentMode is how a Plan is brought to its pull request: update, recreate or off.
-	CommentMode string
-	// Candidate is what a CheckCandidate is about, and a Plan where the event is about a pull request or a merge group.
-	Candidate engine.CandidateCheck
-	// Proposed is the desired state that a Plan is about, as a commit; "" for one of documents.
-	Proposed string
-	// PlanJSON is the file with the plan that a Comment posts.
-	PlanJSON string
-	// DriftIssue keeps an issue about the drift that a Verify finds.
-	DriftIssue bool
-	// DriverEnv are names of variables that drivers get although they are withheld from them.
+	MaxParallel                                  int
+	LockTimeout                                  time.Duration
+	// DriverEnv names withheld environment variables that drivers get anyway.
 	DriverEnv []string
-	// BuildImages makes plans build the images that are not published yet.
+	// BuildImages makes plans build unpublished images.
 	BuildImages bool
 	// SkipRefresh makes Terraform plans use the stored state.
 	SkipRefresh bool
-	// Replace lists the addresses of resources that a Reconcile replaces.
-	Replace []string
-	// Deletion is what a Delete is about; its Target is the Request's.
-	Deletion engine.DeleteRequest
-	// Stopped and DealtWith are what a person confirms of the Units of a Recover.
-	Stopped, DealtWith bool
-	// Selector and Name say what a Get asks for.
-	Selector, Name string
-	// Shards is how many groups of Units a Prepare makes, 0 for none.
-	Shards int
 }
 
-// environment is the one that reports name.
-func (r Request) environment() string {
-	if r.Operation == Promote {
-		return r.ToEnvironment
-	}
-	return r.Environment
+// Reporting says what the step does with a result.
+type Reporting struct {
+	FailOn FailOn
+	// CommentMode is update, recreate or off.
+	CommentMode string
+	// ReportDir receives plan files. It is absolute or relative to Directory.
+	ReportDir string
+	// PlanJSON is the file with the plan that Comment posts.
+	PlanJSON string
+	// DriftIssue maintains an issue about the drift that Verify finds.
+	DriftIssue bool
 }
 
 // FailOn says which outcomes that are no failures fail the step nevertheless. Unpublished is about documents that were not

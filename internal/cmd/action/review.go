@@ -37,26 +37,27 @@ func (e Event) review() (engine.Review, error) {
 }
 
 // review has a request read from the commit under review, unless the step names a commit.
-func (p *parser) review(req *Request) {
-	req.Configured = p.event.reviews()
+func (p *parser) review(op Operation, req *engine.ApplyRequest) (u underReview) {
+	u.Configured = p.event.reviews()
 	if req.SourceRevision != "" {
-		return
+		return u
 	}
 	var err error
-	if req.Review, err = p.event.review(); err != nil && p.event.unasked != nil {
+	if u.Review, err = p.event.review(); err != nil && p.event.unasked != nil {
 		// A workflow that answers to comments has checked out what it wants a plan of. Nobody vouches for that, so no driver runs.
 		req.SourceRevision = "HEAD"
 		p.warnings = append(p.warnings, fmt.Sprintf("the commit of pull request #%d is not known: %s; this plan is of the commit that is checked out, whatever that is",
 			p.event.PullRequest, err))
-		return
+		return u
 	}
 	if err != nil {
-		p.fail("operation", fmt.Sprintf("is %s, and the commit under review is not known: %s", req.Operation, err),
+		p.fail("operation", fmt.Sprintf("is %s, and the commit under review is not known: %s", op, err),
 			"check that commit out and set source-revision to HEAD")
 	}
-	if req.Review.Head == "" {
+	if u.Review.Head == "" {
 		req.SourceRevision = p.event.SHA
 	}
+	return u
 }
 
 // ask completes an event that names a pull request and not its commit, by asking the forge.

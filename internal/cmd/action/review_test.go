@@ -45,10 +45,9 @@ func TestCommitUnderReview(t *testing.T) {
 			t.Parallel()
 			tt.event.SHA = "abc"
 			p := &parser{event: tt.event}
-			req := Request{Operation: Plan}
-			req.SourceRevision = tt.source
-			p.review(&req)
-			got := want{Review: req.Review, Source: req.SourceRevision, Configured: req.Configured}
+			req := engine.ApplyRequest{SourceRevision: tt.source}
+			u := p.review(Plan, &req)
+			got := want{Review: u.Review, Source: req.SourceRevision, Configured: u.Configured}
 			if p.err != nil {
 				got.Err, got.Source = p.err.Error(), ""
 			}

@@ -103,7 +103,7 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 	}
 	code := exitOK
 	for _, req := range job.Requests {
-		s.all.Environment = req.environment()
+		s.all.Environment = req.Environment
 		result := s.do(ctx, p, req, event, len(job.Requests), ops)
 		code = max(code, result)
 		if s.tally.result == report.RunFailed || (req.Operation == Rollback || req.Operation == Delete) &&
@@ -130,10 +130,10 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 	stop()
 	sink.Close()
 	if run.Operation == "" { // it failed before it began
-		run.Operation, run.Environment = string(req.Operation), req.environment()
+		run.Operation, run.Environment = string(req.Operation), req.Environment
 	}
 
-	if text := event.behind(); text != "" && req.Operation == Plan && req.Proposed == "" {
+	if text := event.behind(); text != "" && req.Operation == Plan {
 		behind := report.Problem{Severity: report.Warning, Message: text}
 		run.Problems = append(run.Problems, behind)
 		bus.Event(behind)

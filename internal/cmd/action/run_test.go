@@ -207,7 +207,7 @@ func TestRunRefusesAForeignPullRequest(t *testing.T) {
 		t.Errorf("exit code %d, want 2", code)
 	}
 	delete(j.env, "INPUT_OPERATION")
-	if code := j.run(answer{run: report.Run{Result: report.RunPlanned}}); code != 0 || j.requests[0].Static == "" {
+	if code := j.run(answer{run: report.Run{Result: report.RunPlanned}}); code != 0 || j.requests[0].Untrusted == nil {
 		t.Errorf("exit code %d, requests %v, want a static plan", code, j.requests)
 	}
 }

@@ -164,7 +164,7 @@ var Inputs = []Input{
 		Text: "For comment, the file with the plan to post, as the output plan-json of an earlier run named it."},
 	{Name: "github-token", Default: "${{ github.token }}", Users: Operations, Flag: "-",
 		Text: "Token for the Git remote and for pull requests. It needs contents write, and pull-requests write for gated environments. The command line takes it from GITOPSCTR_TOKEN, GH_TOKEN or GITHUB_TOKEN."},
-	{Name: "template-token", Users: authoring, Flag: "-",
+	{Name: "template-token", Users: append([]Operation{Prepare}, authoring...), Flag: "-",
 		Text: "Token that reads the repositories which StackTemplates are taken from, where github-token may not. The command line takes it from GITOPSCTR_TEMPLATE_TOKEN."},
 	{Name: "signing-key", Users: Operations, Flag: "-",
 		Text: "SSH private key, or the path of one, that signs the published commits. The command line takes it from GITOPSCTR_SIGNING_KEY."},

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // Shards splits the Units of an environment, desired and among the documents, into at most n groups that share no
@@ -27,8 +28,9 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Expand(ctx, view); err != nil {
-		return nil, err
+	if err := a.Expand(ctx, view); err != nil { // the jobs that converge may have access to a template that this one lacks
+		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
+			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
 	set, producers := workset.Set{State: view.State, Documents: a.Documents}, map[string][]string{}
 	templateOf, first := map[string]string{}, map[string]string{}

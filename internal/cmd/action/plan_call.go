@@ -1,0 +1,99 @@
+package action
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A planCall plans documents, or the candidate of a pull request into a desired branch.
+type planCall struct {
+	engine.PlanRequest
+	UnderReview underReview
+	// PullRequest is set if the event's pull request may be a candidate.
+	PullRequest engine.CandidateCheck
+}
+
+func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
+	var name, configuration string
+	base := c.PullRequest.BaseRef
+	if c.PullRequest.Head != "" && base != "" {
+		name, configuration, err = e.EnvironmentBehind(ctx, base)
+	}
+	switch {
+	case err != nil:
+		return err
+	case name == "":
+		return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
+	case name != c.Environment:
+		return &InputError{Input: "environment",
+			Problem: fmt.Sprintf("is %s, and the pull request is about what is desired of %s: it goes into %s", c.Environment, name, base),
+			Fix:     fmt.Sprintf("set it to %s, or leave out this branch with branches-ignore", name)}
+	case len(c.Files) > 0 || c.Partition != "":
+		return &InputError{Input: "files", Fix: "remove files and partition",
+			Problem: "cannot be planned on a pull request into " + base + ", which proposes a desired state that is made already"}
+	}
+	c.Candidate, c.Revision, c.Authored = c.PullRequest.Head, configuration, false
+	return nil
+}
+
+func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
+	if c.Stranger == "" {
+		return resultOf(e.Plan(ctx, c.PlanRequest))
+	}
+	c.Static = true
+	event := report.DriversDisabled{Reason: c.Stranger}
+	sink.Event(event)
+	outcome, err := e.Plan(ctx, c.PlanRequest)
+	outcome.Run.Problems = append(outcome.Run.Problems, report.ProblemOf(report.Notice, event))
+	return resultOf(outcome, err)
+}
+
+// A prepareCall resolves the desired revision, and may split the Units into groups for a job matrix.
+type prepareCall struct {
+	engine.ApplyRequest
+	UnderReview     underReview
+	DesiredRevision string
+	Shards          int // 0 for none
+}
+
+func (c *prepareCall) resolve(ctx context.Context, e *engine.Engine) error {
+	return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
+}
+
+func (c *prepareCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	outcome, err := e.ResolveDesired(ctx, c.Target, c.DesiredRevision)
+	result := Result{Outcome: outcome, Prepared: true}
+	if err != nil && !errors.As(err, new(*environment.MissingRefError)) { // a new environment has no desired branch yet
+		return result, err
+	}
+	result.Run.Result = report.RunUnchanged
+	if c.Shards == 0 {
+		return result, nil
+	}
+	groups, err := e.Shards(ctx, c.ApplyRequest, c.Shards)
+	result.Shards = append([][]string{}, groups...)
+	return result, err
+}
+
+// underReview redirects a request to the commit under review.
+type underReview struct {
+	// Review replaces the source revision; the zero value keeps it.
+	Review engine.Review
+	// Configured reads Project and Environment from the source revision instead of the worktree.
+	Configured bool
+}
+
+func (u underReview) resolve(ctx context.Context, e *engine.Engine, r *engine.ApplyRequest) (err error) {
+	if u.Review.Head != "" {
+		r.SourceRevision, err = e.Reviewed(ctx, u.Review)
+	}
+	if u.Configured {
+		r.Revision = r.SourceRevision
+	}
+	return err
+}

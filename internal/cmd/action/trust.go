@@ -1,0 +1,93 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+// Trust says whether the code of a request may run drivers and publish.
+type Trust struct {
+	// Untrusted is set if the event shows that it may not.
+	Untrusted *Distrust
+	// TrustedCommits limits trust to these commits, their history and the repository's branches. Empty means no limit.
+	TrustedCommits []string
+}
+
+// A Distrust explains why code is untrusted.
+type Distrust struct{ Reason string }
+
+// trust judges the event, and refuses operations that untrusted code could misuse.
+func (p *parser) trust(op Operation) Trust {
+	origin := p.event.Origin()
+	if origin.Stranger != "" {
+		p.admit(op, origin)
+	}
+	anySource := p.boolean("allow-unknown-source")
+	switch {
+	case slices.Contains([]Operation{Status, Get, Validate, CheckCandidate}, op): // they run no driver
+	case op == Plan && p.boolean("allow-fork-plans"):
+	case origin.Stranger != "" && (origin.Fork || !anySource):
+		return Trust{Untrusted: &Distrust{Reason: origin.Stranger}}
+	case !anySource:
+		return Trust{TrustedCommits: origin.Commits}
+	}
+	return Trust{}
+}
+
+// enforceTrust checks the commits that a request reads. With untrusted code it restricts read-only operations and refuses the rest.
+func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
+	var revision string
+	var readOnly *engine.ApplyRequest
+	switch c := req.Call.(type) {
+	case *planCall:
+		revision, readOnly = c.SourceRevision, &c.ApplyRequest
+		if c.Candidate != "" {
+			req.TrustedCommits = nil // the checkout of a candidate is not read
+		}
+	case *prepareCall:
+		revision, readOnly = c.SourceRevision, &c.ApplyRequest
+	case *applyCall:
+		if revision = c.SourceRevision; c.Dry {
+			readOnly = (*engine.ApplyRequest)(c)
+		}
+	case *convergeCall:
+		revision = c.SourceRevision
+	case *promoteCall:
+		revision = c.SpecificationRevision
+	}
+	if req.Untrusted == nil && len(req.TrustedCommits) > 0 {
+		trusted, reason, err := e.Trusts(ctx, req.TrustedCommits, revision)
+		if trusted || err != nil {
+			return err
+		}
+		req.Untrusted = &Distrust{Reason: reason}
+	}
+	switch {
+	case req.Untrusted == nil:
+	case readOnly != nil:
+		readOnly.Stranger = req.Untrusted.Reason
+	default:
+		return &InputError{Input: "operation",
+			Problem: fmt.Sprintf("is %s, which is not done with a stranger's code: %s", req.Operation, req.Untrusted.Reason),
+			Fix:     "check out the commit of the event, push the commit to a branch first, or set allow-unknown-source"}
+	}
+	return nil
+}
+
+// admit refuses operations that a stranger's code could misuse: those that publish, and those that run drivers with it.
+func (p *parser) admit(op Operation, origin Origin) {
+	if slices.Contains([]Operation{Prepare, Plan, Comment, CheckCandidate, Status, Get, Validate}, op) || op == Apply && p.boolean("dry") {
+		return
+	}
+	fix := "use plan, or run it when the pull request is merged"
+	if !origin.Fork {
+		if p.boolean("allow-unknown-source") {
+			return
+		}
+		fix = "use plan; or if everybody who can start this workflow, and everybody whose commit it checks out, may deploy, set allow-unknown-source"
+	}
+	p.fail("operation", fmt.Sprintf("is %s, which is not done with a stranger's code: %s", op, origin.Stranger), fix)
+}

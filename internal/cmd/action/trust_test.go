@@ -1,0 +1,27 @@
+package action
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+// The engine must learn that documents are untrusted wherever it reads them, or it would fetch their templates and charts.
+func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
+	t.Parallel()
+	enforce := func(c Call) error {
+		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &Distrust{Reason: "a fork"}}})
+	}
+	plan, prepare, dry := &planCall{}, &prepareCall{}, &applyCall{Dry: true}
+	for c, r := range map[Call]*engine.ApplyRequest{plan: &plan.ApplyRequest, prepare: &prepare.ApplyRequest, dry: (*engine.ApplyRequest)(dry)} {
+		if err := enforce(c); err != nil || r.Stranger == "" {
+			t.Errorf("%T: want it restricted, got %+v, %v", c, r, err)
+		}
+	}
+	for _, c := range []Call{&applyCall{}, &convergeCall{}, &promoteCall{Dry: true}, &reconcileCall{Plan: true}, &verifyCall{}} {
+		if err := enforce(c); !errors.As(err, new(*InputError)) {
+			t.Errorf("%T: want it refused, got %v", c, err)
+		}
+	}
+}
