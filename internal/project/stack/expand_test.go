@@ -109,13 +109,15 @@ func TestFaults(t *testing.T) {
 		"unknown parameter":    {one("{}", ""), "{p: {}, q: 1}", "null", "s.yaml:1:15: /spec/parameters/q: StackTemplate t has no parameter \"q\""},
 		"wrong type":           {one("{}", ""), "{p: 1}", "null", "s.yaml:1:8: /spec/parameters/p: is integer"},
 		"undeclared parameter": {one("{x: {fromParameter: {name: q}}}", ""), "{p: {}}", "null", "t.yaml:3:68: /spec/unitTemplates/a/spec"},
-		"in a fallback":        {one("{x: {fromReceipt: {unit: b, dryFallback: {fromParameter: {name: q}}}}}", ""), "{p: {}}", "null", `fromParameter names "q"`},
-		"nested parameter":     {one("{x: {fromParameter: {name: p}}}", ""), "{p: {y: {fromParameter: {name: p}}}}", "null", "t.yaml:3:68: /spec/unitTemplates/a/spec: the value of a parameter"},
-		"unknown selection":    {one("{}", ""), "{p: {}}", "[c]", `s.yaml:1:5: /spec/units/0: StackTemplate t has no Unit "c"`},
-		"open selection":       {one("{}", ", dependsOn: [b]"), "{p: {}}", "[a]", "/spec/unitTemplates/a/dependsOn/0"},
-		"own dependency":       {one("{}", ", dependsOn: [a]"), "{p: {}}", "null", "cannot depend on itself"},
-		"short revision":       {one("{source: {path: x, revision: abc}}", ""), "{p: {}}", "null", "/spec/unitTemplates/a/spec/source/revision: is not a full commit id"},
-		"foreign revision":     {one("{source: {path: x, revision: "+strings.Repeat("b", 40)+"}}", ""), "{p: {}}", "null", "is not in the history of"},
+		"expands beyond the size limit": {one("{x: [&p {fromParameter: {name: p}}"+strings.Repeat(", *p", 512)+"]}", ""),
+			"{p: {text: " + strings.Repeat("x", 1<<16) + "}}", "null", "expands to more than 32 MiB"},
+		"in a fallback":     {one("{x: {fromReceipt: {unit: b, dryFallback: {fromParameter: {name: q}}}}}", ""), "{p: {}}", "null", `fromParameter names "q"`},
+		"nested parameter":  {one("{x: {fromParameter: {name: p}}}", ""), "{p: {y: {fromParameter: {name: p}}}}", "null", "t.yaml:3:68: /spec/unitTemplates/a/spec: the value of a parameter"},
+		"unknown selection": {one("{}", ""), "{p: {}}", "[c]", `s.yaml:1:5: /spec/units/0: StackTemplate t has no Unit "c"`},
+		"open selection":    {one("{}", ", dependsOn: [b]"), "{p: {}}", "[a]", "/spec/unitTemplates/a/dependsOn/0"},
+		"own dependency":    {one("{}", ", dependsOn: [a]"), "{p: {}}", "null", "cannot depend on itself"},
+		"short revision":    {one("{source: {path: x, revision: abc}}", ""), "{p: {}}", "null", "/spec/unitTemplates/a/spec/source/revision: is not a full commit id"},
+		"foreign revision":  {one("{source: {path: x, revision: "+strings.Repeat("b", 40)+"}}", ""), "{p: {}}", "null", "is not in the history of"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
