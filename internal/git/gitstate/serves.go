@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // Serves reports whether a new clone could fetch a commit from the remote: it is on a branch or tag, or the server still
@@ -14,13 +16,13 @@ func (s *Store) Serves(ctx context.Context, revision string) (bool, error) {
 		return reachable, err
 	}
 	id, byID := plumbing.NewHash(revision), false
-	err := s.remote.fetch(ctx, func(a advertised) request {
-		if byID = a.gives(id); !byID {
-			return request{}
+	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		if byID = a.Serves(id); !byID {
+			return transport.Request{}
 		}
-		return request{wants: []plumbing.Hash{id}, depth: 1}
+		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
 	}, s.objects.receiveToDisk)
-	if refused := (*FetchError)(nil); errors.As(err, &refused) && refused.Kind == NotFound {
+	if refused := (*transport.FetchError)(nil); errors.As(err, &refused) && refused.Kind == transport.NotFound {
 		return false, nil
 	}
 	return byID && err == nil, err
