@@ -151,7 +151,8 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 			return nil, nil, fmt.Errorf("%s is at %s now, and the candidate is for %s: propose it again on the new state and close this one",
 				s.Refs.Desired, report.Abbreviate(heads[s.Refs.Desired]), report.Abbreviate(c.Base))
 		default:
-			return s, heads, nil
+			s.Leases, err = svc.Environments.OpenLeases(p, name, s.Refs) // tombstones name the lease branch
+			return s, heads, err
 		}
 	}
 	what := c.BaseRef
