@@ -169,7 +169,7 @@ func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResu
 			return nil, err
 		}
 		record = j.record(previous, outcome)
-		return j.change(record, "Record unsuccessful")
+		return j.change(current, record, "Record unsuccessful")
 	})
 	result.LastFailure = report.FailureOf(record)
 	if err != nil {
@@ -215,7 +215,11 @@ func (j *journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt,
 	case j.begun && (attempt.UnitBlob != j.unit.Blob || attempt.DesiredRevision != j.series):
 		return nil, errOverlapped
 	}
-	return []gitstate.Edit{{Path: resource.AttemptPath(j.unit.Name), Delete: true}}, nil
+	edits := []gitstate.Edit{{Path: resource.AttemptPath(j.unit.Name), Delete: true}}
+	if current.BlobID(branchMarker) != "" {
+		edits = append(edits, gitstate.Edit{Path: branchMarker, Delete: true})
+	}
+	return edits, nil
 }
 
 // repairs reports whether the task follows a run that invalidated the Unit's Receipt.

@@ -16,6 +16,9 @@ const (
 	maxInventory       = 1 << 20 // bytes in all entries
 )
 
+// branchMarker lets older releases recognise an observed branch that has only attempt records. The first Receipt removes it.
+const branchMarker = ".gitopsctr/teardowns/.keep"
+
 // record returns the attempt record that replaces previous, which may be nil.
 func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
 	if previous == nil {
@@ -64,7 +67,7 @@ func (j *journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 	if j.operation == resource.AttemptApply {
 		stale = j.dropTeardownEvidence(current)
 	}
-	return j.change(a, "Start", stale...)
+	return j.change(current, a, "Start", stale...)
 }
 
 // dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next
@@ -81,10 +84,14 @@ func (j *journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 }
 
 // change returns the commit that writes a record.
-func (j *journal) change(a *resource.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
+func (j *journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb string,
+	more ...gitstate.Edit) ([]gitstate.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
 		return nil, err
+	}
+	if current.Revision() == "" {
+		more = append(more, gitstate.Edit{Path: branchMarker, Content: []byte("observed\n")})
 	}
 	return []gitstate.Change{{
 		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.operation, j.unit.Name, j.revision),
