@@ -3,6 +3,8 @@ package terraform
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -32,6 +34,12 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 		return 0, err
 	}
 	defer s.close()
+	if s.state.backend == "local" && filepath.IsLocal(s.state.workspace) {
+		// State commands write their backup here whatever workspace_dir says, and fail if the directory is missing.
+		if err := os.MkdirAll(filepath.Join(s.dir, "terraform.tfstate.d", s.state.workspace), privateDir); err != nil {
+			return 0, &driver.Error{Op: "exec", Err: err}
+		}
+	}
 	// Flags go after a nested subcommand and before positional arguments.
 	nested := 0
 	if (command == "state" || command == "providers") && len(args) > 0 && !strings.HasPrefix(args[0], "-") {

@@ -1,0 +1,34 @@
+package report_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func TestCommentShowsRefreshResults(t *testing.T) {
+	t.Parallel()
+	exact := &report.Foresight{Certainty: report.Exact}
+	run := report.Run{Operation: "plan", Environment: "dev", Result: report.RunPlanned, Units: []report.UnitResult{
+		{Unit: "app", Outcome: report.Planned, Foresight: exact, Changes: driver.Changes{Unrefreshed: true}},
+		{Unit: "db", Outcome: report.Planned, Foresight: exact, Changes: driver.Changes{
+			Create: 1, External: []driver.ResourceChange{{Address: `user.u["hunter22"]`, Action: "destroy"}}}},
+	}}
+	var stored bytes.Buffer
+	if err := report.WriteJSON(&stored, report.MaskedRun(run, driver.NewMasker("hunter22").String)); err != nil {
+		t.Fatal(err)
+	}
+	read, err := report.ReadPlan(&stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := report.Comment(read, report.CommentOptions{})
+	for _, want := range []string{"; 1 not refreshed**", "no changes, not refreshed", "Changed outside Git:\n\n- `user.u[\"***\"]` was deleted"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the comment lacks %q:\n%s", want, got)
+		}
+	}
+}
