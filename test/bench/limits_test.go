@@ -30,23 +30,9 @@ func BenchmarkLimits(b *testing.B) {
 	for _, s := range []shape{tree, stacks} {
 		b.Run(string(s), func(b *testing.B) {
 			small, large := newEnvironment(b, units, s), newEnvironment(b, 10*units, s)
-			firstSmall, firstLarge := deploy(b, small), deploy(b, large)
-			b.Logf("first converge: %s, then %s", firstSmall, firstLarge) // mostly the Git server's time
-			peak := firstLarge.peak
+			checkGrowth(b, "first-converge", deploy(b, small), deploy(b, large))
 			for _, command := range []string{"converge", "plan", "status"} {
-				before, after := medianCost(b, small, command), medianCost(b, large, command)
-				growth := float64(after.cpu) / float64(10*before.cpu)
-				peak = max(peak, after.peak)
-				b.Logf("no-op %s: %s, then %s", command, before, after)
-				b.ReportMetric(growth, command+"-growth")
-				if growth > maxGrowth {
-					b.Errorf("%s: CPU time per Unit grows %.2f times, want at most %.1f", command, growth, maxGrowth)
-				}
-			}
-			b.ReportMetric(float64(firstLarge.cpu)/float64(10*firstSmall.cpu), "first-converge-growth")
-			b.ReportMetric(float64(peak>>10), "MiB-peak")
-			if peak > maxPeakKiB {
-				b.Errorf("peak memory is %d MiB, want at most %d", peak>>10, maxPeakKiB>>10)
+				checkGrowth(b, command, medianCost(b, small, command), medianCost(b, large, command))
 			}
 		})
 	}
@@ -60,6 +46,20 @@ func BenchmarkLimits(b *testing.B) {
 			b.Errorf("a no-op converge takes %s, want less than the %s of terraform init", noop, init)
 		}
 	})
+}
+
+// checkGrowth compares the cost of a command with its cost for ten times as many Units.
+func checkGrowth(b *testing.B, name string, small, large cost) {
+	b.Helper()
+	growth := float64(large.cpu) / float64(10*small.cpu)
+	b.Logf("%s: %s, then %s", name, small, large)
+	b.ReportMetric(growth, name+"-growth")
+	if growth > maxGrowth {
+		b.Errorf("%s: CPU time per Unit grows %.2f times, want at most %.1f", name, growth, maxGrowth)
+	}
+	if large.peak > maxPeakKiB {
+		b.Errorf("%s: peak memory is %d MiB, want at most %d", name, large.peak>>10, maxPeakKiB>>10)
+	}
 }
 
 // deploy runs the first converge, and then packs the remote as a forge would.
