@@ -95,3 +95,31 @@ func TestReadsAreRetried(t *testing.T) {
 		})
 	}
 }
+
+// History is stored on disk instead of in memory. A truncated pack must not be kept there either.
+func TestTruncatedHistoryIsFetchedAgain(t *testing.T) {
+	t.Parallel()
+	remote, ids := sourceRemote(t, 20)
+	for _, percent := range []int{1, 50, 99} {
+		var downloads atomic.Int32
+		url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if r.Method != http.MethodPost || downloads.Add(1) > 1 {
+				next.ServeHTTP(w, r)
+				return
+			}
+			whole := httptest.NewRecorder()
+			next.ServeHTTP(whole, r)
+			w.Header().Set("Content-Type", whole.Header().Get("Content-Type"))
+			_, _ = w.Write(whole.Body.Bytes()[:whole.Body.Len()*percent/100])
+		})
+		s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+		files := 0
+		err := s.History(t.Context(), ids[19], func(at *gitstate.Snapshot) (bool, error) {
+			files += len(contents(t, at))
+			return true, nil
+		})
+		if err != nil || files != 40 || downloads.Load() != 2 {
+			t.Errorf("cut at %d%%: want 40 files from 2 downloads, got %d from %d: %v", percent, files, downloads.Load(), err)
+		}
+	}
+}
