@@ -27,7 +27,7 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 		run.DesiredRef, run.DesiredBefore, run.DesiredRevision = now.DesiredRef, now.DesiredBefore, now.DesiredRevision
 		run.ObservedRef, run.ObservedBefore, run.ObservedRevision = now.ObservedRef, now.ObservedBefore, now.ObservedRevision
 	}
-	held, err := e.reader().Leases(ctx, s, p.Desired, p.Observed)
+	held, err := e.Inspect.Leases(ctx, s, p.Desired, p.Observed)
 	if err != nil {
 		return
 	}

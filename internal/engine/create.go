@@ -37,15 +37,15 @@ func (e *ExistsError) Error() string {
 }
 
 // Create writes a new document, and returns its path in the repository and its text. Nothing is committed.
-func (e *Engine) Create(r CreateRequest) (file string, data []byte, err error) {
+func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error) {
 	if u, isUnit := r.Document.(scaffold.Unit); isUnit {
-		r.Document = e.unitOfSource(u)
+		r.Document = co.unitOfSource(u)
 	}
-	stem, suffix, err := e.place(r)
+	stem, suffix, err := co.place(r)
 	if err != nil {
 		return "", nil, err
 	}
-	existing, err := authored.Find(e.work, stem)
+	existing, err := authored.Find(co.work, stem)
 	switch {
 	case err != nil:
 		return "", nil, err
@@ -58,25 +58,25 @@ func (e *Engine) Create(r CreateRequest) (file string, data []byte, err error) {
 	}
 	switch d := r.Document.(type) {
 	case scaffold.Stack:
-		if err := e.checkStackFits(d, file); err != nil {
+		if err := co.checkStackFits(d, file); err != nil {
 			return "", nil, err
 		}
 	case scaffold.Unit:
-		r.Document = e.fitted(d, path.Dir(stem))
+		r.Document = co.fitted(d, path.Dir(stem))
 	}
 	if data, err = scaffold.Text(r.Document, file); err != nil || r.Dry {
 		return file, data, err
 	}
-	return file, data, e.writeDocument(file, data, r.Replace)
+	return file, data, co.writeDocument(file, data, r.Replace)
 }
 
 // fitted is a new Unit with what the clone tells of its surroundings, so that little is left to fill in.
-func (e *Engine) fitted(u scaffold.Unit, units string) scaffold.Unit {
-	if server, repository, ok := publish.ForgeOf(e.store.RemoteURL()); ok && server.Host == "github.com" {
+func (co *Checkout) fitted(u scaffold.Unit, units string) scaffold.Unit {
+	if server, repository, ok := publish.ForgeOf(co.store.RemoteURL()); ok && server.Host == "github.com" {
 		u.Registry = "ghcr.io/" + strings.ToLower(repository) // the job's token may push there
 	}
 	var bundles []string
-	for name, other := range authored.Units(e.work, units) {
+	for name, other := range authored.Units(co.work, units) {
 		if other.Kind == "ViteOciBundle" {
 			bundles = append(bundles, name)
 		}
@@ -88,17 +88,17 @@ func (e *Engine) fitted(u scaffold.Unit, units string) scaffold.Unit {
 }
 
 // checkStackFits refuses a new Stack whose template the project has and that does not fit it: what is written converges.
-func (e *Engine) checkStackFits(s scaffold.Stack, file string) error {
-	p, err := environment.LoadProject(e.work)
+func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
+	p, err := environment.LoadProject(co.work)
 	if err != nil {
 		return err
 	}
-	at, err := authored.FindTemplate(e.work, authored.TemplatesOf(p.EnvironmentsPath, path.Base(path.Dir(path.Dir(file))),
+	at, err := authored.FindTemplate(co.work, authored.TemplatesOf(p.EnvironmentsPath, path.Base(path.Dir(path.Dir(file))),
 		p.StackTemplatesPath), s.Template)
 	if err != nil || at == "" {
 		return err // it may be desired already, or be written next
 	}
-	data, err := e.work.ReadFile(at)
+	data, err := co.work.ReadFile(at)
 	if err != nil {
 		return err
 	}
@@ -124,16 +124,16 @@ func (e *Engine) checkStackFits(s scaffold.Stack, file string) error {
 }
 
 // place is the path of the document without its suffix, and the suffix of a new one.
-func (e *Engine) place(r CreateRequest) (stem, suffix string, err error) {
+func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
 	if _, isProject := r.Document.(scaffold.Project); isProject {
-		return e.placeOfProject(r)
+		return co.placeOfProject(r)
 	}
-	p, err := environment.LoadProject(e.work)
+	p, err := environment.LoadProject(co.work)
 	if err != nil {
 		return "", "", err
 	}
 	if r.Environment != "" {
-		if _, _, err := environment.Load(e.work, p, r.Environment); err != nil {
+		if _, _, err := environment.Load(co.work, p, r.Environment); err != nil {
 			return "", "", err
 		}
 	}
@@ -145,11 +145,11 @@ func (e *Engine) place(r CreateRequest) (stem, suffix string, err error) {
 }
 
 // placeOfProject is that of the one Project file that is there, or of a new one, which is always YAML.
-func (e *Engine) placeOfProject(r CreateRequest) (stem, suffix string, err error) {
+func (co *Checkout) placeOfProject(r CreateRequest) (stem, suffix string, err error) {
 	stem = r.Document.Stem(scaffold.Layout{})
 	var found []string
 	for _, name := range resource.ProjectFileNames() {
-		if _, err := fs.Stat(e.work, name); err == nil {
+		if _, err := fs.Stat(co.work, name); err == nil {
 			found = append(found, name)
 		}
 	}
@@ -167,8 +167,8 @@ func (e *Engine) placeOfProject(r CreateRequest) (stem, suffix string, err error
 }
 
 // writeDocument writes a file of the working tree, and nothing outside of it, whatever symbolic links say.
-func (e *Engine) writeDocument(file string, data []byte, replace bool) (err error) {
-	root, err := os.OpenRoot(e.root)
+func (co *Checkout) writeDocument(file string, data []byte, replace bool) (err error) {
+	root, err := os.OpenRoot(co.root)
 	if err != nil {
 		return err
 	}

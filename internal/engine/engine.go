@@ -1,8 +1,5 @@
-// Package engine holds the use cases: apply, reconcile, converge, verify, status, validate. It is the only room that knows the
-// order of things: fetch the refs, build the desired candidate, publish it, run drivers, publish Receipts (chapters B and D).
-//
-// Nothing below calls back into it. What happens is told as events to a report.Sink; what came of it is returned as a
-// report.Run. Nothing here reads the environment of the process or prints.
+// Package engine opens a repository and wires the operations, which are in its subpackages. Progress goes to a report.Sink and
+// results are returned as a report.Run. Nothing here prints or reads environment variables.
 package engine
 
 import (
@@ -33,6 +30,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -40,7 +38,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// Config is what the composition root gives the engine.
+// Config holds the engine's external dependencies and settings.
 type Config struct {
 	// Repository is a directory inside the user's clone.
 	Repository string
@@ -56,7 +54,7 @@ type Config struct {
 	Drivers driver.Registry
 	// Env is the job's environment without the variables that are withheld from drivers.
 	Env []string
-	// Images tells what registries have; nil asks none.
+	// Images queries registries; nil disables that.
 	Images runner.Images
 	// Sink receives the events.
 	Sink report.Sink
@@ -68,31 +66,33 @@ type Config struct {
 	Stdin io.Reader
 	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.
 	Masker *driver.Masker
-	// OpenForge returns what opens pull requests for candidates in a repository on a server, both as the remote's address has
-	// them, "" for a remote that is a path. A nil Forge, or no OpenForge, leaves pull requests to people.
+	// OpenForge is described at [publish.Publisher].
 	OpenForge func(server, repository string) (Forge, error)
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
 	// LockDir is where runs of this machine keep each other from running a Unit, in Projects without leases; "" is nowhere.
 	LockDir string
-	// StateDir is the user's directory for what outlives a run on this machine, see leftover.go; "" is none.
+	// StateDir stores files that outlive a run on this machine; "" for none.
 	StateDir string
 	// WorkflowRun asks the forge whether an attempt of a workflow run is over; nil when there is none to ask.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
-	// Warnings are what was found before the engine was opened, to be told with the first run.
+	// Warnings are reported with the first run.
 	Warnings []report.Problem
 	// Now is the clock.
 	Now func() time.Time
 	// Offline reads the refs as the clone last saw them; nothing can be published then.
 	Offline bool
-	// Consent asks a person for what a run is about to do, before anything moves (chapter D, 8.2 step 13). An error is a no, and
-	// says why; a nil Consent is a yes to everything.
-	Consent func(ctx context.Context, intent report.Intent) error
+	// Confirm asks the user to confirm a preview. An error is a refusal; a nil function confirms everything.
+	Confirm func(ctx context.Context, intent report.Intent) error
 }
 
 // An Engine runs operations on one repository. It is made for one process and not reused after Close.
 type Engine struct {
 	Config
+	// Checkout and Inspect answer questions about the clone and about the environments.
+	Checkout *Checkout
+	Inspect  *inspect.Reader
+
 	store *gitstate.Store
 	// environments are the configured ones of the checkout, with their branches.
 	environments *environment.Repository
@@ -101,7 +101,7 @@ type Engine struct {
 
 	// effects calls the drivers.
 	effects *runner.Executor
-	// changes publishes what operations make of desired refs.
+	// changes publishes to desired branches.
 	changes *publish.Publisher
 	root    string
 	// dir is the worktree's directory, and work the files in it: nothing outside can be reached through them.
@@ -109,7 +109,7 @@ type Engine struct {
 	work *authored.Tree
 	// worktree is the list of its non-ignored files, nil until it is asked for (see sources).
 	worktree *gitstate.Worktree
-	// warned are the warnings that were told so far.
+	// warned collects the emitted warnings.
 	warned warned
 
 	report    operation.Reporter
@@ -137,7 +137,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	options.Dir = filepath.Join(c.Temp, "store.git")
 	options.Now = c.Now
 	store, err := gitstate.Open(ctx, options)
-	if err != nil && c.Offline { // a clone without remote will do for what reads no ref
+	if err != nil && c.Offline { // offline commands work without a remote
 		options.RemoteURL = filepath.Join(c.Temp, "no-remote")
 		store, err = gitstate.Open(ctx, options)
 	}
@@ -156,7 +156,11 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.work = e.work.Of(environment.HomeOf(e.work, directoryWithin(e.root, c.Repository)))
 	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
 		Offline: c.Offline, LeaseOwner: c.LeaseOwner}
-	e.environments.LostPin = e.tellLostPin
+	e.environments.LostPin = func(pin pins.Pin) {
+		e.emit(report.Problem{Severity: report.Warning,
+			Message: fmt.Sprintf("the source commit %s that %s names is neither on the remote nor in this clone, so it cannot be kept", pin.Revision, pin.Name),
+			Fix:     "push it to a branch again, or apply the template at a commit that is there"})
+	}
 	e.surveys = ownership.NewSurveys(e.environments, c.Drivers)
 	store.SetSourceRepositories(e.environments.SourceRepositories)
 	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
@@ -179,7 +183,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	return e, nil
 }
 
-// directoryWithin is a directory relative to the worktree that it lies in, with slashes.
+// directoryWithin returns a directory relative to the worktree that it lies in, with slashes.
 func directoryWithin(root, dir string) string {
 	if real, err := filepath.EvalSymlinks(dir); err == nil { // as the worktree's own path
 		dir = real
@@ -190,9 +194,6 @@ func directoryWithin(root, dir string) string {
 	return "."
 }
 
-// Root is the directory of the worktree.
-func (e *Engine) Root() string { return e.root }
-
 // Close releases the store.
 func (e *Engine) Close() error {
 	err := errors.Join(e.dir.Close(), e.store.Close())
@@ -202,8 +203,8 @@ func (e *Engine) Close() error {
 	return err
 }
 
-// sources is the non-ignored worktree as a source tree. It is listed when it is first asked for: most runs take their
-// sources from a commit and read no more of the worktree than the configuration.
+// sources returns the non-ignored worktree as a source tree. It is listed when it is first asked for: most runs take their sources
+// from a commit and read no more of the worktree than the configuration.
 func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
 	if e.worktree == nil {
 		worktree, err := e.store.WorktreeFiles(ctx)
@@ -233,19 +234,4 @@ func (e *Engine) Redact(run report.Run, err error) (report.Run, error) {
 		}
 	}
 	return run, err
-}
-
-// reportDirectory is the absolute form of the directory that the user named, "" for none.
-func (e *Engine) reportDirectory(dir string) string {
-	if dir == "" || filepath.IsAbs(dir) {
-		return dir
-	}
-	return filepath.Join(e.Directory, dir)
-}
-
-// tellLostPin tells of a source commit that cannot be pinned.
-func (e *Engine) tellLostPin(pin pins.Pin) {
-	e.emit(report.Problem{Severity: report.Warning,
-		Message: fmt.Sprintf("the source commit %s that %s names is neither on the remote nor in this clone, so it cannot be kept", pin.Revision, pin.Name),
-		Fix:     "push it to a branch again, or apply the template at a commit that is there"})
 }

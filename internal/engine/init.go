@@ -48,13 +48,13 @@ type WrittenFile struct {
 
 // Init writes the Project, Environments, Units and workflow for the root modules in the worktree. It overwrites nothing.
 // The result holds notes even if there is an error.
-func (e *Engine) Init(r InitRequest) (InitResult, error) {
+func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 	layout := scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
-	if p, err := environment.LoadProject(e.work); err == nil {
+	if p, err := environment.LoadProject(co.work); err == nil {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
-	proposal, err := adopt.Propose(ownership.Worktree{FS: e.work, Dir: e.root},
-		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: e.existingUnits(layout)})
+	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
+		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: co.existingUnits(layout)})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
@@ -68,15 +68,15 @@ func (e *Engine) Init(r InitRequest) (InitResult, error) {
 		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or configures a provider; " +
 			"use gitopsctr create for single documents, or gitopsctr demo for an example"}
 	}
-	if result.Files, err = e.proposedFiles(r.Project, proposal, layout); err != nil {
+	if result.Files, err = co.proposedFiles(r.Project, proposal, layout); err != nil {
 		return result, err
 	}
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
-		e.addWorkflow(&result, r.Workflow, proposal.Environments)
+		co.addWorkflow(&result, r.Workflow, proposal.Environments)
 	}
 	for _, f := range result.Files {
 		if !f.Kept && !r.Dry {
-			if err := e.writeDocument(f.Path, f.Data, false); err != nil {
+			if err := co.writeDocument(f.Path, f.Data, false); err != nil {
 				return result, err
 			}
 		}
@@ -84,10 +84,10 @@ func (e *Engine) Init(r InitRequest) (InitResult, error) {
 	return result, nil
 }
 
-func (e *Engine) existingUnits(layout scaffold.Layout) (existing []adopt.ExistingUnit) {
-	environments, _ := fs.ReadDir(e.work, layout.EnvironmentsPath) // absent before the first run
+func (co *Checkout) existingUnits(layout scaffold.Layout) (existing []adopt.ExistingUnit) {
+	environments, _ := fs.ReadDir(co.work, layout.EnvironmentsPath) // absent before the first run
 	for _, dir := range environments {
-		units := authored.Units(e.work, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
+		units := authored.Units(co.work, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			if u := units[name]; u.Kind == "Terraform" {
 				existing = append(existing, adopt.ExistingUnit{Environment: dir.Name(), Name: name,
@@ -98,9 +98,9 @@ func (e *Engine) existingUnits(layout scaffold.Layout) (existing []adopt.Existin
 	return existing
 }
 
-func (e *Engine) addWorkflow(result *InitResult, dir string, environments []string) {
-	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(adopt.Workflow(e.trunk(), environments))}
-	if _, err := fs.Stat(e.work, file.Path); err == nil {
+func (co *Checkout) addWorkflow(result *InitResult, dir string, environments []string) {
+	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(adopt.Workflow(co.trunk(), environments))}
+	if _, err := fs.Stat(co.work, file.Path); err == nil {
 		file.Data, file.Kept = nil, true
 		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
 			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path}, Text: "add the new environments to this workflow"})
@@ -109,7 +109,7 @@ func (e *Engine) addWorkflow(result *InitResult, dir string, environments []stri
 	result.Files = append(result.Files, file)
 }
 
-func (e *Engine) proposedFiles(project string, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
+func (co *Checkout) proposedFiles(project string, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
 	documents := []scaffold.Document{scaffold.Project{Name: project}}
 	for _, name := range proposal.Environments {
 		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate)})
@@ -118,7 +118,7 @@ func (e *Engine) proposedFiles(project string, proposal adopt.Proposal, layout s
 		documents = append(documents, u)
 	}
 	for _, d := range documents {
-		file, err := e.propose(d, layout)
+		file, err := co.propose(d, layout)
 		if err != nil {
 			return nil, err
 		}
@@ -128,9 +128,9 @@ func (e *Engine) proposedFiles(project string, proposal adopt.Proposal, layout s
 }
 
 // propose returns the file for a document, or the existing one.
-func (e *Engine) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFile, error) {
+func (co *Checkout) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFile, error) {
 	stem := d.Stem(layout)
-	existing, err := authored.Find(e.work, stem)
+	existing, err := authored.Find(co.work, stem)
 	if err != nil || existing != "" {
 		return WrittenFile{Path: existing, Kept: true}, err
 	}
@@ -140,8 +140,8 @@ func (e *Engine) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFi
 }
 
 // trunk returns the default branch.
-func (e *Engine) trunk() string {
-	for _, name := range []string{e.store.KnownDefaultBranch("origin"), e.store.CurrentBranch()} {
+func (co *Checkout) trunk() string {
+	for _, name := range []string{co.store.KnownDefaultBranch("origin"), co.store.CurrentBranch()} {
 		if name != "" {
 			return name
 		}
@@ -150,13 +150,13 @@ func (e *Engine) trunk() string {
 }
 
 // WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
-func (e *Engine) WorkflowsOf() string {
+func (co *Checkout) WorkflowsOf() string {
 	for _, dir := range []string{".github", ".gitea", ".forgejo"} {
-		if info, err := fs.Stat(e.work, dir); err == nil && info.IsDir() {
+		if info, err := fs.Stat(co.work, dir); err == nil && info.IsDir() {
 			return dir + "/workflows"
 		}
 	}
-	remote := e.store.RemoteURL()
+	remote := co.store.RemoteURL()
 	switch {
 	case strings.Contains(remote, "github"):
 		return ".github/workflows"
@@ -169,14 +169,14 @@ func (e *Engine) WorkflowsOf() string {
 }
 
 // unitOfSource fits a Terraform Unit to the module at its source path. Other Units are returned unchanged.
-func (e *Engine) unitOfSource(u scaffold.Unit) scaffold.Document {
+func (co *Checkout) unitOfSource(u scaffold.Unit) scaffold.Document {
 	if u.Kind != "Terraform" || !fs.ValidPath(path.Clean(u.SourcePath)) {
 		return u
 	}
-	if _, err := fs.Stat(e.work, path.Clean(u.SourcePath)); errors.Is(err, os.ErrNotExist) {
+	if _, err := fs.Stat(co.work, path.Clean(u.SourcePath)); errors.Is(err, os.ErrNotExist) {
 		return u
 	}
-	if found, ok := adopt.Unit(ownership.Worktree{FS: e.work, Dir: e.root}, u.SourcePath, u.Environment, u.Name); ok {
+	if found, ok := adopt.Unit(ownership.Worktree{FS: co.work, Dir: co.root}, u.SourcePath, u.Environment, u.Name); ok {
 		return found
 	}
 	return u

@@ -16,32 +16,41 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
 	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // wire gives each operation its dependencies.
 func (e *Engine) wire(documents *builder.Reader) {
+	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
+	e.Inspect = &inspect.Reader{Environments: e.environments, Effects: e.effects, Reviews: e.changes.Reviews, Emit: e.emit,
+		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
+			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
+		}}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
-	confirm := operation.Confirmer{Prompt: e.Consent, MayPush: e.store.MayPush, Emit: e.emit}
+	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.MayPush, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.effects, Surveys: e.surveys, MaxParallel: e.MaxParallel}
 	rollbacks := rollback.Maker{Store: e.store, Effects: e.effects, Emit: e.emit}
 
 	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.effects,
-		Inspect: e.reader(), Confirm: confirm, Report: e.report}
-	e.promote = &promote.Service{Environments: e.environments, Apply: e.apply, Inspect: e.reader(), Report: e.report,
+		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
+	e.promote = &promote.Service{Environments: e.environments, Apply: e.apply, Inspect: e.Inspect, Report: e.report,
 		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
 	e.gate = &gate.Service{Environments: e.environments, Apply: e.apply, Promote: e.promote, Rollbacks: rollbacks,
 		Report: e.report}
-	e.plan = &plan.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.reader(),
+	e.plan = &plan.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Report: e.report}
 	e.converge = &converge.Service{Environments: e.environments, Apply: e.apply, Gate: e.gate, Drivers: drivers,
-		Inspect: e.reader(), Confirm: confirm, Report: e.report}
-	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.reader(),
+		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
+	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.effects, Surveys: e.surveys,
 		Confirm: confirm, Report: e.report}
 	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.effects,
-		Inspect: e.reader(), Report: e.report}
+		Inspect: e.Inspect, Report: e.report}
 	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.effects, Report: e.report}
 }
 
@@ -102,13 +111,13 @@ func (e *Engine) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (Out
 
 // Plan previews a converge.
 func (e *Engine) Plan(ctx context.Context, r PlanRequest) (Outcome, error) {
-	r.ReportDir = e.reportDirectory(r.ReportDir)
+	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
 	return e.plan.Plan(ctx, r)
 }
 
 // Reconcile runs the driver of one Unit.
 func (e *Engine) Reconcile(ctx context.Context, r ReconcileRequest) (Outcome, error) {
-	r.ReportDir = e.reportDirectory(r.ReportDir)
+	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
 	return e.reconcile.Reconcile(ctx, r)
 }
 

@@ -24,13 +24,13 @@ type Publication = publish.Publication
 // A Forge opens pull requests for publications that need a review.
 type Forge = publish.Forge
 
-// An ApplyRequest asks to build the desired state from explicit documents (chapter B).
+// An ApplyRequest asks to build the desired state from explicit documents (docs/spec/b-apply-references.md).
 type ApplyRequest = builder.Request
 
-// A StatusRequest asks for every Unit's state (chapter H, section 6).
+// A StatusRequest asks for every Unit's state (docs/spec/h-inspection.md, section 6).
 type StatusRequest struct {
 	Target
-	// Units are those to tell of; nil is all.
+	// Units limits the report; nil is all.
 	Units           []string
 	DesiredRevision string
 	Verbose         bool

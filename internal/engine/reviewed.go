@@ -20,27 +20,27 @@ type Review struct {
 
 // Reviewed returns the commit to plan: the merge, as long as it is one of this head, since a forge makes it some time after a push;
 // else the head itself. Both are taken from the remote when the clone does not have them.
-func (e *Engine) Reviewed(ctx context.Context, r Review) (string, error) {
-	head, err := e.store.Resolve(ctx, r.Head)
+func (co *Checkout) Reviewed(ctx context.Context, r Review) (string, error) {
+	head, err := co.store.Resolve(ctx, r.Head)
 	if err != nil {
 		return "", fmt.Errorf("the commit under review: %w", err)
 	}
 	if r.Merge != "" && r.Merge != r.Head {
-		merge, err := e.store.Resolve(ctx, r.Merge)
+		merge, err := co.store.Resolve(ctx, r.Merge)
 		if ctx.Err() != nil {
 			return "", err
 		}
 		if err == nil {
-			at, err := e.store.SourceSnapshot(ctx, merge)
+			at, err := co.store.SourceSnapshot(ctx, merge)
 			if err != nil {
 				return "", err
 			}
 			if slices.Contains(at.Parents(), head) {
-				e.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head, Merge: merge})
+				co.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head, Merge: merge})
 				return merge, nil
 			}
 		}
 	}
-	e.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head})
+	co.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head})
 	return head, nil
 }

@@ -38,7 +38,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 		}
 	}
 	run := operation.NewRun("status", p)
-	if run.Units, err = e.reader().Status(ctx, p, r.Units, r.Verbose); err != nil {
+	if run.Units, err = e.Inspect.Status(ctx, p, r.Units, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
 	run.Result = report.RunClean
@@ -48,7 +48,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	if err := e.effects.ReportLeases(ctx, p, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
-	e.reader().ReportUnauthored(run.Units)
+	e.Inspect.ReportUnauthored(run.Units)
 	e.report.OutdatedImages(p.State, run.Units)
 	e.gate.ReportChain(ctx, p, &run)
 	run.Duration = e.Now().Sub(start)

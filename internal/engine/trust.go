@@ -15,10 +15,10 @@ const mergeQueues = "gh-readonly-queue/"
 
 // Trusts reports whether HEAD and the revisions are trusted, and if not, why. A commit is trusted if it is in the history of a given
 // commit or of the default branch, or is the head of another remote branch, which needs write access. Anything else is untrusted.
-func (e *Engine) Trusts(ctx context.Context, given []string, revisions ...string) (trusted bool, reason string, err error) {
+func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...string) (trusted bool, reason string, err error) {
 	var good []string
 	for _, v := range given {
-		if id, err := e.store.Resolve(ctx, v); err == nil {
+		if id, err := co.store.Resolve(ctx, v); err == nil {
 			good = append(good, id)
 		}
 	}
@@ -27,7 +27,7 @@ func (e *Engine) Trusts(ctx context.Context, given []string, revisions ...string
 		if r == "" {
 			continue
 		}
-		id, err := e.store.Resolve(ctx, r)
+		id, err := co.store.Resolve(ctx, r)
 		if err != nil {
 			return false, "", err
 		}
@@ -38,7 +38,7 @@ func (e *Engine) Trusts(ctx context.Context, given []string, revisions ...string
 	if len(open) == 0 {
 		return true, "", nil
 	}
-	heads, err := e.store.Heads(ctx, "")
+	heads, err := co.store.Heads(ctx, "")
 	if err != nil {
 		return false, "", err
 	}
@@ -51,7 +51,7 @@ func (e *Engine) Trusts(ctx context.Context, given []string, revisions ...string
 		if slices.Contains(good, id) {
 			continue
 		}
-		if !inHistoryOf(ctx, e.store, id, append(known(heads[e.store.DefaultBranch()]), given...)) {
+		if !inHistoryOf(ctx, co.store, id, append(known(heads[co.store.DefaultBranch()]), given...)) {
 			return false, fmt.Sprintf("the commit %s is neither what the workflow was started for nor on the default branch, nor the head of another branch of this repository", report.Abbreviate(id)), nil
 		}
 	}

@@ -3,12 +3,9 @@ package engine
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -22,30 +19,12 @@ func (e *InvalidError) Error() string {
 	return fmt.Sprintf("%d faults", e.Count)
 }
 
-// fromRoot returns a file argument relative to the repository's root. Like all such arguments it starts at the working directory;
-// what is not there may be a path from the root.
-func (e *Engine) fromRoot(file string) string {
-	absolute := file
-	if !filepath.IsAbs(file) {
-		absolute = filepath.Join(e.Directory, file)
-	}
-	if real, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
-		absolute = filepath.Join(real, filepath.Base(absolute))
-	}
-	if within, ok := authored.Within(e.root, absolute); ok {
-		if _, err := os.Lstat(absolute); err == nil {
-			return within
-		}
-	}
-	return file
-}
-
 // Validate checks documents of the worktree (docs/spec/a-documents.md, section 9). It asks no remote: of branches it knows what the
 // clone has of them.
 func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, error) {
 	r.Files = slices.Clone(r.Files)
 	for i, file := range r.Files {
-		r.Files[i] = e.fromRoot(file)
+		r.Files[i] = e.Checkout.fromRoot(file)
 	}
 	validator := validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources}
 	found := validator.Validate(ctx, r)

@@ -93,3 +93,42 @@ func (CandidateVerified) event() {}
 func (e CandidateVerified) note() Note {
 	return notef("CANDIDATE", "%s stands directly on %s and is %s", Abbreviate(e.Head), Abbreviate(e.Base), e.Operation)
 }
+
+// CandidateRemoved reports the deletion of a candidate branch.
+type CandidateRemoved struct {
+	Ref, Successor   string
+	Merged, Outdated bool
+}
+
+func (CandidateRemoved) event() {}
+func (e CandidateRemoved) note() Note {
+	why := e.Successor + " proposes all of its Units anew"
+	if e.Merged {
+		why = "it is merged"
+	} else if e.Outdated {
+		why = "the same is proposed anew on the present state"
+	}
+	return notef("REMOVED", "%s, as %s", e.Ref, why)
+}
+
+// BranchInitialized reports the first commit of a gated desired branch.
+type BranchInitialized struct{ Ref, Revision string }
+
+func (BranchInitialized) event() {}
+func (e BranchInitialized) note() Note {
+	return notef("INIT", "%s now exists, empty, at %s: the base of pull requests", e.Ref, Abbreviate(e.Revision))
+}
+
+// CandidatePublished reports a candidate branch.
+type CandidatePublished struct {
+	Ref, Revision, Subject string
+	Existed                bool
+}
+
+func (CandidatePublished) event() {}
+func (e CandidatePublished) note() Note {
+	if e.Existed {
+		return notef("KEEP", "%s proposes exactly this already, at %s: %s", e.Ref, Abbreviate(e.Revision), e.Subject)
+	}
+	return notef("CANDIDATE", "%s is at %s: %s", e.Ref, Abbreviate(e.Revision), e.Subject)
+}

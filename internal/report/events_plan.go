@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // WouldStop reports that a converge would decline the planned documents.
@@ -128,4 +130,38 @@ type DriversDisabled struct{ Reason string }
 func (DriversDisabled) event() {}
 func (e DriversDisabled) note() Note {
 	return notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers with a stranger's code set allow-fork-plans", e.Reason)
+}
+
+// WouldOrphan describes a dry run of delete --keep-resources.
+type WouldOrphan struct{ Unit, Ref string }
+
+func (WouldOrphan) event() {}
+func (e WouldOrphan) note() Note {
+	return notef("DRY", "%s would be taken from %s; nothing that it made would be touched", e.Unit, e.Ref)
+}
+
+// WouldFinalize describes a dry run of delete --torn-down-by-hand.
+type WouldFinalize struct{ Unit string }
+
+func (WouldFinalize) event() {}
+func (e WouldFinalize) note() Note {
+	return notef("DRY", "%s would be recorded as torn down and be finalized", e.Unit)
+}
+
+// WouldMark describes a dry run of delete.
+type WouldMark struct {
+	Name, Ref  string
+	Marked     bool // already
+	Dependents []string
+}
+
+func (WouldMark) event() {}
+func (e WouldMark) note() Note {
+	switch {
+	case e.Marked:
+		return notef("DRY", "%s is marked for deletion already", e.Name)
+	case len(e.Dependents) > 0:
+		return notef("DRY", "%s would be marked for deletion on %s; its teardown would wait for %s", e.Name, e.Ref, wording.List(e.Dependents))
+	}
+	return notef("DRY", "%s would be marked for deletion on %s", e.Name, e.Ref)
 }

@@ -69,3 +69,20 @@ func (UnitUnauthored) event() {}
 func (e UnitUnauthored) note() Note {
 	return notef("STAYS", "%s: %s", e.Result.Unit, e.Result.Unauthored())
 }
+
+// PublishRetried reports a lost compare-and-swap.
+type PublishRetried struct{ Ref string }
+
+func (PublishRetried) event() {}
+func (e PublishRetried) note() Note {
+	return notef("RETRY", "%s moved; building the desired state again on its new head", e.Ref)
+}
+
+// TeardownRetried reports a teardown with the fallback source.
+type TeardownRetried struct{ Unit, Pinned, Fallback string }
+
+func (TeardownRetried) event() {}
+func (e TeardownRetried) note() Note {
+	return notef("MENDED", "%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
+		e.Unit, Abbreviate(e.Pinned), Abbreviate(e.Fallback))
+}

@@ -97,3 +97,27 @@ type AffectedStack struct {
 	Units    int
 	Selected bool // it is among the documents
 }
+
+// TemplateRead reports where an external StackTemplate came from.
+type TemplateRead struct{ Name, Source, Revision, Change string }
+
+func (TemplateRead) event() {}
+func (e TemplateRead) note() Note {
+	return notef("TEMPLATE", "%s is %s (%s%s)", e.Name, e.Source, e.Revision, e.Change)
+}
+
+// LineageRead reports where the desired state was promoted from.
+type LineageRead struct{ Lineage *Lineage }
+
+func (LineageRead) event() {}
+func (e LineageRead) note() Note {
+	return notef("LINEAGE", "%v", e.Lineage)
+}
+
+// SourceUnproven reports promoted files that the source environment has not run.
+type SourceUnproven struct{ Finding string }
+
+func (SourceUnproven) event() {}
+func (e SourceUnproven) note() Note {
+	return notef("UNPROVEN", "%s", e.Finding)
+}

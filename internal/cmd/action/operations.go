@@ -138,7 +138,7 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 	table.AllEnvironments = c.Environment == "" && !table.OfEnvironments()
 	data := table
 	data.Output = inspect.JSON
-	list, err := e.Get(ctx, table)
+	list, err := e.Inspect.Get(ctx, table)
 	if err != nil {
 		return Result{}, err
 	}
@@ -152,7 +152,7 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 		return Result{}, err
 	}
 	if table.Family() != inspect.CandidateFamily { // both forms of candidates are the same, and the forge is asked once
-		if list, err = e.Get(ctx, data); err != nil {
+		if list, err = e.Inspect.Get(ctx, data); err != nil {
 			return Result{}, err
 		}
 	}

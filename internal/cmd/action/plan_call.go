@@ -90,7 +90,7 @@ type underReview struct {
 
 func (u underReview) resolve(ctx context.Context, e *engine.Engine, r *engine.ApplyRequest) (err error) {
 	if u.Review.Head != "" {
-		r.SourceRevision, err = e.Reviewed(ctx, u.Review)
+		r.SourceRevision, err = e.Checkout.Reviewed(ctx, u.Review)
 	}
 	if u.Configured {
 		r.Revision = r.SourceRevision

@@ -59,7 +59,7 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		revision = c.SpecificationRevision
 	}
 	if req.Untrusted == nil && len(req.TrustedCommits) > 0 {
-		trusted, reason, err := e.Trusts(ctx, req.TrustedCommits, revision)
+		trusted, reason, err := e.Checkout.Trusts(ctx, req.TrustedCommits, revision)
 		if trusted || err != nil {
 			return err
 		}

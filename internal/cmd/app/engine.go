@@ -94,7 +94,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Stdin:       s.In,
 		Masker:      masker,
 		OpenForge:   pullRequestForge(s, token),
-		Consent:     settings.Consent,
+		Confirm:     settings.Confirm,
 		Offline:     settings.Offline,
 		Warnings:    left,
 	})

@@ -28,7 +28,7 @@ Standard output holds the published commit, nothing when there was nothing to pu
 				return err
 			}
 			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-				r.SourceRevision = e.DefaultRevision(ctx, r)
+				r.SourceRevision = e.Checkout.DefaultRevision(ctx, r)
 				outcome, err := e.Apply(ctx, r)
 				if err == nil {
 					err = o.printRevision(outcome.Publication.Revision)

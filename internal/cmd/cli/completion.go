@@ -42,7 +42,7 @@ func (o *globalOptions) completeNames(c *cobra.Command, selector string) []strin
 	var names []string
 	o.offline = true
 	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // no candidates are better than an error in a prompt
-		list, err := e.Get(ctx, q)
+		list, err := e.Inspect.Get(ctx, q)
 		names = list.Names()
 		return err
 	})
@@ -126,13 +126,13 @@ func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string)
 			}
 		}
 		if t.Environment == "" {
-			known, err := e.Get(ctx, inspect.Query{Selector: "environments", Output: inspect.Name})
+			known, err := e.Inspect.Get(ctx, inspect.Query{Selector: "environments", Output: inspect.Name})
 			if err != nil || len(known.Items) != 1 {
 				return err
 			}
 			t.Environment = known.Items[0].Name
 		}
-		events, err := e.History(ctx, t, "", 20)
+		events, err := e.Inspect.History(ctx, t, "", 20)
 		for _, event := range events {
 			revisions = append(revisions, cobra.CompletionWithDesc(event.Revision[:min(12, len(event.Revision))], event.What))
 		}
@@ -145,7 +145,7 @@ func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string)
 func (o *globalOptions) knownNames(c *cobra.Command) (branches, tags []string) {
 	o.offline = true
 	_ = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
-		branches, tags = e.KnownNames()
+		branches, tags = e.Checkout.KnownNames()
 		return nil
 	})
 	return branches, tags

@@ -43,10 +43,10 @@ another run, is listed and asked for when it comes up.`,
 			r.Units = unitNames(r.Units)
 			return o.run(c, o.consent(yes, errNobody), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				if own {
-					r.Authored = e.HasDocuments(r.Environment)
+					r.Authored = e.Checkout.HasDocuments(r.Environment)
 				}
 				if r.Authored || len(r.Files) > 0 {
-					r.SourceRevision = e.DefaultRevision(ctx, r.ApplyRequest)
+					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
 				return e.Converge(ctx, r)
 			})

@@ -45,7 +45,7 @@ func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
 		case scaffold.Stack:
 			d.Environment, r.Document = r.Environment, d
 		}
-		file, data, err := e.Create(r)
+		file, data, err := e.Checkout.Create(r)
 		if err != nil {
 			return err
 		}

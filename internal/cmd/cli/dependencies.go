@@ -57,7 +57,7 @@ with. It runs nothing and writes nothing.`,
 				return fmt.Errorf("--depth must be 0 or more, not %d", r.Depth)
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				d, err := e.Dependencies(ctx, r)
+				d, err := e.Inspect.Dependencies(ctx, r)
 				if err != nil {
 					return err
 				}

@@ -47,7 +47,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 				return err
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				d, err := e.Describe(ctx, t, args[0])
+				d, err := e.Inspect.Describe(ctx, t, args[0])
 				if err != nil {
 					return err
 				}
@@ -98,7 +98,7 @@ one in which all Units worked: --complete tells these alone, one for each promot
 				return mistake(c, "--complete is about the whole environment; leave the Unit out")
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				tell := func() ([]inspect.Event, error) { return e.History(ctx, t, unit, limit) }
+				tell := func() ([]inspect.Event, error) { return e.Inspect.History(ctx, t, unit, limit) }
 				if complete {
 					tell = func() ([]inspect.Event, error) { return e.RollbackTargets(ctx, t, limit) }
 				}
@@ -170,7 +170,7 @@ is no difference.`,
 			}
 			different := false
 			err := o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				differences, err := e.Compare(ctx, r)
+				differences, err := e.Inspect.Compare(ctx, r)
 				if err != nil {
 					return err
 				}

@@ -41,7 +41,7 @@ func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 	if f == nil || c.Annotations[needsEnvironment] == "" || f.Value.String() != "" {
 		return nil
 	}
-	names, err := e.EnvironmentNames()
+	names, err := e.Checkout.EnvironmentNames()
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 		how += ", or --all-environments"
 	}
 	if len(names) == 0 {
-		if gone := e.AbandonedEnvironments(c.Context()); len(gone) > 0 {
+		if gone := e.Checkout.AbandonedEnvironments(c.Context()); len(gone) > 0 {
 			return errors.Join(gone...)
 		}
 		return mistake(c, "there is no environment yet; create one: gitopsctr create environment --name NAME")

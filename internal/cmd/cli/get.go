@@ -163,7 +163,7 @@ func getArgs(c *cobra.Command, args []string) error {
 func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 	return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 		q.Environment = chosenEnvironment(c, q)
-		list, err := e.Get(ctx, q)
+		list, err := e.Inspect.Get(ctx, q)
 		if err != nil {
 			return err
 		}
@@ -190,7 +190,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 // warnOfAbandoned tells of environments that a list of all does not have, since their document was removed.
 func (o *globalOptions) warnOfAbandoned(ctx context.Context, c *cobra.Command, e *engine.Engine) {
 	terminal := o.terminal(c)
-	for _, problem := range report.Problems(errors.Join(e.AbandonedEnvironments(ctx)...)) {
+	for _, problem := range report.Problems(errors.Join(e.Checkout.AbandonedEnvironments(ctx)...)) {
 		problem.Severity = report.Warning
 		terminal.Event(problem)
 	}

@@ -69,7 +69,7 @@ func (o *globalOptions) answer(c *cobra.Command, q inspect.Query) (text string, 
 	var b bytes.Buffer
 	err = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 		q.Environment = chosenEnvironment(c, q)
-		list, err := e.Get(ctx, q)
+		list, err := e.Inspect.Get(ctx, q)
 		if err != nil {
 			return err
 		}

@@ -44,12 +44,12 @@ contain {environment}, {path} (the root's path), {dir} (its last element) and
 			o.offline = true // it reads no ref
 			return o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 				if r.Project == "" {
-					r.Project = projectName(e.Root())
+					r.Project = projectName(e.Checkout.Root())
 				}
 				if !noWorkflow {
-					r.Workflow = e.WorkflowsOf()
+					r.Workflow = e.Checkout.WorkflowsOf()
 				}
-				result, err := e.Init(r)
+				result, err := e.Checkout.Init(r)
 				if err != nil {
 					o.printNotes(result.Notes)
 					return err

@@ -53,7 +53,7 @@ merge and the converge after it would change.`,
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				if r.Candidate == "" {
-					r.SourceRevision = e.DefaultRevision(ctx, r.ApplyRequest)
+					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
 				plan := e.Plan
 				if worktree {

@@ -42,8 +42,8 @@ type Settings struct {
 	// SigningKey is the SSH private key that signs commits, or its path; "" takes it from the environment.
 	SigningKey string
 	Sink       report.Sink
-	// Consent asks before anything moves; nil is a yes.
-	Consent func(ctx context.Context, intent report.Intent) error
+	// Confirm asks before anything moves; nil is a yes.
+	Confirm func(ctx context.Context, intent report.Intent) error
 	// Offline reads the refs as the clone last saw them.
 	Offline bool
 }
@@ -151,7 +151,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 		PlanBuild: o.planBuild, SkipRefresh: c.Flags().Changed("refresh") && !o.refresh, DriverEnv: o.driverEnv, Sink: bus, Offline: o.offline,
 	}
 	if consent != nil {
-		settings.Consent = consent.ask
+		settings.Confirm = consent.ask
 	}
 	e, done, err := o.open(c.Context(), o.io, settings)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A gitTemplate is a template on its way from a commit of a Git repository (chapter E, 4).
+// A gitTemplate is a template that is being read from a Git repository (docs/spec/e-stacks.md, section 4).
 type gitTemplate struct {
 	*Inputs
 	input   *desired.TemplateInput
@@ -29,7 +29,7 @@ type gitTemplate struct {
 	known     []string       // at, when it is a commit of this repository
 }
 
-// takeFromGit takes a template from a commit of a Git repository. One that cannot be read again stays as it is where nobody asked for it.
+// takeFromGit reads a template from a Git repository. If that fails, a template that the request does not name keeps its content.
 func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
 	g := &gitTemplate{Inputs: in, input: t, from: from, current: current}
 	if err := g.identify(); err != nil {
@@ -59,7 +59,7 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 	return g.take(commit)
 }
 
-// fault is an error at a field of the source.
+// fault returns an error at a field of the source.
 func (g *gitTemplate) fault(field, message, fix string) error {
 	at := g.from.Get(field)
 	if at.IsNull() {
@@ -69,7 +69,7 @@ func (g *gitTemplate) fault(field, message, fix string) error {
 		Message: message, Fix: fix}
 }
 
-// identify finds out which repository is meant, and what is known of it.
+// identify resolves the repository's identity.
 func (g *gitTemplate) identify() (err error) {
 	if g.identity, err = g.Store.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
 		return g.fault("repository", err.Error(), "")
@@ -94,7 +94,7 @@ func (g *gitTemplate) identify() (err error) {
 	return nil
 }
 
-// commit opens the commit that the source names now, or the one that a candidate which is made again took.
+// commit opens the commit that the source names, or the one that a replayed candidate used.
 func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
 	repository, err := g.Store.OpenExternal(ctx, g.from.Get("repository").Str())
 	if err != nil {
@@ -112,7 +112,7 @@ func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
 	return commit, err
 }
 
-// unreadable says why a commit cannot be had, at the field that is to be corrected.
+// unreadable locates a fetch error at the field to correct.
 func (g *gitTemplate) unreadable(err error) error {
 	var placed *document.Error
 	var missing *gitstate.MissingRevisionError
@@ -129,7 +129,7 @@ func (g *gitTemplate) unreadable(err error) error {
 	return g.fault("repository", "cannot be read: "+err.Error(), "")
 }
 
-// take makes the document of a commit the template.
+// take reads the template from a commit.
 func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	t, path, revision := g.input, g.from.Get("path").Str(), commit.Revision()
 	shown := fmt.Sprintf("%s@%s:%s", g.identity, report.Abbreviate(revision), path)
@@ -156,13 +156,12 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if g.same && g.at != revision {
 		was = ", which was at " + report.Abbreviate(g.at)
 	}
-	g.Emit(report.Note{Word: "TEMPLATE",
-		Text: fmt.Sprintf("%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was)})
+	g.Emit(report.TemplateRead{Name: t.Name, Source: shown, Revision: g.from.Get("revision").Str(), Change: was})
 	return nil
 }
 
-// proposedRevision is the commit that a candidate took a template from which is made again, when the branch has moved on from it
-// since; "" for none.
+// proposedRevision returns the commit that a candidate took a template from which is made again, when the branch has moved on from
+// it since; "" for none.
 func (in *Inputs) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
 	root := in.Proposed[name]
 	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), requested) {

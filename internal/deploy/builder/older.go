@@ -27,7 +27,7 @@ import (
 //	Source-Revision: what this commit applied
 //	Newest-Source-Revision: what an earlier one applied, when that is newer (other Units are from there)
 
-// An OlderError tells that what a run was to apply is older than what is applied. It is no failure: the run stops.
+// An OlderError reports that the source of a run is older than the applied one. The run stops without failing.
 type OlderError struct {
 	Ref string
 	// Unit is one that would be taken back, "" when the whole promotion is older.
@@ -47,7 +47,7 @@ func (e *OlderError) Error() string {
 		"to go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), e.Flag)
 }
 
-// Older is what a run goes back behind on purpose, and what its commit has to say of that.
+// Older describes a deliberate return to an older commit, for the commit trailers.
 type Older struct {
 	checked bool
 	// than is the newer commit that is replaced on purpose, "" when this run applies nothing older.
@@ -56,9 +56,8 @@ type Older struct {
 	Newest string
 }
 
-// NotOlder refuses a candidate that takes Units back to what they were in a commit before the one that they are from, unless
-// that was asked for. It is made once a run, at the state from before the run; what others apply meanwhile, NotSuperseded
-// finds. A nil candidate is one that could not be built.
+// NotOlder refuses a candidate that returns Units to an older commit, unless the request allows that. It judges the state at the
+// start of the run; NotSuperseded covers later changes.
 func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	if g.Older.checked || g.Documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
@@ -98,8 +97,7 @@ func (g *Guards) olderEvent() report.OlderApplied {
 	return report.OlderApplied{Revision: g.Documents.Revision, Newer: g.Older.Than, Reason: g.Older.Why}
 }
 
-// forcedBack tells whether the push that started this run set its branch back to the source commit, and the branch is still
-// there: a run of it that comes late is as old as any other.
+// forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.
 func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 	if g.Request.ForcedBranch == "" {
 		return false, nil
@@ -152,8 +150,8 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	return nil, nil
 }
 
-// endangered are the Units that the candidate changes, with the paths that their documents have or get. Without a candidate
-// they are those of the documents.
+// endangered returns the Units that the candidate changes, with the paths that their documents have or get. Without a candidate they
+// are those of the documents.
 func (g *Guards) endangered(view *environment.View, c *desired.Candidate) map[string][]string {
 	out := map[string][]string{}
 	if c == nil {
@@ -170,7 +168,7 @@ func (g *Guards) endangered(view *environment.View, c *desired.Candidate) map[st
 	return out
 }
 
-// newerPromotion is the specification revision of the recorded promotion when this run promotes by an older one.
+// newerPromotion returns the specification revision of the recorded promotion when this run promotes by an older one.
 func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (string, error) {
 	if g.Promoting == nil {
 		return "", nil
@@ -192,8 +190,8 @@ func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (st
 	return "", nil
 }
 
-// isOlderThan tells whether this run's source is a commit in the history of another one. A commit that nobody has any more is
-// not newer.
+// isOlderThan reports whether this run's source is a commit in the history of another one. A commit that nobody has any more is not
+// newer.
 func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 	ours := g.Documents.Revision
 	if other == "" || other == ours {
@@ -223,11 +221,10 @@ func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	return g.ancestors[revision], nil
 }
 
-// maxTrailerSearch bounds how many commits of the desired branch are looked at for what they applied. Between two applies
-// there are only deletions and rollbacks.
+// maxTrailerSearch limits the search for Source-Revision trailers. Only deletions and rollbacks lie between two applies.
 const maxTrailerSearch = 200
 
-// newestApplied is the newest commit that the desired branch says was applied; "" when it does not say.
+// newestApplied returns the newest commit that the desired branch says was applied; "" when it does not say.
 func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
 	err := g.Store.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
@@ -238,7 +235,7 @@ func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (str
 	return newest, err
 }
 
-// origins are the commits that some Units are from: of each, what the last commit that changed its document and has a trailer
+// origins returns the commits that some Units are from: of each, what the last commit that changed its document and has a trailer
 // says.
 func (g *Guards) origins(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
 	out := map[string]string{}

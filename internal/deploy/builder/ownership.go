@@ -138,7 +138,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 // desired refs.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
-		desiredThere, err := o.Surveys.Elsewhere(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
+		desiredThere, err := o.Surveys.InOtherEnvironments(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}

@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A SupersededError tells that another run applied a newer commit while this one was at work. What this run was asked to
-// apply is old by now: to apply it once more would take the newer state back, and nobody would notice.
+// A SupersededError reports that another run applied a newer commit during this one. Publishing again would silently undo it.
 type SupersededError struct {
 	Ref  string
 	Unit string
@@ -30,8 +29,7 @@ func (e *SupersededError) Error() string {
 		e.Ref, what, report.Abbreviate(e.Ours))
 }
 
-// NotSuperseded compares the Units on the desired ref with those that this run saw last. The first look is at what was
-// there before the run: an older commit than that may be applied on purpose.
+// NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.
 func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
 	if g.seen == nil || g.Documents.Revision == "" {
 		g.Observe(view)
@@ -69,7 +67,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		switch {
 		case errors.As(err, &unreachable) || ctx.Err() != nil:
 			return err
-		case err == nil && newer: // a commit that nobody has any more is not newer
+		case err == nil && newer: // a lost commit is not newer
 			fault.Unit, fault.Theirs = name, src.Revision
 			return fault
 		}

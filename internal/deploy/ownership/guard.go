@@ -96,7 +96,7 @@ func uidOf(all []*Claimant, me *Claimant) string {
 
 // read reads the claims on the desired refs of all environments, this one's included, in one fetch.
 func (g *Guard) read(ctx context.Context, present driver.Tree, dir string) error {
-	all, err := g.surveys.Elsewhere(ctx, g.scope, "", present, dir)
+	all, err := g.surveys.InOtherEnvironments(ctx, g.scope, "", present, dir)
 	if err != nil {
 		return err
 	}

@@ -60,9 +60,9 @@ func (s *Surveys) claimant(ctx context.Context, from Origin, name, file string, 
 	return c, true
 }
 
-// Elsewhere are the desired Units of all environments of the Project but one, "" for all, that claim something. Their refs are read
+// InOtherEnvironments are the desired Units of all environments of the Project but one, "" for all, that claim something. Their refs are read
 // in one fetch.
-func (s *Surveys) Elsewhere(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
+func (s *Surveys) InOtherEnvironments(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
 	exact string) ([]*Claimant, error) {
 	environments := map[string]string{} // desired ref → environment
 	if but == "" {

@@ -138,14 +138,7 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 		if err != nil {
 			return fmt.Errorf("remove the candidate branch %s: %w", c.Ref, err)
 		}
-		why := "it is merged"
-		switch c.Standing {
-		case Outdated:
-			why = "the same is proposed anew on the present state"
-		case Open:
-			why = p.proposed + " proposes all of its Units anew"
-		}
-		p.Emit(report.Note{Word: "REMOVED", Text: fmt.Sprintf("%s, as %s", c.Ref, why)})
+		p.Emit(report.CandidateRemoved{Ref: c.Ref, Merged: c.Standing == Merged, Outdated: c.Standing == Outdated, Successor: p.proposed})
 	}
 	return nil
 }

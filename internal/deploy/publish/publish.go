@@ -1,6 +1,5 @@
-// Package publish brings changes to desired refs: as one commit, or behind a change gate as a candidate that people review and
-// merge (chapter F). It finds its own candidates again, checks merges of them, and reads and writes the messages of commits. What a
-// change is made of, and who may be in its way, it is told by its Maker.
+// Package publish pushes changes to desired branches: as one commit, or behind a change gate as a candidate for review. It also
+// finds candidates, checks their merges, and reads and writes commit messages. A Maker supplies the content and the guards.
 package publish
 
 import (
@@ -19,8 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Change is what an operation wants to make of the desired ref. Directly published it is one commit; behind a change gate
-// the same commit stands on a candidate ref, to be reviewed and merged by people (chapter F, section 5).
+// A Change is one commit for the desired branch, or for a candidate branch behind a change gate
+// (docs/spec/f-promotion-git-action.md, section 5).
 type Change struct {
 	// Operation and Context identify the change besides its content.
 	Operation Operation
@@ -33,7 +32,7 @@ type Change struct {
 	Review *forge.PullRequest
 }
 
-// A Publication is what an operation published on the desired ref, or would have.
+// A Publication describes a published or proposed commit.
 type Publication struct {
 	// Revision is the published commit, "" when nothing was published.
 	Revision string
@@ -47,7 +46,7 @@ type Publication struct {
 	Units []string
 }
 
-// Result is what a run that ended in the publication has come to.
+// Result returns the result of a run that ends with this publication.
 func (p Publication) Result() report.Result {
 	if p.CandidateRef != "" {
 		return report.RunProposed
@@ -63,37 +62,34 @@ func (e *CandidateError) Error() string {
 		e.Ref, report.Abbreviate(e.Revision), e.Subject, e.Want)
 }
 
-// maxProposals bounds how often a change is built anew because its base moved.
+// maxProposals limits the retries of a proposal whose base keeps moving.
 const maxProposals = 5
 
-// A Publisher brings changes to the desired refs of a repository, or proposes them where a change gate protects the ref.
+// A Publisher publishes or proposes changes.
 type Publisher struct {
 	Environments *environment.Repository
-	// Emit receives what happens.
-	Emit func(report.Event)
+	Emit         func(report.Event)
 	// Mask hides secrets in texts of forges.
 	Mask func(string) string
-	// OpenForge returns what opens pull requests for candidates in a repository on a server, both as the remote's address has
-	// them, "" for a remote that is a path. A nil Forge, or no OpenForge, leaves pull requests to people.
+	// OpenForge returns the forge for the remote's server and repository; both are "" for a local path. Without a forge, the user opens
+	// pull requests.
 	OpenForge func(server, repository string) (Forge, error)
 
 	proposed string // the branch of the candidate that was published last, "" for none
 }
 
-// A Maker makes what is published.
+// A Maker builds and guards a change.
 type Maker struct {
-	// Make makes the change for what the view holds; it is called again, on newer views, when somebody else published in
-	// between. A change without edits publishes nothing.
+	// Make builds the change for the current view. It is called again for each retry. A change without edits publishes nothing.
 	Make func() (*Change, error)
-	// Admit returns those edits of the change that may be published now, given the lease branch as the publication pins it;
-	// none publish nothing. It is not asked behind a gate, where people merge.
+	// Admit returns the edits that the pinned lease branch allows. It is not called for proposals.
 	Admit func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *Change) ([]gitstate.Edit, error)
-	// Approved tells that people have approved the change already, so that a gate lets it pass.
+	// Approved lets an already reviewed change pass the gate.
 	Approved bool
 }
 
-// Publish brings a change to the environment's desired ref, or proposes it behind a gate, and puts the view on what it
-// published. The publication is empty when there was nothing to publish.
+// Publish pushes or proposes a change and moves the view to the result. A direct push succeeds only if the desired, lease and hold
+// branches are still as the Maker saw them. The publication is empty if nothing changed.
 func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Publication, error) {
 	if err := view.StoreImpliedHold(ctx); err != nil {
 		return Publication{}, err
@@ -102,7 +98,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 		return p.propose(ctx, view, m.Make)
 	}
 	var c *Change
-	withheld := false // whoever admits nothing tells why
+	withheld := false // Admit reports the reason
 	old := view.Desired.Revision()
 	result, err := p.Environments.Store.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
 		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
@@ -110,7 +106,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 				p.emitMoved(view)
 			}
 			if !view.At(current, pinned[view.HoldRef()]) {
-				if err := view.MoveOn(ctx, current); err != nil {
+				if err := view.Refresh(ctx, current); err != nil {
 					return nil, err
 				}
 			}
@@ -142,7 +138,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 }
 
 func (p *Publisher) emitMoved(view *environment.View) {
-	p.Emit(report.Note{Word: "RETRY", Text: view.Refs.Desired + " moved; building the desired state again on its new head"})
+	p.Emit(report.PublishRetried{Ref: view.Refs.Desired})
 }
 
 // propose publishes a change as a candidate. A desired ref that does not exist yet gets its inert first commit, which a pull
@@ -161,7 +157,7 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 			if err := p.initialize(ctx, view); err != nil {
 				return Publication{}, err
 			}
-			continue // the candidate replaces what the first commit holds
+			continue // build again on the first commit
 		}
 		if err := p.CheckChange(ctx, view, c); err != nil {
 			return Publication{}, err
@@ -171,7 +167,7 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 			return publication, err
 		}
 		p.emitMoved(view)
-		if err := view.MoveOn(ctx, nil); err != nil {
+		if err := view.Refresh(ctx, nil); err != nil {
 			return Publication{}, err
 		}
 	}
@@ -179,10 +175,10 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 		view.Refs.Desired, maxProposals)
 }
 
-// errBaseMoved tells that a candidate was built on a head that is no longer the head.
+// errBaseMoved reports that a candidate was built on a head that is no longer the head.
 var errBaseMoved = errors.New("the desired ref moved")
 
-// initialize publishes the first commit of a desired ref behind a gate (chapter F, 5.1). Somebody else may be faster.
+// initialize creates a gated desired branch, unless another run is faster (docs/spec/f-promotion-git-action.md, section 5.1).
 func (p *Publisher) initialize(ctx context.Context, view *environment.View) error {
 	data, err := resource.UnpromotedEnvironment(view.Environment, view.Project.WriteFormat)
 	if err != nil {
@@ -200,10 +196,9 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 		return err
 	}
 	if len(result.Commits) > 0 {
-		p.Emit(report.Note{Word: "INIT", Text: fmt.Sprintf("%s now exists, empty, at %s: the base of pull requests",
-			view.Refs.Desired, report.Abbreviate(result.After.Revision()))})
+		p.Emit(report.BranchInitialized{Ref: view.Refs.Desired, Revision: result.After.Revision()})
 	}
-	return view.MoveOn(ctx, result.After)
+	return view.Refresh(ctx, result.After)
 }
 
 // publishCandidate publishes one candidate, one commit directly on the desired head, or finds that it is there already (5.2).
@@ -237,11 +232,11 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		if revision, err = p.Environments.Store.Publish(ctx, ref, commit.Revision(), ""); err != nil {
 			var push *gitstate.PushError
 			if errors.As(err, &push) && push.Kind == gitstate.Moved {
-				return Publication{}, errBaseMoved // another run proposes too: look again who was first
+				return Publication{}, errBaseMoved // another run is proposing too
 			}
 			return Publication{}, err
 		}
-		p.Emit(report.Note{Word: "CANDIDATE", Text: fmt.Sprintf("%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject())})
+		p.Emit(report.CandidatePublished{Ref: ref, Revision: revision, Subject: commit.Subject()})
 	} else {
 		candidate := []environment.RoleRef{{Environment: view.Environment, Role: resource.CandidateRole, Ref: ref}}
 		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
@@ -255,8 +250,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			return Publication{}, err
 		}
 		revision = existing.Revision()
-		p.Emit(report.Note{Word: "KEEP", Text: fmt.Sprintf("%s proposes exactly this already, at %s: %s", ref,
-			report.Abbreviate(revision), commit.Subject())})
+		p.Emit(report.CandidatePublished{Ref: ref, Revision: revision, Subject: commit.Subject(), Existed: true})
 	}
 	p.proposed = ref
 	publication := Publication{Revision: revision, TargetRef: view.Refs.Desired, CandidateRef: ref, Units: c.Units}
@@ -264,8 +258,8 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	return publication, nil
 }
 
-// sameProposal tells whether a candidate that is there is the one that is wanted: the same files on the same base with the
-// same message. Who made it and when does not matter.
+// sameProposal reports whether a candidate that is there is the one that is wanted: the same files on the same base with the same
+// message. Who made it and when does not matter.
 func sameProposal(existing, want *gitstate.Snapshot) bool {
 	return existing.TreeID() == want.TreeID() && slices.Equal(existing.Parents(), want.Parents()) &&
 		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(want.Message(), "\n")
@@ -295,7 +289,7 @@ func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *
 	return nil
 }
 
-// CandidateID is the id of a candidate: it covers the content and the base, so a rerun finds its own candidate again.
+// CandidateID returns the id of a candidate: it covers the content and the base, so a rerun finds its own candidate again.
 func CandidateID(s *environment.Scope, base string, c *Change, tree *gitstate.Snapshot) (string, error) {
 	if c.Operation.Token() == "" {
 		return "", fmt.Errorf("cannot propose the operation %q: check-candidate does not know it", c.Operation)

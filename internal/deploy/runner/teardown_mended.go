@@ -45,9 +45,7 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
 		return t, false
 	}
-	w.executor.Emit(report.Note{Word: "MENDED",
-		Text: fmt.Sprintf("%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
-			t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Mended.Source().Revision))})
+	w.executor.Emit(report.TeardownRetried{Unit: t.Unit.Name, Pinned: t.Unit.Source().Revision, Fallback: t.Mended.Source().Revision})
 	again := t
 	again.Unit, again.Reason = t.Mended, "marked for deletion; with the mended source"
 	return again, true

@@ -5,7 +5,6 @@ package apply
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"golang.org/x/sync/errgroup"
 
@@ -37,7 +36,7 @@ type Service struct {
 // A Request selects the documents to apply.
 type Request = builder.Request
 
-// Apply builds the desired state from the given documents and publishes it (chapter B).
+// Apply builds the desired state from the given documents and publishes it (docs/spec/b-apply-references.md).
 func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if err := CheckGateCovers(r.GateCovers); err != nil {
@@ -90,7 +89,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	return operation.Outcome{Run: run, Publication: publication}, err
 }
 
-// Unstorable fails a run in which Units read what no desired document can hold; what the run did for the others stands.
+// Unstorable fails a run in which Units read values that a desired document cannot store. Other Units are not affected.
 func Unstorable(run *report.Run, c *desired.Candidate) error {
 	var units []string
 	for _, d := range c.Decisions {
@@ -105,8 +104,9 @@ func Unstorable(run *report.Run, c *desired.Candidate) error {
 	return &operation.DriverError{Units: units}
 }
 
+// Open reads the documents of a request and returns their Applier.
 func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
-	if err := svc.Environments.Store.MayPush(); err != nil { // a plan as well, since it shows what a converge would do
+	if err := svc.Environments.Store.MayPush(); err != nil { // also for a plan, which predicts a converge
 		return nil, err
 	}
 	in, err := svc.ReadDocuments(ctx, s, r)
@@ -118,7 +118,7 @@ func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (
 	return a, nil
 }
 
-// New is the applier of documents that were read.
+// New returns an Applier for documents that are already read.
 func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
 	return svc.applier(svc.Builder.New(s, r, in, p.Promoting), p)
 }
@@ -142,7 +142,7 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 	return in, err
 }
 
-// StacksOnly makes the applier of progress without documents. It is nil where no Stack is alive.
+// StacksOnly returns an Applier that needs no documents, or nil if it would have nothing to do.
 func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
 	in, err := svc.Builder.ForStacks(s, view, r)
 	if in == nil || err != nil {
@@ -155,8 +155,7 @@ func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r R
 	return svc.applier(in, purpose), nil
 }
 
-// ReadWithView reads the documents of a request and, at the same time, the environment's refs. Faults of the documents are told
-// before those of the refs.
+// ReadWithView reads the documents and the branches concurrently. Errors in the documents take precedence.
 func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
 	read func() (*Applier, error)) (a *Applier, view *environment.View, err error) {
 	reading, stop := context.WithCancel(ctx)
@@ -167,7 +166,7 @@ func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
 		return err
 	})
 	if a, err = read(); err != nil {
-		stop() // a fault of the documents does not wait for a remote that is slow, or not there
+		stop() // report a broken document without waiting for the remote
 	}
 	if refsErr := group.Wait(); err == nil {
 		err = refsErr
@@ -175,8 +174,7 @@ func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
 	return a, view, err
 }
 
-// Tidy looks, at the end of a run that may publish, after the pins of the environment's source commits (chapter E 9). What was
-// published stands without it, so a failure is only told; the next run tries again.
+// Tidy cleans up the hold, candidate branches and source pins at the end of a run. Failures are only logged; the next run retries.
 func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 	if ctx.Err() != nil || view == nil {
 		return
@@ -185,10 +183,10 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 		svc.Report.Emit(report.CleanupFailed{Task: report.ReleaseHold, Cause: err})
 	}
 	if err := svc.Publisher.Tidy(ctx, view); err != nil {
-		svc.Report.Emit(report.Note{Word: "WARN", Text: "candidates that are over were not removed: " + err.Error()})
+		svc.Report.Emit(report.CleanupFailed{Task: report.RemoveCandidates, Cause: err})
 	}
 	if err := svc.Environments.TidyPins(ctx, view); err != nil {
-		svc.Report.Emit(report.Note{Word: "WARN", Text: fmt.Sprintf("the pins of the source commits of %s are not tidied up, which the next run tries again: %s", view.Environment, err)})
+		svc.Report.Emit(report.CleanupFailed{Task: report.UpdatePins, Cause: err})
 	}
 }
 
@@ -196,6 +194,6 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
 	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		svc.Report.Emit(report.Note{Word: "LINEAGE", Text: fmt.Sprint(run.Lineage)})
+		svc.Report.Emit(report.LineageRead{Lineage: run.Lineage})
 	}
 }

@@ -19,13 +19,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Behind a change gate Units that read from others come to their documents one after the other, and by default each step is a pull
-// request. With gate-covers: chain the first one approves them all: the candidate records (resource.Approval) which documents it is
-// made of and with which evidence, and what follows from them is published as the values become known.
-//
-// Nothing is believed of that record. Before a run goes on it finds the commit that brought the record to the desired branch, makes
-// the proposal once more from the same documents and the same evidence, and compares: what somebody changed in the pull request, or
-// wrote by hand, is no approval. Then it checks of each Unit that nobody has changed it since.
+// By default each dependency level of a gated change needs its own pull request. With gate-covers: chain, the first candidate
+// records its documents and Receipts in a resource.Approval, and later levels are published without review. That record is
+// untrusted: package gate replays the merged candidate, and CheckCovered verifies that no Unit has changed since.
 
 // The values of Request.GateCovers.
 const (
@@ -33,10 +29,10 @@ const (
 	CoversChain = "chain"
 )
 
-// GateCoverings are the words for GateCovers.
+// GateCoverings returns the valid values of Request.GateCovers.
 func GateCoverings() []string { return []string{CoversStep, CoversChain} }
 
-// CheckGateCovers refuses an unknown word.
+// CheckGateCovers refuses an unknown value.
 func CheckGateCovers(word string) error {
 	if word == "" || slices.Contains(GateCoverings(), word) {
 		return nil
@@ -44,20 +40,20 @@ func CheckGateCovers(word string) error {
 	return &operation.UsageError{Message: fmt.Sprintf("--gate-covers is %q; use %s or %s", word, CoversStep, CoversChain)}
 }
 
-// An Chain is a change on its way that one merge approved as a whole.
+// A Chain is a change in progress that one merge approved as a whole.
 type Chain struct {
 	Approval *resource.Approval
 	// Blob is the record's.
 	Blob string
 	// Merge is the commit that brought it to the desired branch, and before the one that it was merged into, nil for none.
 	Merge, Before *gitstate.Snapshot
-	// Refused tells that the desired branch takes no direct push, so that what follows is proposed with its proof, once a run.
+	// Refused is set if the desired branch refuses direct pushes. Each run then proposes one level, with proof of the approval.
 	Refused bool
-	// Over tells that all of it is published, or that the rest needs an approval of its own.
+	// Over is set when all levels are published, or the rest needs its own approval.
 	Over bool
 }
 
-// An UncoveredError tells that what comes next is not what was approved.
+// An UncoveredError reports a candidate that the approval does not cover.
 type UncoveredError struct{ why string }
 
 func (e *UncoveredError) Error() string { return e.why }
@@ -67,7 +63,7 @@ func Uncovered(format string, arguments ...any) error {
 	return &UncoveredError{fmt.Sprintf(format, arguments...)}
 }
 
-// recordApproval puts into a candidate what its merge approves, or takes out what an earlier one did.
+// recordApproval adds the approval record to a candidate, or removes an obsolete one.
 func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) error {
 	current := view.Desired.BlobID(resource.ApprovalPath)
 	waits := slices.ContainsFunc(c.Decisions, func(d desired.Decision) bool { return d.Reason != "" && d.Disposition != desired.Untouched })
@@ -91,8 +87,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	return nil
 }
 
-// levels are the Units that a candidate changes, and below them those that get new values in consequence, as far as one reads from the
-// other.
+// levels groups the changed Units and their transitive consumers by dependency depth.
 func (a *Applier) levels(c *desired.Candidate) [][]string {
 	at := map[string]int{}
 	for _, name := range c.ChangedUnits() {
@@ -132,8 +127,7 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 	return slices.DeleteFunc(levels, func(level []string) bool { return len(level) == 0 })
 }
 
-// CheckCovered refuses a candidate that changes what somebody has changed since the approval: of each Unit the document is still that
-// of the merge, or what the same documents came to, so that only values from references differ.
+// CheckCovered refuses a level of a chain that overwrites changes made since the approval. Only the values of references may differ.
 func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *desired.Candidate) error {
 	if a.Chain == nil || c == nil {
 		return nil
@@ -162,7 +156,7 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 	return nil
 }
 
-// wasMarked tells whether a Unit was marked for deletion at a commit.
+// wasMarked reports whether a Unit was marked for deletion at a commit.
 func wasMarked(at *gitstate.Snapshot, name string) bool {
 	state, err := observed.Load(observed.Plane{Revision: at.Revision(), Tree: at}, observed.Plane{Tree: gitstate.EmptySnapshot()}, nil)
 	if err != nil {
@@ -172,7 +166,7 @@ func wasMarked(at *gitstate.Snapshot, name string) bool {
 	return u != nil && u.Metadata.Deletion != nil
 }
 
-// LevelText is how far a change is with some Units: "level 2 of 5".
+// LevelText returns the level of some Units, such as "level 2 of 5".
 func (c *Chain) LevelText(units []string) string {
 	return fmt.Sprintf("level %d of %d", max(c.Approval.LevelOf(units), 1), len(c.Approval.Levels))
 }
@@ -202,7 +196,7 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 	return err
 }
 
-// protected tells whether a direct push was refused by the branch's protection.
+// protected reports whether a direct push was refused by the branch's protection.
 func protected(err error) bool {
 	var push *transport.PushError
 	return errors.As(err, &push) && (push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied)

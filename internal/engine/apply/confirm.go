@@ -52,7 +52,7 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 	})
 }
 
-// editedActs are the Units that a change marks for deletion, or takes away.
+// editedActs returns an action for each Unit that a change marks for deletion.
 func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 	var acts []report.Act
 	for _, edit := range c.Edits {
@@ -61,7 +61,7 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 			continue
 		}
 		u, err := resource.DecodeUnit(edit.Path, edit.Content)
-		if err != nil || u.Metadata.Deletion == nil { // what we write ourselves can be read
+		if err != nil || u.Metadata.Deletion == nil {
 			continue
 		}
 		if data, err := base.ReadFile(edit.Path); err == nil {
@@ -74,7 +74,7 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 	return acts
 }
 
-// ConfirmAll asks for everything that a candidate publishes.
+// ConfirmAll returns a guard that asks the user to confirm each publication.
 func (a *Applier) ConfirmAll(operation string) Guard {
 	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
 	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
@@ -83,17 +83,17 @@ func (a *Applier) ConfirmAll(operation string) Guard {
 	}
 }
 
-// PublicationActs are what publishing a candidate does: the commit, or the proposal. A nil candidate is one that comes later.
+// PublicationActs returns the action that publishes or proposes a candidate. A nil candidate stands for a future one.
 func (a *Applier) PublicationActs(c *desired.Candidate) []report.Act {
 	ref := a.Scope.Refs.Desired
 	if a.Proposes() {
-		return []report.Act{{Verb: report.WillPropose, On: ref, Reason: editsInWords(c) + ", to be reviewed and merged"}}
+		return []report.Act{{Verb: report.WillPropose, On: ref, Reason: summarize(c) + ", to be reviewed and merged"}}
 	}
-	return []report.Act{{Verb: report.WillPublish, On: ref, Reason: editsInWords(c)}}
+	return []report.Act{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
 }
 
-// editsInWords counts what a candidate changes.
-func editsInWords(c *desired.Candidate) string {
+// summarize summarizes a candidate.
+func summarize(c *desired.Candidate) string {
 	if c == nil {
 		return "what becomes known as Units are applied"
 	}
@@ -117,7 +117,7 @@ func editsInWords(c *desired.Candidate) string {
 	return text
 }
 
-// MarkActs are the Units that a candidate marks for deletion.
+// MarkActs returns the Units that a candidate marks for deletion.
 func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.Act {
 	var acts []report.Act
 	for _, d := range c.Decisions {

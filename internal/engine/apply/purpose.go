@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Purpose is why an applier changes the desired state: what its commits say, and what identifies its candidates
-// (chapter F, 2.3). Apply and promote build and publish alike; they differ in this.
+// A Purpose distinguishes apply from promote: it holds the commit message and the identity of candidates
+// (docs/spec/f-promotion-git-action.md, section 2.3).
 type Purpose struct {
 	Operation publish.Operation
 	Message   string
@@ -31,8 +31,7 @@ type Purpose struct {
 	PromotionPath string
 }
 
-// record puts the Promotion document into a candidate, in place of an earlier one in whatever format (3.5). A promotion that
-// would begin an environment without any resource begins nothing (3.1 step 12).
+// record replaces the Promotion document of a candidate. A first promotion without resources publishes nothing.
 func (u Purpose) record(c *desired.Candidate, base string) {
 	if u.Promotion == nil {
 		return
@@ -58,7 +57,7 @@ func holdsResources(c *desired.Candidate) bool {
 	return false
 }
 
-// MarkProposed says of the Units that a candidate changes that they wait for its merge.
+// MarkProposed notes in the results which Units wait for the merge of a candidate.
 func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Publication) {
 	if c == nil || p.CandidateRef == "" {
 		return
@@ -71,7 +70,7 @@ func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Pub
 	}
 }
 
-// DocumentsPurpose is that of apply, and of converge with documents.
+// DocumentsPurpose returns the purpose of apply and converge.
 func DocumentsPurpose(environment string, in *builder.Documents, partition string) Purpose {
 	return Purpose{
 		Operation: publish.Apply,
@@ -82,7 +81,7 @@ func DocumentsPurpose(environment string, in *builder.Documents, partition strin
 	}
 }
 
-// change is the change that a candidate of this applier makes.
+// change returns the commit, and behind a gate the pull request, for a candidate.
 func (a *Applier) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
 	out := &publish.Change{Operation: a.purpose.Operation, Context: a.purpose.Context, Edits: c.Edits(), Units: c.ChangedUnits()}
 	if !a.Proposes() {
@@ -95,14 +94,14 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 		review = a.purpose.Review
 	}
 	title, text := review(view, c)
-	if err := a.tellCoverage(ctx, view, c, &text); err != nil {
+	if err := a.addCoverage(ctx, view, c, &text); err != nil {
 		return nil, err
 	}
 	out.Review = &forge.PullRequest{Title: title, Body: report.ProposalBody(text)}
 	return out, nil
 }
 
-// message is what a commit of this applier says on the desired branch itself, where it changes some Units.
+// message returns the message of a direct commit.
 func (a *Applier) message(units []string) string {
 	m := a.proposal(units)
 	if a.Promoting == nil {
@@ -111,8 +110,8 @@ func (a *Applier) message(units []string) string {
 	return m.String()
 }
 
-// proposal is what a commit says that other implementations may have to know again: it has no trailer of ours, unless it goes
-// back on purpose.
+// proposal returns the message of a candidate. The Python implementation recognizes candidates by it, so it normally has no
+// trailers.
 func (a *Applier) proposal(units []string) publish.Message {
 	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Guards.Older.Than, OlderWhy: a.Guards.Older.Why}
 	if a.Chain != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// tellCoverage makes a pull request show the whole chain that it approves, or the proof of an earlier approval.
-func (a *Applier) tellCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
+// addCoverage makes a pull request show the whole chain that it approves, or the proof of an earlier approval.
+func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
 	if a.Chain != nil {
 		a.addProof(c, text)
 		return nil

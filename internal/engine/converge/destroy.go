@@ -59,7 +59,7 @@ func (l *loop) destroyBlocking(ctx context.Context) error {
 		if err = errors.Join(err, ctx.Err()); err != nil || !started {
 			return err
 		}
-		if err := l.view.MoveOn(ctx, nil); err != nil {
+		if err := l.view.Refresh(ctx, nil); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 			if current.BlobID(root.Path) != root.Blob {
 				return nil, nil
 			}
-			edits, err := deletion.Bury(current, root, "")
+			edits, err := deletion.FinalizeRoot(current, root, "")
 			return []gitstate.Change{{Message: message, Edits: edits}}, err
 		})
 		if err != nil {
@@ -91,7 +91,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 			l.svc.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view.Refs.Desired, Old: result.Before.Revision(),
 				New: result.After.Revision(), Message: message})
 		}
-		if err := l.view.MoveOn(ctx, result.After); err != nil {
+		if err := l.view.Refresh(ctx, result.After); err != nil {
 			return err
 		}
 	}

@@ -116,7 +116,7 @@ func (l *loop) refresh(ctx context.Context) error {
 	defer l.throttle.Done(time.Now())
 	l.ledger.settle(l.workers.collect())
 	l.confirm.postponed = false
-	if err := l.view.MoveOn(ctx, nil); err != nil {
+	if err := l.view.Refresh(ctx, nil); err != nil {
 		return err
 	}
 	return l.source.advance(ctx)

@@ -62,7 +62,7 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 	return "the promotion of " + recorded.Environment + " to " + r.scope.Environment, nil
 }
 
-// progress tries what the desired Stacks come to without documents, as the evidence is now.
+// progress replays the re-expansion of the desired Stacks.
 func (r *replay) progress(ctx context.Context) (string, error) {
 	for _, partition := range append([]string{""}, r.partitions()...) {
 		a, err := r.svc.Apply.StacksOnly(r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
@@ -80,7 +80,7 @@ func (r *replay) progress(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// acquired are the StackTemplates of the candidate by name, with the commits that they were taken from.
+// acquired returns the StackTemplates of the candidate by name, with the commits that they were taken from.
 func (r *replay) acquired() map[string]*observed.Root {
 	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
 		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)

@@ -35,11 +35,11 @@ type replay struct {
 	// nearest are the files that the likeliest attempt has otherwise; nil before one was made.
 	nearest []string
 	why     []string
-	// approval is what the candidate records of the documents that it is made of; nil when it records nothing.
+	// approval is the candidate's approval record, if any.
 	approval *resource.Approval
 }
 
-// replay returns in words what the candidate is, or a *CandidateContentError.
+// replay describes the operation that produces the candidate, or returns a *CandidateContentError.
 func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c CandidateCheck) (string, error) {
 	s, heads, err := svc.environmentOf(ctx, c)
 	if err != nil {
@@ -76,8 +76,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	return "", &CandidateContentError{Head: head.Revision(), Base: base.Revision(), Paths: r.nearest, Why: r.why}
 }
 
-// recordedEvidence is what a candidate records of its approval, and the evidence that it was made with; without a record of its own it is
-// the present one.
+// recordedEvidence returns a candidate's approval record and the observed commit that it names, or else the current one.
 func (svc *Service) recordedEvidence(ctx context.Context, head, base,
 	present *gitstate.Snapshot) (*resource.Approval, *gitstate.Snapshot, error) {
 	blob := head.BlobID(resource.ApprovalPath)
@@ -135,7 +134,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// editsBetween are the edits that make one tree of another.
+// editsBetween returns the edits that make one tree of another.
 func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 	var edits []gitstate.Edit
 	for _, f := range next.Files("") {
@@ -154,7 +153,7 @@ func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 	return edits
 }
 
-// gives tells whether some edits of the base make the candidate's content, and remembers the nearest miss.
+// gives reports whether some edits of the base make the candidate's content, and remembers the nearest miss.
 func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
 	tree, err := r.svc.Environments.Store.BuildTree(r.view.Desired, edits)
 	if err != nil {
@@ -173,7 +172,7 @@ func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error)
 	return false, nil
 }
 
-// missed notes why an attempt could not be made, when what names it. That is no fault of the check unless the run was cancelled.
+// missed records why a replay failed. Only cancellation and fetch errors abort the check.
 func (r *replay) missed(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -187,8 +186,7 @@ func (r *replay) missed(ctx context.Context, what string, err error) error {
 	return nil
 }
 
-// builds tries to build the candidate from documents of a commit: all of the environment's, or those of the Units that change;
-// as they are, and as one partition.
+// builds replays the documents of a commit: all, those of the changed Units, and those of each partition.
 func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
 	svc := r.svc
 	all, err := svc.Apply.ReadDocuments(ctx, s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision})
@@ -282,7 +280,7 @@ func (r *replay) selection() []string {
 	return units
 }
 
-// changedRoots are the files of the Stacks and StackTemplates that the candidate changes, where the source has them.
+// changedRoots returns the files of the Stacks and StackTemplates that the candidate changes, where the source has them.
 func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []string {
 	changes := func(collection, name string) bool {
 		for _, path := range resource.Representations(collection + "/" + name) {
@@ -318,7 +316,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	return out
 }
 
-// partitions are those of the Units that change, before or after, sorted.
+// partitions returns those of the Units that change, before or after, sorted.
 func (r *replay) partitions() []string {
 	var out []string
 	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},

@@ -60,7 +60,7 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// revisions are the commits that the candidate may have been made from, the likeliest first: the one that the id in its branch's
+// revisions returns the commits that the candidate may have been made from, the likeliest first: the one that the id in its branch's
 // name fits, those that its changed Units are pinned to, and the newest ones of the source branch.
 func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	if r.approval != nil {
@@ -108,7 +108,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	return unique, nil
 }
 
-// idFits tells of a commit whether an apply from it has the id that a branch of the candidate is named by.
+// idFits returns a test of whether applying a commit gives the ID in a candidate's branch name.
 func (r *replay) idFits() func(revision string) bool {
 	var ids []string
 	for _, ref := range r.refs {
@@ -164,7 +164,7 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// earlier are the rollbacks, whole and of the changed Units, to states before the base that hold a changed document of the
+// earlier returns the rollbacks, whole and of the changed Units, to states before the base that hold a changed document of the
 // candidate.
 func (r *replay) earlier(ctx context.Context) ([]rollback.Request, error) {
 	var wanted []string

@@ -26,8 +26,8 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A Request asks to build an environment's desired state from explicit documents, with the proven state of another
-// environment for fromPromotion to read (chapter F, section 3).
+// A Request asks to build an environment's desired state from explicit documents, with the proven state of another environment for
+// fromPromotion to read (docs/spec/f-promotion-git-action.md, section 3).
 type Request struct {
 	From, To string
 	// Files are paths of documents and directories in the specification revision. Authored adds the target's own units and
@@ -56,8 +56,8 @@ type Request struct {
 	Dry bool
 }
 
-// Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the
-// steps decides which error wins when several things are wrong (chapter F, 3.1).
+// Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides
+// which error wins when several things are wrong (docs/spec/f-promotion-git-action.md, section 3.1).
 func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if err := apply.CheckGateCovers(r.GateCovers); err != nil {
@@ -105,7 +105,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	run.Problems = append(run.Problems, a.Findings()...)
 	for _, text := range t.carried {
 		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "not proven in " + r.From + ": " + text})
-		svc.Report.Emit(report.Note{Word: "UNPROVEN", Text: text})
+		svc.Report.Emit(report.SourceUnproven{Finding: text})
 	}
 	run.DesiredRevision = view.Desired.Revision()
 	if run.Units, err = a.Results(view, candidate); err != nil {
@@ -124,7 +124,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		run.Result = publication.Result()
 		outcome.Promotion, err = t.record(publication)
 	case view.Desired.Revision() != "":
-		// A promotion that changes nothing says what stands published (3.1 step 17).
+		// A promotion without changes reports the current publication.
 		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: t.scope.Refs.Desired, Status: "published"}
 		outcome.Promotion = &operation.Promotion{SourceDesiredRevision: t.source.Desired.Revision()}
 	}

@@ -64,8 +64,8 @@ type target struct {
 	carried []string
 }
 
-// openPromotionTarget reads the configuration of both environments from the specification revision: what the checkout says
-// does not matter (chapter F, 2.2).
+// openPromotionTarget reads both environments from the specification revision, not from the checkout
+// (docs/spec/f-promotion-git-action.md, section 2.2).
 func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target, error) {
 	if slices.Contains(r.Files, "-") {
 		return nil, fmt.Errorf("a promotion reads its documents from the specification revision, not from standard input; commit the document and name its file")
@@ -167,7 +167,7 @@ func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error)
 	return svc.Apply.New(t.scope, request, in, purpose), nil
 }
 
-// checkProven finds what the candidate brings that is not proven, and refuses it when it is to be.
+// checkProven finds source files that the source environment has not run, and refuses them on request.
 func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidate) (err error) {
 	if t.carried, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope)); err == nil &&
 		r.RequireProvenSource && len(t.carried) > 0 {
@@ -186,7 +186,7 @@ func (t *target) promotion() *resource.Promotion {
 	}
 }
 
-// purpose says what the promotion's commit, candidate and document are.
+// purpose returns the promotion's commit message, candidate identity and document.
 func (t *target) purpose() (apply.Purpose, error) {
 	promotion := t.promotion()
 	data, err := promotion.Encode(t.scope.Project.WriteFormat)
@@ -206,7 +206,7 @@ func (t *target) purpose() (apply.Purpose, error) {
 	}, nil
 }
 
-// review is the pull request's text.
+// review returns the pull request's text.
 func (t *target) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
 	observedRevision := t.source.Observed.Revision()
 	if observedRevision == "" {
@@ -229,7 +229,7 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 	}
 }
 
-// record is what the publication's summary says.
+// record returns the promotion's outputs and summary.
 func (t *target) record(p publish.Publication) (*operation.Promotion, error) {
 	images, err := t.source.Images()
 	if err != nil {

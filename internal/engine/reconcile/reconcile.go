@@ -29,7 +29,7 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A Request asks to run one Unit's driver (chapter D, section 3).
+// A Request asks to run one Unit's driver (docs/spec/d-reconcile.md, section 3).
 type Request struct {
 	environment.Target
 	Unit            string
@@ -38,14 +38,14 @@ type Request struct {
 	Reapply         bool
 	// AcceptNewResult lets a Reapply record a result that differs from the recorded one of the same desired document.
 	AcceptNewResult bool
-	// Rebuild builds anew what the Unit builds, and records it whatever it is.
+	// Rebuild rebuilds the Unit and records the new result.
 	Rebuild   bool
 	ReportDir string
 	// Replace lists the addresses of resources to replace. It implies Reapply.
 	Replace []string
 }
 
-// Reconcile runs one Unit's driver unless its Receipt is current (chapter D, section 3).
+// Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/d-reconcile.md, section 3).
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
@@ -71,7 +71,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	run := operation.NewRun("reconcile", view)
 	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
 	if err == nil && result.Outcome == report.Applied {
-		err = svc.moveStacksOn(ctx, view)
+		err = svc.advanceStacks(ctx, view)
 		run.DesiredRevision = view.Desired.Revision()
 	}
 	if !r.Plan {
@@ -106,10 +106,10 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
 }
 
-// moveStacksOn projects the desired Stacks anew after a Receipt: what waited for it gets its document, as the next converge would
-// give it (chapter D, 3.4).
-func (svc *Service) moveStacksOn(ctx context.Context, view *environment.View) error {
-	if err := view.MoveOn(ctx, nil); err != nil {
+// advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents (docs/spec/d-reconcile.md, section
+// 3.4).
+func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) error {
+	if err := view.Refresh(ctx, nil); err != nil {
 		return err
 	}
 	a, err := svc.Apply.StacksOnly(view.Scope, view, apply.Request{Target: view.Target})
@@ -184,7 +184,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply,
 		Rebuild: r.Rebuild, Replace: r.Replace, Accept: r.AcceptNewResult}
 	if len(kind.Artifacts) == 0 {
-		t.Accept = t.Accept || r.Reapply // what the world has become is what others have to read
+		t.Accept = t.Accept || r.Reapply // consumers must read the current live values
 	}
 	t.Images = view.State.ImagePins(r.Unit)
 	if t.Earlier, err = view.State.LastRecorded(r.Unit); err != nil {
@@ -212,7 +212,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	return result, result.Outcome == report.Applied, failure(result)
 }
 
-// failure is the error of a run whose only Unit failed.
+// failure returns the error of a run whose only Unit failed.
 func failure(r report.UnitResult) error {
 	return operation.DriversFailed([]report.UnitResult{r})
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An opaque cleanup root is a desired Unit that its controller could not read any more. It waits for ever, and blocks every
-// teardown, until it can be read again or a person answers for what it stands for (chapter D, 7.6).
+// An opaque cleanup root is a desired Unit that became unreadable. It blocks every teardown until it is readable again or an
+// operator resolves it (docs/spec/d-reconcile.md, section 7.6).
 
 // A RecoverOpaqueRequest asks to turn an opaque cleanup root back into the Unit that it was.
 type RecoverOpaqueRequest struct {
@@ -32,7 +32,7 @@ type RecoverOpaqueRequest struct {
 	SourceRevision string
 }
 
-// A ResolveOpaqueRequest asks to forget a marked opaque cleanup root that cannot be read, since people have removed what it
+// A ResolveOpaqueRequest asks to forget a marked opaque cleanup root that cannot be read, since an operator has removed what it
 // stands for.
 type ResolveOpaqueRequest struct {
 	environment.Target
@@ -94,7 +94,7 @@ func ResolvedEdits(root *resource.OpaqueRoot, file, unit string) ([]gitstate.Edi
 	return []gitstate.Edit{{Path: file, Delete: true}, {Path: tombstone.Path(), Content: data}}, err
 }
 
-// AuthoredKind is the kind of the Unit in the source, "" when it is not there.
+// AuthoredKind returns the kind of the Unit in the source, "" when it is not there.
 func AuthoredKind(ctx context.Context, repository *environment.Repository, s *environment.Scope, revision, unit string) (string, error) {
 	full, err := repository.Store.Resolve(ctx, revision)
 	if err != nil {
@@ -156,7 +156,7 @@ func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReques
 
 var safeAPIVersion, safeKind = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*/[a-z0-9]+$`), regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
 
-// tombstoneKind is the kind for the tombstone of a document that cannot be read. It becomes a path, so it must look like one.
+// tombstoneKind returns the kind for the tombstone of a document that cannot be read. It becomes a path, so it must look like one.
 func tombstoneKind(payload *document.Node) resource.GVK {
 	gvk := resource.GVK{APIVersion: payload.Get("apiVersion").Str(), Kind: payload.Get("kind").Str()}
 	if safeAPIVersion.MatchString(gvk.APIVersion) && safeKind.MatchString(gvk.Kind) {

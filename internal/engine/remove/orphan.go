@@ -16,10 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// deleteKeepingResources takes a Unit from the desired ref and leaves what it made as it is: no driver runs, at no time. It is for a Unit that was
-// renamed, whose state the new name goes on with, and for resources that somebody else manages from now on. The document
-// and its tombstone change in one commit, so that no run ever sees a mark that it would follow with a teardown. What reads
-// from the Unit keeps its values until it is applied again.
+// deleteKeepingResources orphans a Unit, for example after a rename. One commit replaces the document by its tombstone, so no run
+// ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again.
 func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
 	if r.Kind != "" && r.Kind != "Unit" {
 		return publish.Publication{}, &operation.UsageError{Message: "--keep-resources is for Units; a " + r.Kind + " has no resources of its own"}
@@ -42,7 +40,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 	if r.Dry {
 		_, err := build()
 		if err == nil {
-			svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would be taken from %s; nothing that it made would be touched", r.Name, view.Refs.Desired)})
+			svc.Report.Emit(report.WouldOrphan{Unit: r.Name, Ref: view.Refs.Desired})
 		}
 		return publish.Publication{}, err
 	}

@@ -33,7 +33,7 @@ type Service struct {
 	Report       operation.Reporter
 }
 
-// A Request asks to delete one root resource (chapter D, 7.1).
+// A Request asks to delete one root resource (docs/spec/d-reconcile.md, section 7.1).
 type Request struct {
 	environment.Target
 	// Kind is "Unit", "Stack" or "StackTemplate"; "" is a Unit.
@@ -42,10 +42,10 @@ type Request struct {
 	// An empty UID is that of the one there is.
 	Name, UID string
 	Dry       bool
-	// TornDownByHand tells that people removed what the Unit made: it is recorded as torn down, no driver runs. The Unit
-	// must be marked already.
+	// TornDownByHand reports that an operator removed what the Unit made: it is recorded as torn down, no driver runs. The Unit must be
+	// marked already.
 	TornDownByHand bool
-	// KeepResources takes the Unit from the desired ref at once, marked or not, and leaves what it made: no driver runs.
+	// KeepResources stops managing the Unit without destroying anything.
 	KeepResources bool
 	// Cancel removes the deletion mark instead of setting it.
 	Cancel bool
@@ -57,8 +57,8 @@ func (r Request) identity() *document.Node {
 		document.NewField("name", document.NewString(r.Name)), document.NewField("uid", document.NewString(r.UID)))
 }
 
-// Delete marks a resource and what it owns for deletion; converge and reconcile then tear the Units down and finalize all of
-// it. Units that read from them are not looked at here: the teardown waits for them.
+// Delete marks a resource and the Units that it owns for deletion. Converge and reconcile tear them down once they have no
+// consumers.
 func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -117,7 +117,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	return operation.Outcome{Run: run, Publication: publication}, nil
 }
 
-// presentUID is the UID of the resource that has the name now, "" when there is none.
+// presentUID returns the UID of the resource that has the name now, "" when there is none.
 func presentUID(view *environment.View, r Request) (string, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
 		if u := view.State.Unit(r.Name); u != nil {
@@ -167,18 +167,12 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 	if err != nil {
 		return publish.Publication{}, err
 	}
-	text := fmt.Sprintf("%s is marked for deletion already", r.Name)
-	if len(c.Edits) > 0 {
-		text = fmt.Sprintf("%s would be marked for deletion on %s", r.Name, view.Refs.Desired)
-		if blockers := deletion.Blockers(view.State, r.Name); len(blockers) > 0 {
-			text += "; its teardown would wait for " + wording.List(blockers)
-		}
-	}
-	svc.Report.Emit(report.Note{Word: "DRY", Text: text})
+	svc.Report.Emit(report.WouldMark{Name: r.Name, Ref: view.Refs.Desired, Marked: len(c.Edits) == 0,
+		Dependents: deletion.Blockers(view.State, r.Name)})
 	return publish.Publication{}, nil
 }
 
-// MarkEdits are the marks of the resource and of what it owns, none when it has one already; units are those marked.
+// MarkEdits returns the edits that mark a resource and its Units, and the names of those. There are none if it is already marked.
 func MarkEdits(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
 	if r.Kind != "" && r.Kind != "Unit" {
 		return markRoot(view, r)
@@ -202,7 +196,7 @@ func markUnit(u *observed.Unit) (gitstate.Edit, error) {
 	return gitstate.Edit{Path: u.Path, Content: data}, err
 }
 
-// deleteByHand finishes the deletion of a marked Unit that people tore down: the evidence says so.
+// deleteByHand finalizes a marked Unit that an operator tore down manually.
 func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r Request) error {
 	u, err := deletable(view, r)
 	if err != nil {
@@ -222,7 +216,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		return fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}
 	if r.Dry {
-		svc.Report.Emit(report.Note{Word: "DRY", Text: fmt.Sprintf("%s would be recorded as torn down and be finalized", r.Name)})
+		svc.Report.Emit(report.WouldFinalize{Unit: r.Name})
 		return nil
 	}
 	act := report.Act{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "people removed what it made; no driver runs"}
@@ -241,7 +235,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	}
 	heads, err := svc.Environments.Store.Fetch(ctx, view.Refs.Desired)
 	if head := heads[view.Refs.Desired]; err == nil && head != nil {
-		err = view.MoveOn(ctx, head)
+		err = view.Refresh(ctx, head)
 	}
 	return err
 }

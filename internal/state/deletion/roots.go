@@ -56,9 +56,9 @@ func needed(state *observed.State, roots map[string]*observed.Root, root *observ
 	return false
 }
 
-// Bury are the edits that replace a root by its tombstone. A Stack must have lost its Units by finalization: one that is
+// FinalizeRoot are the edits that replace a root by its tombstone. A Stack must have lost its Units by finalization: one that is
 // missing without a tombstone was removed by somebody else, who may have left its resources behind (7.3 step 1).
-func Bury(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
+func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
 	if units := root.Spec.Path("activeProjection", "units"); root.Kind == "Stack" && !units.IsNull() {
 		for _, f := range units.Fields() {
 			child := &resource.Tombstone{GVK: resource.GVK{APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str()},
@@ -98,7 +98,7 @@ func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) (
 		if root != owner && !uses || root.Metadata.Partition() != owner.Metadata.Partition() {
 			continue
 		}
-		more, err := Bury(tree, root, u.Name)
+		more, err := FinalizeRoot(tree, root, u.Name)
 		if err != nil {
 			return nil, err
 		}

@@ -108,9 +108,9 @@ func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
 	return head
 }
 
-// MoveOn moves the view on to the present heads, and refuses a desired branch that is gone. published is the desired head where
+// Refresh moves the view on to the present heads, and refuses a desired branch that is gone. published is the desired head where
 // the caller has just published it or was shown it by a publication, nil to ask for it.
-func (v *View) MoveOn(ctx context.Context, published *gitstate.Snapshot) error {
+func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error {
 	refs := []string{v.Refs.Observed, v.HoldRef()}
 	if published == nil {
 		refs = append(refs, v.Refs.Desired)

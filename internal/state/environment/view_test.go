@@ -16,9 +16,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// TestMoveOnFollowsTheBranches moves a view on to what others published, and to branches that are gone: a desired branch of
+// TestRefreshFollowsTheBranches moves a view on to what others published, and to branches that are gone: a desired branch of
 // which there is evidence was lost, and that is told in the middle of a run as at its start.
-func TestMoveOnFollowsTheBranches(t *testing.T) {
+func TestRefreshFollowsTheBranches(t *testing.T) {
 	t.Parallel()
 	remote, r := repository(t)
 	s, err := r.Open(t.Context(), environment.Target{Environment: "dev"})
@@ -37,7 +37,7 @@ func TestMoveOnFollowsTheBranches(t *testing.T) {
 		t.Fatal(err)
 	}
 	desired := publish(t, r, s.Refs.Desired, "environment.yaml", data)
-	if err := view.MoveOn(t.Context(), nil); err != nil {
+	if err := view.Refresh(t.Context(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if want, got := desired.Revision(), view.Desired.Revision(); want != got {
@@ -51,7 +51,7 @@ func TestMoveOnFollowsTheBranches(t *testing.T) {
 	seen := publish(t, r, s.Refs.Observed, evidence.Path(), data)
 	gittest.Run(t, "", "--git-dir", remote, "update-ref", "-d", "refs/heads/"+s.Refs.Desired)
 	var lost *environment.LostDesiredError
-	if err := view.MoveOn(t.Context(), nil); !errors.As(err, &lost) {
+	if err := view.Refresh(t.Context(), nil); !errors.As(err, &lost) {
 		t.Fatalf("the desired branch is gone: got the error %v, want a LostDesiredError", err)
 	}
 	if diff := cmp.Diff([]string{desired.Revision()}, lost.ObservedRevisions); diff != "" {
@@ -61,7 +61,7 @@ func TestMoveOnFollowsTheBranches(t *testing.T) {
 		t.Errorf("the observed branch is at %q, want %s", got, want)
 	}
 	// Whoever has just published the desired head knows better than the remote that is asked a moment later.
-	if err := view.MoveOn(t.Context(), desired); err != nil {
+	if err := view.Refresh(t.Context(), desired); err != nil {
 		t.Errorf("the desired head is known: %v", err)
 	}
 }

@@ -1,0 +1,126 @@
+package engine
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Checkout answers questions about the user's clone and writes new documents into it. It deploys nothing.
+type Checkout struct {
+	store        *gitstate.Store
+	environments *environment.Repository
+	work         *authored.Tree
+	root         string
+	directory    string // where relative file arguments start
+	emit         func(report.Event)
+}
+
+// EnvironmentNames returns the environments of the checkout, sorted.
+func (co *Checkout) EnvironmentNames() ([]string, error) {
+	p, err := environment.LoadProject(co.work)
+	if err != nil {
+		return nil, err
+	}
+	names, err := environment.Names(co.work, p)
+	slices.Sort(names)
+	return names, err
+}
+
+// AbandonedEnvironments returns an error for each deployed environment whose document was removed.
+func (co *Checkout) AbandonedEnvironments(ctx context.Context) []error {
+	return co.environments.Abandoned(ctx)
+}
+
+// HasDocuments reports whether the checkout has Units or Stacks of an environment.
+func (co *Checkout) HasDocuments(name string) bool {
+	p, err := environment.LoadProject(co.work)
+	if err != nil {
+		return false // who needs the Project says so
+	}
+	return slices.ContainsFunc(authored.Collections(p.EnvironmentsPath, name), func(dir string) bool {
+		files, err := authored.Documents(co.work, dir)
+		return err != nil || len(files) > 0 // errors are reported when they are read
+	})
+}
+
+// DefaultRevision returns the revision of a request that names none: HEAD, which has the sources as well. Files that HEAD does not
+// have as they are in the worktree, and standard input, are read as they are: then it is "".
+func (co *Checkout) DefaultRevision(ctx context.Context, r ApplyRequest) string {
+	if r.SourceRevision != "" {
+		return r.SourceRevision
+	}
+	head, known := co.store.Known(ctx, "HEAD")
+	if !known {
+		return ""
+	}
+	committed := authored.Follow(head)
+	for _, arg := range r.Files {
+		absolute := arg
+		if !filepath.IsAbs(arg) {
+			absolute = filepath.Join(co.directory, arg)
+		}
+		within, inside := authored.Within(co.root, absolute)
+		if arg == "-" || !inside {
+			return ""
+		}
+		listing, err := authored.List(co.work, within)
+		if err != nil {
+			return ""
+		}
+		for _, file := range listing.Documents {
+			now, err := co.work.ReadFile(file)
+			if err != nil {
+				return ""
+			}
+			if blob := head.BlobID(file); blob != "" && document.BlobID(now) == blob {
+				continue
+			}
+			if then, err := committed.ReadFile(file); err != nil || !authored.SameDocument(now, then) {
+				return ""
+			}
+		}
+	}
+	return "HEAD"
+}
+
+// Root returns the directory of the worktree.
+func (co *Checkout) Root() string { return co.root }
+
+// reportDirectory returns the absolute form of the directory that the user named, "" for none.
+func (co *Checkout) reportDirectory(dir string) string {
+	if dir == "" || filepath.IsAbs(dir) {
+		return dir
+	}
+	return filepath.Join(co.directory, dir)
+}
+
+// fromRoot returns a file argument relative to the repository's root. Like all such arguments it starts at the working directory;
+// what is not there may be a path from the root.
+func (co *Checkout) fromRoot(file string) string {
+	absolute := file
+	if !filepath.IsAbs(file) {
+		absolute = filepath.Join(co.directory, file)
+	}
+	if real, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
+		absolute = filepath.Join(real, filepath.Base(absolute))
+	}
+	if within, ok := authored.Within(co.root, absolute); ok {
+		if _, err := os.Lstat(absolute); err == nil {
+			return within
+		}
+	}
+	return file
+}
+
+// KnownNames lists the branches and tags that the clone knows, without asking the remote.
+func (co *Checkout) KnownNames() (branches, tags []string) {
+	return co.store.KnownNames(co.environments.Remote)
+}
