@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
@@ -17,7 +20,8 @@ import (
 const FileTime int64 = 315619200
 
 // A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
-// does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat.
+// does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat. Between Units of one revision,
+// a watcher saves even that.
 //
 // Modes are 0644 and 0755 under any umask, and a submodule becomes an empty directory.
 type checkout struct {
@@ -29,7 +33,16 @@ type checkout struct {
 	// resetAt is the file system's time at the end of the last reset. Its clock is coarse, so a file written in that same
 	// tick may have changed again without a new change time.
 	resetAt time.Time
+
+	resets  int
+	watcher watcher
+	// current is the tree of the last reset, or nil if the next one must scan everything.
+	current *Index
 }
+
+// watchAfter is the number of resets after which a checkout is watched. Watches are a limited resource, and short runs
+// do not need them.
+const watchAfter = 3
 
 type writtenFile struct {
 	file File
@@ -49,15 +62,72 @@ func (c *checkout) reset(ctx context.Context, x *Index) error {
 	if c.written == nil {
 		c.written = map[string]writtenFile{}
 	}
-	if err := c.resetDir(ctx, x, root, ".", x.root); err != nil {
+	changed, complete := c.watcher.changes()
+	if c.resets++; c.resets == watchAfter {
+		c.watcher.start(c.dir)
+	}
+	if complete && c.current == x && !slices.Contains(changed, ".") {
+		for _, name := range changed { // sorted, so a directory is restored before its entries
+			err = errors.Join(err, c.resetPath(ctx, x, root, name))
+		}
+	} else {
+		changed, err = []string{"."}, c.resetDir(ctx, x, root, ".", x.root)
+	}
+	if err != nil {
+		c.watcher.stop()
 		return err
 	}
+	if own, _ := c.watcher.changes(); len(own) == 0 && len(changed) > 0 {
+		c.watcher.stop() // the file system did not report our own writes
+	}
+	c.current = x
 	info, err := root.Lstat(".")
 	if err != nil {
 		return err
 	}
 	c.resetAt = platform.ChangeTime(info)
 	return nil
+}
+
+// resetPath resets one path and everything below it.
+func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name string) error {
+	parent := x.root
+	parts := strings.Split(name, "/")
+	for _, part := range parts[:len(parts)-1] {
+		if parent = parent.child(part); parent == nil || !parent.dir() && parent.file.Mode != ModeSubmodule {
+			return nil // a directory of an earlier revision
+		}
+	}
+	dir, err := root.OpenRoot(path.Dir(name))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }()
+	handle, err := dir.Open(".")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = handle.Close() }()
+	if base := path.Base(name); parent.child(base) == nil {
+		err = dir.RemoveAll(base)
+	} else {
+		err = c.resetEntry(ctx, x, dir, handle, member{base, parent.child(base)})
+	}
+	return errors.Join(err, setFileTime(handle, "."))
+}
+
+func (c *checkout) resetEntry(ctx context.Context, x *Index, dir *os.Root, handle *os.File, m member) error {
+	switch m.file.Mode {
+	case ModeDir, ModeSubmodule:
+		if err := ensureDir(dir, m.name); err != nil {
+			return err
+		}
+		return c.resetDir(ctx, x, dir, m.name, m.entry)
+	case ModeSymlink:
+		return c.resetLink(x, dir, handle, m)
+	}
+	defer c.watcher.add(m.file.Path)
+	return c.resetFile(x, dir, handle, m)
 }
 
 // resetDir resets the existing directory name in parent.
@@ -75,21 +145,12 @@ func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name
 		return err
 	}
 	defer func() { _ = handle.Close() }()
+	c.watcher.add(e.file.Path)
 	if err := removeUntracked(dir, handle, e); err != nil {
 		return err
 	}
 	for _, child := range e.children {
-		switch child.file.Mode {
-		case ModeDir, ModeSubmodule:
-			if err = ensureDir(dir, child.name); err == nil {
-				err = c.resetDir(ctx, x, dir, child.name, child.entry)
-			}
-		case ModeSymlink:
-			err = c.resetLink(x, dir, handle, child)
-		default:
-			err = c.resetFile(x, dir, handle, child)
-		}
-		if err != nil {
+		if err := c.resetEntry(ctx, x, dir, handle, child); err != nil {
 			return fmt.Errorf("%s: %w", child.name, err)
 		}
 	}

@@ -78,7 +78,9 @@ func (c *Checkouts) BuildContext(ctx context.Context, revision string) (dir stri
 
 func (c *Checkouts) acquire(ctx context.Context, index *Index, externalLinks bool) (string, func(), error) {
 	if used := c.takeIdle(); used != nil {
-		used.externalLinks = externalLinks
+		if used.externalLinks != externalLinks {
+			used.externalLinks, used.current = externalLinks, nil
+		}
 		if used.reset(ctx, index) == nil {
 			return used.dir, func() { c.release(used) }, nil
 		}

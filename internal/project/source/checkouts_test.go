@@ -57,6 +57,15 @@ func TestNextUnitSeesNoWrites(t *testing.T) {
 		"removed directory": func(d string) error { return os.RemoveAll(d + "/modules") },
 		"removed checkout":  os.RemoveAll,
 		"mode":              func(d string) error { return os.Chmod(d+"/u/run.sh", 0o600) },
+		"write through a hard link": func(d string) error {
+			return errors.Join(os.Link(d+"/u/main.tf", d+".link"), write(d+".link"), os.Remove(d+".link"))
+		},
+		"more changes than the event queue holds": func(d string) (err error) {
+			for range 5000 {
+				err = errors.Join(err, os.Chmod(d+"/top", 0o600), os.Chmod(d+"/u/run.sh", 0o600))
+			}
+			return errors.Join(err, write(d+"/modules/x/x.tf"))
+		},
 		"same size and time": func(d string) error {
 			return errors.Join(write(d+"/u/main.tf"), os.Chtimes(d+"/u/main.tf", time.Time{}, time.Unix(FileTime, 0)))
 		},
@@ -70,8 +79,10 @@ func TestNextUnitSeesNoWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := pool(t, map[string]*Index{"r": index(t, repository())})
-			use(t, c, "r", change)
-			use(t, c, "r", holds(t, wholeTree))
+			for range watchAfter + 1 { // first by scanning, then by watching
+				use(t, c, "r", change)
+				use(t, c, "r", holds(t, wholeTree))
+			}
 		})
 	}
 }
@@ -82,6 +93,9 @@ func TestCheckoutIsReusedAcrossRevisions(t *testing.T) {
 		"old": index(t, repository()),
 		"new": index(t, map[string]memoryFile{"u/main.tf": file("n"), "modules": file("f"), "top": file("")}),
 	})
+	for range watchAfter {
+		use(t, c, "old", holds(t, wholeTree))
+	}
 	_, release, err := c.BuildContext(t.Context(), "old")
 	if err != nil {
 		t.Fatal(err)
@@ -153,7 +167,9 @@ func BenchmarkCheckout(b *testing.B) {
 	})
 	b.Run("reused", func(b *testing.B) {
 		c := pool(b, revisions)
-		use(b, c, "r", work)
+		for range watchAfter {
+			use(b, c, "r", work)
+		}
 		for b.Loop() {
 			use(b, c, "r", work)
 		}

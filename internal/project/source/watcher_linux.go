@@ -1,0 +1,81 @@
+package source
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/sys/unix"
+)
+
+// A watcher asks inotify which paths of a checkout have changed. The kernel queues an event before the call that caused it
+// returns, so the answer is complete once the tool has exited. Libraries deliver events asynchronously and cannot promise
+// that. Files are watched as well as directories, to catch writes through hard links.
+//
+// A watcher that has failed, for example at the user's watch limit, knows nothing.
+type watcher struct {
+	dir   string
+	file  *os.File // owns fd; nil after a failure
+	fd    int
+	paths map[int]string // by watch descriptor
+}
+
+const watchedEvents = unix.IN_MODIFY | unix.IN_CLOSE_WRITE | unix.IN_ATTRIB | unix.IN_CREATE | unix.IN_DELETE | unix.IN_MOVE |
+	unix.IN_DELETE_SELF | unix.IN_MOVE_SELF
+
+func (w *watcher) start(dir string) {
+	if fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK); err == nil {
+		*w = watcher{dir: dir, file: os.NewFile(uintptr(fd), "inotify"), fd: fd, paths: map[int]string{}}
+	}
+}
+
+func (w *watcher) stop() {
+	_ = w.file.Close() // accepts nil
+	*w = watcher{}
+}
+
+// add watches an existing file or directory, given by its path in the tree.
+func (w *watcher) add(name string) {
+	if w.file == nil {
+		return
+	}
+	descriptor, err := unix.InotifyAddWatch(w.fd, filepath.Join(w.dir, name), watchedEvents|unix.IN_DONT_FOLLOW)
+	if err != nil {
+		w.stop()
+		return
+	}
+	w.paths[descriptor] = name
+}
+
+// changes returns the sorted paths that changed since the last call, and whether that list is complete.
+func (w *watcher) changes() (paths []string, complete bool) {
+	changed, complete := map[string]bool{}, true
+	buffer := make([]byte, 16<<10)
+	for w.file != nil {
+		n, err := unix.Read(w.fd, buffer)
+		if errors.Is(err, unix.EAGAIN) {
+			return slices.Sorted(maps.Keys(changed)), complete
+		}
+		if err != nil {
+			break
+		}
+		for events := bytes.NewBuffer(buffer[:n]); events.Len() > 0; {
+			var event unix.InotifyEvent
+			err := binary.Read(events, binary.NativeEndian, &event)
+			name := bytes.TrimRight(events.Next(int(event.Len)), "\x00")
+			watched, known := w.paths[int(event.Wd)] // an overflow of the queue has no descriptor
+			complete = complete && known && err == nil
+			changed[path.Join(".", watched, string(name))] = true
+			if event.Mask&unix.IN_IGNORED != 0 {
+				delete(w.paths, int(event.Wd))
+			}
+		}
+	}
+	w.stop()
+	return nil, false
+}
