@@ -1,8 +1,7 @@
-// Package scaffold writes the first text of new documents: commented, annotated with their schema for editors, and valid
-// (specification, chapter A, section 9). It knows the documents' contracts and nothing of files, Git or drivers.
+// Package scaffold renders new documents: valid, commented, and annotated with their schema for editors
+// (docs/spec/a-documents.md, section 9). It does not access files, Git or drivers.
 //
-// Its central idea is that a comment is worth more than a field: what is optional stands there as a comment that can be
-// turned on, and what is written has a meaning that can be kept.
+// Optional fields appear as comments, so that every field that is written has a value worth keeping.
 package scaffold
 
 import (
@@ -19,17 +18,17 @@ import (
 // A Layout says where a repository keeps its documents.
 type Layout struct{ EnvironmentsPath, StackTemplatesPath string }
 
-// A Document is a document to be made.
+// A Document is a document to be written.
 type Document interface {
 	// Stem is the path of its file without suffix.
 	Stem(l Layout) string
 	// YAML is its commented text.
 	YAML() string
-	// Check checks the text of a file against the document's contract.
+	// Check validates the contents of a file.
 	Check(file string, data []byte) error
 }
 
-// Text returns the document in the format that the file's name asks for, checked. JSON has no comments.
+// Text renders and validates the document in the format of the file name. JSON loses the comments.
 func Text(d Document, file string) ([]byte, error) {
 	data := []byte(d.YAML())
 	if document.FormatOf(file) == document.JSON {
@@ -47,7 +46,7 @@ func Text(d Document, file string) ([]byte, error) {
 	return data, d.Check(file, data)
 }
 
-// head is what every document begins with.
+// head renders the schema directive, type and name.
 func head(gvk resource.GVK, profile resource.Profile, name string) string {
 	return fmt.Sprintf("# yaml-language-server: $schema=%s\napiVersion: %s\nkind: %s\nmetadata:\n  name: %s\n",
 		resource.SchemaURL(gvk, profile), gvk.APIVersion, gvk.Kind, scalar(name))
@@ -58,7 +57,7 @@ var (
 	ambiguous = []string{"true", "false", "yes", "no", "on", "off", "null", "y", "n"}
 )
 
-// scalar writes a string so that it stays one.
+// scalar quotes a string if YAML would read it as something else.
 func scalar(s string) string {
 	if plain.MatchString(s) && !slices.Contains(ambiguous, strings.ToLower(s)) {
 		return s

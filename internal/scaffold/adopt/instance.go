@@ -119,7 +119,13 @@ func (a *adoption) discoverInstances(r *root) []*instance {
 		return instances
 	}
 	if names := r.varFileEnvironments(); len(names) > 0 {
-		return a.inEnvironments(r, names...)
+		instances := a.inEnvironments(r, names...)
+		if r.environmentFiles(false)[0].shared && a.Answers.environmentsOf(r) == nil {
+			for _, in := range instances {
+				in.remarks.add(noteAssumedEnvironments, r.place(names...))
+			}
+		}
+		return instances
 	}
 	return []*instance{{root: r, environment: a.Environment}}
 }

@@ -27,7 +27,7 @@ func TestVarFiles(t *testing.T) {
 			files: files{"roots/app/main.tf": s3("app") + sized, "roots/db/main.tf": s3("db") + sized,
 				"vars/qa/app.tfvars": "size = 2", "vars/qa/common.tfvars": "size = 3"},
 			units: list("qa/app vars=../../vars/qa/common.tfvars,../../vars/qa/app.tfvars", "qa/db vars=../../vars/qa/common.tfvars"),
-			notes: list(noteAssumedFile),
+			notes: list(noteAssumedFile, noteAssumedEnvironments),
 		},
 	})
 }
@@ -45,6 +45,9 @@ func TestStates(t *testing.T) {
 			units: list("fix/shop backend=env/fix/backend.tfvars vars=env/fix/terraform.tfvars", "qa/shop backend=backend-qa.hcl vars=qa.tfvars"),
 		},
 		"a partial backend is a question": {files: files{"main.tf": partial}, notes: list(askBackend)},
+		"an unrelated Terragrunt unit does not hide a root": {
+			files: files{"app/main.tf": partial, "other/terragrunt.hcl": ""}, notes: list(askRender, askBackend),
+		},
 		"general settings leave a complete backend alone": {
 			files:   files{"app/main.tf": partial, "dns/main.tf": s3("dns")},
 			answers: Answers{Environments: list("production,qa"), BackendConfig: list("bucket=b", "key=env:/{environment}/{path}", "app@qa:bucket=q")},

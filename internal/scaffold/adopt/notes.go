@@ -73,6 +73,8 @@ const (
 	noteDefaultWorkspace = "backend files select the state, so the default workspace is assumed. Override it with --workspace [ROOT:]NAME"
 	noteMapWorkspaces    = "the workspaces are assumed to be the keys of the map that terraform.workspace indexes. " +
 		"Compare them with terraform workspace list, or pass --workspace and --environments"
+	noteAssumedEnvironments = "only shared var files suggest these environments. " +
+		"If the root is not deployed in all of them, pass --environments ROOT:NAMES"
 	noteFallback = "nothing names an environment, so the one of --environment is used. " +
 		"Choose another with --environments ROOT:NAME"
 	noteParallelTrees = "these directories contain the same roots. If they are environments, pass --environments with their names"

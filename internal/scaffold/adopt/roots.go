@@ -79,10 +79,11 @@ func (a *adoption) findRoots() error {
 		}
 	}
 	for _, dir := range filter(dirs, a.included) {
+		library := slices.Contains(strings.Split(dir, "/"), "modules")
 		switch m := a.moduleAt(dir); {
 		case slices.Contains(a.terragruntDirs, dir), slices.ContainsFunc(a.roots, func(r *root) bool { return r.dir == dir }):
-		case m.Backend == nil && (called[dir] || slices.Contains(strings.Split(dir, "/"), "modules")):
-		case unrendered && m.Backend != nil && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
+		case m.Backend == nil && (called[dir] || library):
+		case unrendered && library && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
 		case !m.Complete:
 			a.notes.add(askUnreadable, dir)
 		case m.Backend != nil || m.Providers:

@@ -34,7 +34,7 @@ func (a *adoption) findTerragruntRoots() (unrendered bool) {
 		rendered, err := read(a.tree, path.Join(dir, renderedFile))
 		if err != nil {
 			if !slices.ContainsFunc(a.terragruntDirs, func(other string) bool { return below(other, dir) }) { // otherwise it is only included
-				a.notes.add("skipped, because only Terragrunt knows the inputs and the state. Run "+renderCommand+", then init again", dir)
+				a.notes.add(askRender, dir)
 				unrendered = true
 			}
 			continue
@@ -60,6 +60,8 @@ func (a *adoption) findTerragruntRoots() (unrendered bool) {
 	}
 	return unrendered
 }
+
+const askRender = "skipped, because only Terragrunt knows the inputs and the state. Run " + renderCommand + ", then init again"
 
 const askExternalModule = "skipped, because the module is outside this repository. " +
 	"Copy it here, point terraform.source at the copy, then render and init again"

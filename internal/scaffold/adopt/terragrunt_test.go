@@ -136,7 +136,7 @@ func TestLeftToTerragrunt(t *testing.T) {
 		"a module that is not there": {`{"terraform": {"source": "../../../modules//gone"}}`,
 			"modules/gone: " + askUnreadable},
 		"half a file": {`{"terraform": `,
-			"live/dev/app: skipped, because only Terragrunt knows the inputs and the state. Run " + renderCommand + ", then init again"},
+			"live/dev/app: " + askRender},
 		"hooks": {`{"terraform": {"source": "../../../modules//app", "before_hook": {"lint": {}}}}`,
 			"live/dev/app (before_hook lint): " + noteTerragruntHook},
 		"a backend": {`{"terraform": {"source": "../../../modules//bare"}, "remote_state": {"backend": "gcs", "config": {"prefix": "x"}}}`,
