@@ -1,0 +1,93 @@
+package model
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A monitor checks the invariants of one environment.
+type monitor struct {
+	*world
+	env string
+	// seen is the last desired commit that was checked, and good are those at which every Unit was clean.
+	seen string
+	good []string
+	// restored are the versions that rollbacks brought back, by Unit, until they are lifted or reverted.
+	restored map[string]string
+}
+
+func (m *monitor) inspect() {
+	head := m.head(desiredRef(m.env))
+	m.checkHistory(head)
+	m.seen = head.Revision()
+	if len(m.checkClean()) == 0 && !slices.Contains(m.good, m.seen) {
+		m.good = append(m.good, m.seen)
+	}
+}
+
+// checkClean checks that the live value of every clean Unit is its desired value. It returns the other Units.
+func (m *monitor) checkClean() (unsettled []observed.Status) {
+	state, live := m.state(m.env), m.cloud.values()
+	statuses, err := state.Statuses(append(state.Names(), state.Blocks.Units()...))
+	m.check(err)
+	for _, status := range statuses {
+		if status.Condition != observed.Clean {
+			unsettled = append(unsettled, status)
+			continue
+		}
+		want := valueOf(state.Unit(status.Unit).Spec)
+		if got := live[m.env+"/"+status.Unit]; got != [2]string{want, want} {
+			m.t.Fatalf("clean means deployed: %s/%s is clean at %s, but %q is live", m.env, status.Unit, want, got)
+		}
+	}
+	return unsettled
+}
+
+// checkHistory checks every new commit up to the given one: none but a rollback changes a restored version.
+// It returns the versions at that commit.
+func (m *monitor) checkHistory(commit *gitstate.Snapshot) versions {
+	state := m.load(commit, gitstate.EmptySnapshot())
+	now := versionsIn(state)
+	if commit.Revision() == m.seen || len(commit.Parents()) == 0 {
+		return now
+	}
+	before := m.checkHistory(m.at(commit.Parents()[0]))
+	m.check(state.CheckGraph())
+	for name, version := range now {
+		if version != before[name] && strings.HasPrefix(commit.Subject(), "Rollback ") {
+			m.restored[name] = version
+		}
+	}
+	for name, version := range m.restored {
+		switch now[name] {
+		case version:
+		case "": // deleted
+			delete(m.restored, name)
+		default:
+			m.t.Fatalf("a rollback stays: %.12s (%s) changes %s/%s from %s to %s",
+				commit.Revision(), commit.Subject(), m.env, name, version, now[name])
+		}
+	}
+	return now
+}
+
+// noteAuthored ends the rollback of each Unit whose source was reverted to the restored version.
+func (m *monitor) noteAuthored(authored versions) {
+	for name, version := range m.restored {
+		if authored.of(name) == version {
+			delete(m.restored, name)
+		}
+	}
+}
+
+// versionsIn returns the desired versions by Unit.
+func versionsIn(state *observed.State) versions {
+	out := versions{}
+	for _, name := range state.Names() {
+		out[name] = versionOf(state.Unit(name).Spec)
+	}
+	return out
+}

@@ -1,0 +1,190 @@
+package model
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// An event is something that happens to a job.
+type event string
+
+const (
+	fail    event = "fail"
+	timeOut event = "time out"
+	cancel  event = "cancel"
+	kill    event = "kill"
+	pause   event = "pause"
+)
+
+// A fault is an event before one step of a job. The steps are "push" and, for each Unit, "plan UNIT", "first UNIT" and
+// "second UNIT". The zero fault never happens.
+type fault struct {
+	event event
+	// at is a prefix of the step's name, and skip the number of such steps that pass first.
+	at   string
+	skip int
+}
+
+// A command is one invocation of the program.
+type command func(context.Context, *engine.Engine) (engine.Outcome, error)
+
+// A job runs one command on a machine of its own: it shares only the remote and the cloud with other jobs.
+type job struct {
+	name string
+	// outputSuffix is appended to the outputs of the job's driver.
+	outputSuffix string
+	cancel       context.CancelFunc
+	// Each of these is closed once.
+	paused, resumed, done chan struct{}
+	outcome               engine.Outcome
+	err                   error
+
+	mu     sync.Mutex // held during a step, so that a pause stops all goroutines of the job
+	fault  fault
+	killed bool
+}
+
+var errKilled = errors.New("the job was killed")
+
+// step performs a side effect of the job. A killed job keeps executing, but has no more side effects.
+func (j *job) step(name string, do func()) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if strings.HasPrefix(name, j.fault.at) {
+		if j.fault.skip--; j.fault.skip == -1 {
+			switch j.fault.event {
+			case fail:
+				return errors.New("injected failure")
+			case timeOut:
+				return context.DeadlineExceeded
+			case cancel:
+				j.cancel()
+				return context.Canceled
+			case kill:
+				j.killed = true
+			case pause:
+				close(j.paused)
+				<-j.resumed
+			}
+		}
+	}
+	if j.killed {
+		return errKilled
+	}
+	do()
+	return nil
+}
+
+// finish resumes a paused job and waits for its end.
+func (j *job) finish() *job {
+	if !closed(j.resumed) {
+		close(j.resumed)
+	}
+	<-j.done
+	return j
+}
+
+func closed(c chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// start runs a command until it ends or pauses.
+func (w *world) start(c command, f fault) *job {
+	ctx, stop := context.WithCancel(w.t.Context())
+	j := &job{name: fmt.Sprint(len(w.jobs)), outputSuffix: w.outputSuffix, cancel: stop, fault: f,
+		paused: make(chan struct{}), resumed: make(chan struct{}), done: make(chan struct{})}
+	w.jobs = append(w.jobs, j)
+	address := w.serve(j)
+	go func() {
+		defer close(j.done)
+		defer stop()
+		j.outcome, j.err = w.execute(ctx, j, address, c)
+		w.t.Logf("    job %s: %s, drivers %v, error: %v", j.name, j.outcome.Run.Result, j.outcome.Run.DriversRan, j.err)
+	}()
+	select {
+	case <-j.paused:
+		w.t.Logf("    job %s is paused", j.name)
+	case <-j.done:
+	}
+	return j
+}
+
+// must runs a command that has to succeed.
+func (w *world) must(c command) engine.Outcome {
+	w.t.Helper()
+	j := w.start(c, fault{})
+	w.check(j.err)
+	return j.outcome
+}
+
+func (w *world) execute(ctx context.Context, j *job, address string, c command) (engine.Outcome, error) {
+	temp, err := os.MkdirTemp(w.temp, "")
+	if err != nil {
+		return engine.Outcome{}, err
+	}
+	e, err := engine.Open(ctx, engine.Config{
+		Repository: w.clone, Directory: w.clone, Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
+		Git:        gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Attempts: 2, Delay: time.Microsecond, Gather: time.Microsecond}},
+		Drivers:    driver.NewRegistry(simulator{w.cloud, j}),
+		Controller: runner.Controller{Version: "model", WorkflowURL: "https://forge.test/o/r/actions/runs/" + j.name},
+		Sink:       tracer{w, j},
+	})
+	if err != nil {
+		return engine.Outcome{}, err
+	}
+	outcome, err := c(ctx, e)
+	return outcome, errors.Join(err, e.Close())
+}
+
+// A tracer logs the events that help to understand a failed sequence.
+type tracer struct {
+	world *world
+	job   *job
+}
+
+func (t tracer) Event(e report.Event) {
+	if note, ok := e.(report.Note); ok && *trace {
+		t.world.t.Logf("      job %s: %s %s", t.job.name, note.Word, note.Text)
+	}
+	if ref, ok := e.(report.RefUpdated); ok && *trace {
+		t.world.t.Logf("      job %s: %s at %.12s %v", t.job.name, ref.Ref, ref.New, ref.Units)
+	}
+}
+
+// serve returns the job's own address of the remote, at which each push is a step.
+func (w *world) serve(j *job) string {
+	w.routes.HandleFunc("/"+j.name+"/", func(out http.ResponseWriter, req *http.Request) {
+		respond := func() {
+			contentType, body, err := w.remote.answer(req)
+			if err != nil {
+				http.Error(out, err.Error(), http.StatusNotFound)
+				return
+			}
+			out.Header().Set("Content-Type", contentType)
+			_, _ = out.Write(body) // a cancelled job does not wait for it
+		}
+		if !isPush(req) {
+			respond()
+		} else if err := j.step("push", respond); err != nil {
+			http.Error(out, "Forbidden", http.StatusForbidden)
+		}
+	})
+	return w.server.URL + "/" + j.name
+}

@@ -1,0 +1,230 @@
+// Package model tests the engine in-process against simulated infrastructure, so that its verdicts can be compared with
+// live values. TestModel runs random sequences; the other tests pin down single scenarios.
+//
+//	go test ./test/model -run TestModel -sequences 2000 -timeout 0
+//	go test ./test/model -run TestModel -seed 17 -sequences 1 -trace-jobs
+//
+// A seed fixes the actions and faults. Inside one job the engine publishes a Receipt while the next driver runs, so a
+// failure can need -count to show again.
+package model
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+var (
+	sequences = flag.Uint64("sequences", 24, "number of sequences that TestModel runs")
+	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
+	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
+)
+
+const actionsPerSequence = 12
+
+var environments = []string{"dev", "prod"}
+
+// TestModel checks invariants 13 and 14 of docs/spec/invariants.md after every job, and convergence at the end.
+func TestModel(t *testing.T) {
+	t.Parallel()
+	for seed := *firstSeed; seed < *firstSeed+*sequences; seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			s := newSequence(t, seed)
+			s.converges()
+			for range actionsPerSequence {
+				s.act()
+			}
+			s.converges()
+		})
+	}
+}
+
+// A sequence is one random history of a world.
+type sequence struct {
+	*world
+	random   *rand.Rand
+	monitors map[string]*monitor
+	// releases counts the versions that were written, and sources are the earlier states of main.
+	releases int
+	sources  []versions
+}
+
+func newSequence(t *testing.T, seed uint64) *sequence {
+	t.Helper()
+	s := &sequence{random: rand.New(rand.NewPCG(seed, 0)), monitors: map[string]*monitor{}}
+	v := versions{"net": "v0", "app": "v0", pick(s, "cron", "shop"): "v0"}
+	s.world = newWorld(t, settings{leases: s.oneIn(2), devGate: s.oneIn(5), prodGate: s.oneIn(2)}, v)
+	t.Logf("%+v, %v", s.settings, v)
+	for _, env := range environments {
+		s.monitors[env] = &monitor{world: s.world, env: env, restored: map[string]string{}}
+	}
+	return s
+}
+
+func (s *sequence) oneIn(n int) bool { return s.random.IntN(n) == 0 }
+
+func pick[T any](s *sequence, choices ...T) T { return choices[s.random.IntN(len(choices))] }
+
+func (s *sequence) act() {
+	pick(s, s.edit, s.edit, s.edit, s.edit, s.revert, s.deployDev, s.deployProd, s.deployProd,
+		s.rollBack, s.rollBack, s.rollBack, s.lift, s.drop, s.delete, s.reapply, s.mergeAny)()
+	s.inspect()
+	for _, j := range s.pausedJobs() {
+		if s.oneIn(2) {
+			s.t.Log("resume", j.name)
+			j.finish()
+			s.inspect()
+		}
+	}
+	if !s.oneIn(4) {
+		for _, env := range environments {
+			s.recoverLeases(env)
+		}
+	}
+}
+
+func (s *sequence) pausedJobs() []*job {
+	return slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return closed(j.done) })
+}
+
+// run starts a command with a random fault. Any command may fail or be refused; only the invariants count.
+func (s *sequence) run(label string, c command) {
+	var f fault
+	switch event := pick(s, "", "", "", fail, kill, cancel, pause, pause); {
+	case event == "", event == pause && len(s.pausedJobs()) == 2:
+	case s.oneIn(2):
+		f = fault{event, "push", s.random.IntN(6)}
+	default:
+		f = fault{event, pick(s, "plan", "first", "second", "second"), pick(s, 0, 0, 1)}
+	}
+	s.t.Log(label, f)
+	if j := s.start(c, f); !s.oneIn(4) && closed(j.done) {
+		s.merge(j.outcome)
+	}
+	s.inspect()
+}
+
+func (s *sequence) inspect() {
+	for _, env := range environments {
+		s.monitors[env].inspect()
+	}
+	s.monitors["dev"].noteAuthored(s.versions)
+	s.monitors["prod"].noteAuthored(versionsIn(s.state("dev")))
+}
+
+// author commits new versions and deploys them, as a push workflow does.
+func (s *sequence) author(changes versions) {
+	s.sources = append(s.sources, maps.Clone(s.versions))
+	maps.Copy(s.versions, changes)
+	s.t.Log("commit", s.versions)
+	s.commit()
+	s.inspect()
+	s.deployDev()
+}
+
+func (s *sequence) edit() {
+	s.releases++
+	version := fmt.Sprint("v", s.releases)
+	s.author(versions{pick(s, "net", "net", "app"): version, pick(s, slices.Sorted(maps.Keys(s.versions))...): version})
+}
+
+func (s *sequence) revert() {
+	if n := len(s.sources); n > 0 {
+		s.author(pick(s, s.sources[max(0, n-2):]...))
+	}
+}
+
+// drop deletes by omission from the partition. A later edit or revert brings the document back.
+func (s *sequence) drop() { s.author(versions{pick(s, "cron", "shop"): ""}) }
+
+func (s *sequence) delete() {
+	r := pick(s, engine.DeleteRequest{Name: "cron"}, engine.DeleteRequest{Name: "app"}, engine.DeleteRequest{Kind: "Stack", Name: "shop"})
+	s.run("delete "+r.Name, remove(r))
+	s.run("converge dev", converge("dev"))
+	r.Cancel = true
+	s.run("cancel the deletion of "+r.Name, remove(r))
+}
+
+func (s *sequence) deployDev() {
+	r := engine.ConvergeRequest{ApplyRequest: s.documents(), EqualInputs: pick(s, runner.RunEqual, runner.CarryEqual)}
+	r.GateCovers = pick(s, engine.GateCoverings()...)
+	s.run(fmt.Sprintf("deploy dev (%s, %s)", r.EqualInputs, r.GateCovers), call((*engine.Engine).Converge, r))
+}
+
+func (s *sequence) deployProd() {
+	s.run("promote", s.promote())
+	s.run("converge prod", converge("prod"))
+}
+
+func (s *sequence) reapply() {
+	r := engine.ReconcileRequest{Target: target("dev"), Unit: pick(s, "net", "app"), Reapply: true}
+	s.run("reapply "+r.Unit, call((*engine.Engine).Reconcile, r))
+}
+
+func (s *sequence) rollBack() {
+	env := pick(s, "dev", "dev", "dev", "prod")
+	good := slices.DeleteFunc(slices.Clone(s.monitors[env].good), func(r string) bool { return r == s.monitors[env].seen })
+	if len(good) == 0 {
+		s.edit()
+		return
+	}
+	revision, units := pick(s, good[max(0, len(good)-2):]...), pick(s, nil, nil, []string{"net"}, []string{"app"})
+	s.run(fmt.Sprintf("roll back %s %v to %.12s", env, units, revision), rollBack(env, revision, units...))
+	s.run("converge "+env, converge(env))
+}
+
+func (s *sequence) lift() { s.liftHold(pick(s, "dev", "dev", "prod")) }
+
+func (s *sequence) liftHold(env string) {
+	if s.remote.branches()["gitopsctr/holds/"+env] != "" {
+		s.t.Log("lift the hold on", env)
+		s.must(liftHold(env))
+		clear(s.monitors[env].restored)
+	}
+}
+
+func (s *sequence) mergeAny() {
+	for _, env := range environments {
+		if open := s.candidates(env); len(open) > 0 {
+			revision := pick(s, open...)
+			s.t.Logf("merge %.12s into %s", revision, env)
+			s.remote.set(desiredRef(env), revision)
+		}
+	}
+}
+
+// converges ends all disturbances and checks that the infrastructure becomes what main describes.
+func (s *sequence) converges() {
+	s.t.Log("converge without faults")
+	for _, j := range s.pausedJobs() {
+		j.finish()
+		s.inspect()
+	}
+	for _, env := range environments {
+		s.recoverLeases(env)
+		s.liftHold(env)
+	}
+	if s.monitors["dev"].seen != "" {
+		s.must(converge("dev")) // documents of a Stack are refused until its deletion has finished
+	}
+	s.settle(s.deploy())
+	s.settle(s.promote(), converge("prod"))
+	s.inspect()
+	if diff := cmp.Diff(s.versions.live(), s.cloud.values()); diff != "" {
+		s.t.Fatalf("convergence: live values (-want +got):\n%s", diff)
+	}
+	for env, m := range s.monitors {
+		if unsettled := m.checkClean(); len(unsettled) > 0 {
+			s.t.Fatalf("convergence: %s is not clean: %v", env, unsettled)
+		}
+	}
+}

@@ -1,0 +1,226 @@
+package model
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A world is a repository, its infrastructure and the jobs that have worked on them.
+type world struct {
+	t *testing.T
+	settings
+	versions versions
+	// extra are source files that are added to, or replace, those of versions.
+	extra map[string]string
+	// outputSuffix is that of the jobs that start from now on.
+	outputSuffix string
+
+	remote *remote
+	cloud  *cloud
+	jobs   []*job
+	// git is the test's own access to the remote.
+	git   *gitstate.Store
+	cache *observed.Cache
+	// clone has only the configuration files. Jobs fetch every commit that they need.
+	clone, temp string
+	server      *httptest.Server
+	routes      *http.ServeMux
+	seconds     atomic.Int64
+}
+
+func newWorld(t *testing.T, s settings, v versions) *world {
+	t.Helper()
+	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, remote: newRemote(), routes: http.NewServeMux(),
+		cloud: &cloud{live: map[string][2]string{}, locked: map[string]bool{}}, clone: t.TempDir(), temp: t.TempDir()}
+	w.server, w.cache = httptest.NewServer(w.routes), observed.NewCache()
+	gittest.Run(t, w.clone, "init", "--quiet", "--template=")
+	for path, text := range s.files() {
+		gittest.Write(t, filepath.Join(w.clone, path), text)
+	}
+	var err error
+	w.git, err = gitstate.Open(t.Context(), gitstate.Options{RemoteURL: w.serve(&job{name: "test"}), Dir: t.TempDir(), Now: w.now})
+	w.check(err)
+	t.Cleanup(func() {
+		for _, j := range w.jobs {
+			j.finish()
+		}
+		w.check(w.git.Close())
+		w.server.Close()
+	})
+	w.commit()
+	return w
+}
+
+func (w *world) check(err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// now advances by one second with each call.
+func (w *world) now() time.Time { return time.Unix(1_800_000_000+w.seconds.Add(1), 0).UTC() }
+
+// commit pushes the current source to main.
+func (w *world) commit() {
+	files := w.versions.files()
+	maps.Copy(files, w.files())
+	maps.Copy(files, w.extra)
+	var edits []gitstate.Edit
+	for _, f := range w.head("main").Files("") {
+		if files[f.Path] == "" {
+			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
+		}
+	}
+	for path, text := range files {
+		edits = append(edits, gitstate.Edit{Path: path, Content: []byte(text)})
+	}
+	w.push("main", edits...)
+}
+
+// release commits a version of one Unit or Stack; "" removes it.
+func (w *world) release(name, version string) {
+	w.versions[name] = version
+	w.commit()
+}
+
+func (w *world) push(branch string, edits ...gitstate.Edit) {
+	_, err := w.git.Update(w.t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		return []gitstate.Change{{Message: "Edit", Edits: edits}}, nil
+	})
+	w.check(err)
+}
+
+func (w *world) head(branch string) *gitstate.Snapshot { return w.at(w.remote.branches()[branch]) }
+
+func (w *world) at(revision string) *gitstate.Snapshot {
+	if revision == "" {
+		return gitstate.EmptySnapshot()
+	}
+	snapshot, err := w.git.SourceSnapshot(w.t.Context(), revision)
+	w.check(err)
+	return snapshot
+}
+
+func desiredRef(env string) string  { return "gitopsctr/desired/" + env }
+func observedRef(env string) string { return "gitopsctr/observed/" + env }
+
+// state is the program's verdict on an environment.
+func (w *world) state(env string) *observed.State {
+	return w.load(w.head(desiredRef(env)), w.head(observedRef(env)))
+}
+
+func (w *world) load(d, o *gitstate.Snapshot) *observed.State {
+	state, err := observed.Load(observed.Plane{Revision: d.Revision(), Tree: d}, observed.Plane{Revision: o.Revision(), Tree: o}, w.cache)
+	w.check(err)
+	return state
+}
+
+// candidates returns the revisions of the pull requests that can be merged, sorted by branch.
+func (w *world) candidates(env string) []string {
+	var open []string
+	heads := w.remote.branches()
+	for _, branch := range slices.Sorted(maps.Keys(heads)) {
+		if strings.HasPrefix(branch, "gitopsctr/candidates/"+env+"/") &&
+			slices.Equal(w.at(heads[branch]).Parents(), []string{heads[desiredRef(env)]}) {
+			open = append(open, heads[branch])
+		}
+	}
+	return open
+}
+
+// merge merges the pull request that a command proposed, if it proposed one.
+func (w *world) merge(o engine.Outcome) {
+	if p := o.Publication; p.CandidateRef != "" &&
+		slices.Equal(w.at(p.Revision).Parents(), []string{w.remote.branches()[p.TargetRef]}) {
+		w.remote.set(p.TargetRef, p.Revision)
+	}
+}
+
+// settle runs commands and merges their pull requests until a whole round moves no branch and runs no driver.
+func (w *world) settle(commands ...command) {
+	w.t.Helper()
+	const rounds = 10
+	for range rounds {
+		before, drivers := w.remote.branches(), 0
+		for _, c := range commands {
+			outcome := w.must(c)
+			drivers += len(outcome.Run.DriversRan)
+			w.merge(outcome)
+		}
+		if drivers == 0 && maps.Equal(before, w.remote.branches()) {
+			return
+		}
+	}
+	w.t.Fatalf("convergence: still changing after %d rounds", rounds)
+}
+
+// recoverLeases releases the leases of jobs that have ended, as an operator would.
+func (w *world) recoverLeases(env string) {
+	leases, err := lease.All(w.head("gitopsctr/leases/" + env))
+	w.check(err)
+	for _, l := range leases {
+		if slices.ContainsFunc(w.jobs, func(j *job) bool { return j.name == l.Owner && closed(j.done) }) {
+			w.must(func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+				_, err := e.RecoverEffectLease(ctx, engine.RecoverRequest{Target: target(env), Unit: l.QualifiedName, UID: l.UID, Token: l.Token})
+				return engine.Outcome{}, err
+			})
+		}
+	}
+}
+
+func target(env string) engine.Target { return engine.Target{Environment: env} }
+
+// call binds an operation of the engine to its request.
+func call[Request any](operation func(*engine.Engine, context.Context, Request) (engine.Outcome, error), r Request) command {
+	return func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return operation(e, ctx, r) }
+}
+
+// documents asks for all of dev's documents at the current head of main.
+func (w *world) documents() engine.ApplyRequest {
+	return engine.ApplyRequest{Target: target("dev"), Authored: true, Partition: "all", SourceRevision: w.remote.branches()["main"]}
+}
+
+func (w *world) deploy() command {
+	return call((*engine.Engine).Converge, engine.ConvergeRequest{ApplyRequest: w.documents()})
+}
+
+func (w *world) promote() command {
+	return call((*engine.Engine).Promote,
+		engine.PromoteRequest{From: "dev", To: "prod", Authored: true, SpecificationRevision: w.remote.branches()["main"]})
+}
+
+// converge deploys the desired branch as it is.
+func converge(env string) command {
+	return call((*engine.Engine).Converge, engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: target(env)}})
+}
+
+func rollBack(env, revision string, units ...string) command {
+	return call((*engine.Engine).Rollback, engine.RollbackRequest{Target: target(env),
+		Request: rollback.Request{ToDesiredRevision: revision, Reason: "broken", Units: units}})
+}
+
+func liftHold(env string) command {
+	return call((*engine.Engine).LiftHold, engine.LiftRequest{Target: target(env)})
+}
+
+// remove runs delete in dev.
+func remove(r engine.DeleteRequest) command {
+	r.Target = target("dev")
+	return call((*engine.Engine).Delete, r)
+}
