@@ -135,6 +135,10 @@ inputs:
       With "true", delete lets go of the Unit at once and leaves what it made, for another Unit or for people. No driver
       runs.
     default: "false"
+  cancel:
+    description: >-
+      With "true", delete cancels a deletion that has not finished. No driver runs.
+    default: "false"
   torn-down-by-hand:
     description: >-
       With "true", delete records that people removed what a marked Unit made. No driver runs.

@@ -18,7 +18,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 		Rollback: {"environment": "dev", "rollback-revision": "r", "reason": "r"}, Plan: {"environment": "dev"},
 		Verify: {"environment": "dev"}, Comment: {"environment": "dev", "plan-json": "p"}, LiftHold: {"environment": "dev"},
 	}
-	values := map[string]string{"dry": "true", "keep-resources": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
+	values := map[string]string{"dry": "true", "keep-resources": "true", "cancel": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
 		"converge": "false", "documents-only": "true", "shards": "2", "fail-on": "waiting"}
 	needed[Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
 	needed[Recover] = map[string]string{"environment": "dev", "unit": "u"}

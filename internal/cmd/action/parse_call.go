@@ -68,7 +68,7 @@ func (in inputs) call() Call {
 			Reason: in.text("reason"), Units: units, Stacks: in.names("stacks", in.text("stacks"))}}
 	case Delete:
 		return &deleteCall{Target: target, Kind: in.deleted(in.text("kind")), Name: in.text("name"), UID: in.text("uid"), Dry: in.flag("dry"),
-			KeepResources: in.flag("keep-resources"), TornDownByHand: in.flag("torn-down-by-hand")}
+			KeepResources: in.flag("keep-resources"), TornDownByHand: in.flag("torn-down-by-hand"), Cancel: in.flag("cancel")}
 	case Verify:
 		return &verifyCall{Target: target, Units: units, Able: len(units) == 0}
 	case Recover:
@@ -103,7 +103,7 @@ func (in inputs) followUp(first Call) Call {
 		if next.WithoutDependencies = true; c.Kind == "" {
 			next.Units = []string{c.Name}
 		}
-		if !c.KeepResources && !c.TornDownByHand {
+		if !c.KeepResources && !c.TornDownByHand && !c.Cancel {
 			return next
 		}
 	}

@@ -41,6 +41,9 @@ func (p *parser) check(op Operation) {
 			p.fail("reason", "is required by the operation rollback", "set it")
 		}
 	case Delete:
+		if p.boolean("cancel") && (p.boolean("keep-resources") || p.boolean("torn-down-by-hand")) {
+			p.fail("cancel", "cannot be used together with keep-resources or torn-down-by-hand", "remove one of them")
+		}
 		if p.boolean("keep-resources") && p.boolean("torn-down-by-hand") {
 			p.fail("keep-resources", "cannot be used together with torn-down-by-hand", "remove one of them")
 		}

@@ -66,6 +66,8 @@ var Inputs = []Input{
 		Text: "With \"false\", a rollback or a deletion that was published directly is not made true by the same step: a converge has to follow. Behind a change gate it always has to, after the merge."},
 	{Name: "keep-resources", Default: "false", Users: []Operation{Delete}, Strict: true,
 		Text: "With \"true\", delete lets go of the Unit at once and leaves what it made, for another Unit or for people. No driver runs."},
+	{Name: "cancel", Default: "false", Users: []Operation{Delete}, Strict: true,
+		Text: "With \"true\", delete cancels a deletion that has not finished. No driver runs."},
 	{Name: "torn-down-by-hand", Default: "false", Users: []Operation{Delete}, Strict: true,
 		Text: "With \"true\", delete records that people removed what a marked Unit made. No driver runs."},
 	{Name: "confirm-stopped", Default: "false", Users: []Operation{Recover}, Strict: true,
