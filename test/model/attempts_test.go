@@ -156,3 +156,15 @@ func TestLateReceiptProvesNothing(t *testing.T) {
 	w.settle(w.deploy())
 	w.expect("net", observed.Clean, "v3()", "v3()")
 }
+
+func TestEmptyPlanKeepsTheRecordOfALaterRun(t *testing.T) {
+	t.Parallel()
+	w, good := deployed(t, settings{}, "net")
+	slow := w.start(call((*engine.Engine).Reconcile, engine.ReconcileRequest{Target: target("dev"), Unit: "net", Reapply: true}),
+		fault{event: pause, at: "output"})
+	w.release("net", "v2")
+	w.start(w.deploy(), fault{event: kill, at: "second"})
+	w.must(rollBack("dev", good))
+	w.check(slow.finish().err)
+	w.expect("net", observed.Ready, "v2()", "v1()")
+}

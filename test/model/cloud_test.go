@@ -93,10 +93,11 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 	if !s.cloud.setLocked(key, true) {
 		return &driver.Error{Op: "lock the state", Detail: "another run holds the lock"}
 	}
-	defer s.cloud.setLocked(key, false)
 	if s.cloud.values()[key] == [2]string{value, value} {
-		return nil
+		s.cloud.setLocked(key, false)
+		return step("output", func() {})
 	}
+	defer s.cloud.setLocked(key, false)
 	if err := u.BeginChange(ctx, driver.Change{Step: action, Inventory: []string{versionOf(u.Spec)}}); err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ func TestCancelDeletion(t *testing.T) {
 		"a refused teardown":           {cron, fault{event: fail, at: "plan"}, ""},
 		"a partial teardown":           {cron, fault{event: fail, at: "second"}, ""},
 		"a running teardown":           {cron, fault{event: pause, at: "second"}, "leased by"},
-		"a recorded teardown":          {cron, fault{event: fail, at: "push", skip: 4}, "already torn down"},
+		"a recorded teardown":          {cron, fault{event: kill, at: "push", skip: 4}, "already torn down"},
 		"a whole Stack":                {shop, fault{event: fail, at: "plan"}, ""},
 		"a Stack that has lost a Unit": {shop, fault{event: fail, at: "plan shop/db"}, "already torn down"},
 	} {

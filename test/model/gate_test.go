@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // proposals has, for each operation, a function that prepares a gated dev and returns a command that proposes it.
@@ -67,8 +65,7 @@ func (w *world) makeOpaque(name, suffix string) string {
 
 func (w *world) checkCandidate(p engine.Publication) error {
 	heads := w.remote.branches()
-	gittest.Run(w.t, w.clone, "-c", "protocol.version=0", "fetch", "--quiet", w.server.URL+"/test", p.CandidateRef)
-	gittest.Write(w.t, filepath.Join(w.clone, ".git", "HEAD"), heads[p.CandidateRef]+"\n")
+	w.checkOut(p.CandidateRef)
 	return w.start(func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 		return engine.Outcome{}, e.CheckCandidate(ctx, engine.CandidateCheck{Head: heads[p.CandidateRef], Base: heads[p.TargetRef]})
 	}, fault{}).err

@@ -28,8 +28,8 @@ const (
 	pause   event = "pause"
 )
 
-// A fault is an event before one step of a job. The steps are "push" and, for each Unit, "plan UNIT", "first UNIT" and
-// "second UNIT". The zero fault never happens.
+// A fault is an event before one step of a job. The steps are "push" and, for each Unit, "plan UNIT", then "first UNIT"
+// and "second UNIT", or "output UNIT" if nothing changes. The zero fault never happens.
 type fault struct {
 	event event
 	// at is a prefix of the step's name, and skip the number of such steps that pass first.

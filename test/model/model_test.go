@@ -104,7 +104,7 @@ func (s *sequence) run(label string, c command) {
 	case s.oneIn(2):
 		f = fault{event, "push", s.random.IntN(6)}
 	default:
-		f = fault{event, pick(s, "plan", "first", "second", "second"), pick(s, 0, 0, 1)}
+		f = fault{event, pick(s, "plan", "first", "second", "second", "output"), pick(s, 0, 0, 1)}
 	}
 	s.t.Log(label, f)
 	if j := s.start(c, f); !s.oneIn(4) && closed(j.done) {

@@ -14,11 +14,14 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/go-git/go-billy/v5/osfs"
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/cache"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/go-git/go-git/v5/plumbing/format/pktline"
 	"github.com/go-git/go-git/v5/plumbing/hash"
 	"github.com/go-git/go-git/v5/plumbing/object"
+	"github.com/go-git/go-git/v5/storage/filesystem"
 	"github.com/go-git/go-git/v5/storage/memory"
 )
 
@@ -53,6 +56,24 @@ func (r *remote) set(branch, revision string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.refs["refs/heads/"+branch] = plumbing.NewHash(revision)
+}
+
+// export copies one commit with its files into a Git directory.
+func (r *remote) export(revision, dir string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	commit, err := object.GetCommit(r.objects, plumbing.NewHash(revision))
+	if err != nil {
+		return err
+	}
+	ids, clone := map[plumbing.Hash]bool{commit.Hash: true}, filesystem.NewStorage(osfs.New(dir), cache.NewObjectLRUDefault())
+	err = r.addTree(ids, commit.TreeHash)
+	for id := range ids {
+		if err == nil && clone.HasEncodedObject(id) != nil {
+			_, err = clone.SetEncodedObject(r.objects.Objects[id])
+		}
+	}
+	return err
 }
 
 func isPush(req *http.Request) bool { return strings.HasSuffix(req.URL.Path, "/git-receive-pack") }

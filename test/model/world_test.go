@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +21,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
+// TestMain hides Git from the program, which then reads the clone itself. Git's processes would double the cost of a sequence.
+func TestMain(m *testing.M) {
+	if err := os.Unsetenv("PATH"); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
+
 // A world is a repository, its infrastructure and the jobs that have worked on them.
 type world struct {
 	t *testing.T
@@ -34,9 +43,10 @@ type world struct {
 	cloud  *cloud
 	jobs   []*job
 	// git is the test's own access to the remote.
-	git   *gitstate.Store
-	cache *observed.Cache
-	// clone has only the configuration files. Jobs fetch every commit that they need.
+	git       *gitstate.Store
+	snapshots map[string]*gitstate.Snapshot
+	cache     *observed.Cache
+	// clone has the commits of main, but only the configuration files in its worktree.
 	clone, temp string
 	server      *httptest.Server
 	routes      *http.ServeMux
@@ -47,8 +57,9 @@ func newWorld(t *testing.T, s settings, v versions) *world {
 	t.Helper()
 	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, remote: newRemote(), routes: http.NewServeMux(),
 		cloud: &cloud{live: map[string][2]string{}, locked: map[string]bool{}}, clone: t.TempDir(), temp: t.TempDir()}
+	w.snapshots = map[string]*gitstate.Snapshot{}
 	w.server, w.cache = httptest.NewServer(w.routes), observed.NewCache()
-	gittest.Run(t, w.clone, "init", "--quiet", "--template=")
+	gittest.Write(t, filepath.Join(w.clone, ".git", "config"), "[core]\n\tbare = false\n")
 	for path, text := range s.files() {
 		gittest.Write(t, filepath.Join(w.clone, path), text)
 	}
@@ -91,6 +102,14 @@ func (w *world) commit() {
 		edits = append(edits, gitstate.Edit{Path: path, Content: []byte(text)})
 	}
 	w.push("main", edits...)
+	w.checkOut("main")
+}
+
+// checkOut makes the head of a branch the clone's HEAD. The worktree stays as it is.
+func (w *world) checkOut(branch string) {
+	dir, revision := filepath.Join(w.clone, ".git"), w.remote.branches()[branch]
+	w.check(w.remote.export(revision, dir))
+	gittest.Write(w.t, filepath.Join(dir, "HEAD"), revision+"\n")
 }
 
 // release commits a version of one Unit or Stack; "" removes it.
@@ -112,9 +131,16 @@ func (w *world) at(revision string) *gitstate.Snapshot {
 	if revision == "" {
 		return gitstate.EmptySnapshot()
 	}
-	snapshot, err := w.git.SourceSnapshot(w.t.Context(), revision)
-	w.check(err)
-	return snapshot
+	if w.snapshots[revision] == nil { // one fetch for all branches
+		heads, err := w.git.Fetch(w.t.Context(), slices.Collect(maps.Keys(w.remote.branches()))...)
+		w.check(err)
+		for _, head := range heads {
+			w.snapshots[head.Revision()] = head
+		}
+		w.snapshots[revision], err = w.git.SourceSnapshot(w.t.Context(), revision)
+		w.check(err)
+	}
+	return w.snapshots[revision]
 }
 
 func desiredRef(env string) string  { return "gitopsctr/desired/" + env }

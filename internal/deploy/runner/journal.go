@@ -8,10 +8,8 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -24,6 +22,8 @@ type journal struct {
 	unit     *observed.Unit
 	revision string // of the desired branch
 	reapply  bool
+	// unlocked is the observed head that a task without a lease started from; nil under a lease.
+	unlocked *gitstate.Snapshot
 	// operation is "" for a call that must not change anything.
 	operation resource.AttemptOperation
 
@@ -39,7 +39,11 @@ type journal struct {
 }
 
 func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal {
-	return &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply, operation: operation}
+	j := &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply, operation: operation}
+	if t.lease == "" {
+		j.unlocked = t.Observed
+	}
+	return j
 }
 
 // journalFor returns the task's journal, or a read-only one for plans and drift checks.
@@ -142,93 +146,6 @@ func (j *journal) AttemptedInventory(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	return attempt.Inventory, nil
-}
-
-// fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
-func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResult) {
-	if stopped := (*stoppedError)(nil); errors.As(cause, &stopped) && !j.begun {
-		result.Outcome, result.Err, result.Reason = report.Waiting, "", stopped.reason
-		if stopped.deployed {
-			result.Outcome, result.State = report.Unchanged, report.Clean
-		}
-		return
-	}
-	if ctx.Err() != nil && !j.begun {
-		return // a cancelled job has seconds left, and this Unit neither failed nor changed
-	}
-	if failed := (*driver.Error)(nil); errors.As(cause, &failed) && failed.Op != "" {
-		j.step = j.recordable(failed.Op)
-	}
-	outcome := outcomeOf(ctx, cause)
-	ctx, cancel := pause.AfterEffect(ctx)
-	defer cancel()
-	var record *resource.Attempt
-	_, err := j.executor.store.Update(ctx, j.scope.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		previous, err := observed.ReadAttempt(current, j.unit.Name)
-		if err != nil {
-			return nil, err
-		}
-		record = j.record(previous, outcome)
-		return j.change(current, record, "Record unsuccessful")
-	})
-	result.LastFailure = report.FailureOf(record)
-	if err != nil {
-		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
-		j.executor.Emit(report.Problem{Severity: report.Warning, Unit: j.unit.Name,
-			Message: "the details of its failure were not recorded: " + err.Error()})
-	}
-}
-
-func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
-	switch {
-	case errors.Is(cause, errOverlapped):
-		return resource.AttemptOverlapped
-	case errors.Is(cause, driver.ErrIncomplete):
-		return resource.AttemptPartial
-	case errors.Is(cause, context.DeadlineExceeded), errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return resource.AttemptTimedOut
-	case ctx.Err() != nil:
-		return resource.AttemptCancelled
-	}
-	return resource.AttemptFailed
-}
-
-// errOverlapped refuses the Receipt of a run that cannot know whether its changes were the last ones.
-var errOverlapped = errors.New("another run worked on a different version of the Unit at the same time; " +
-	"run converge again, and set spec.effectLease in the Project to prevent this")
-
-// succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
-// current, and moved reports that the task's document is no longer the desired one.
-func (j *journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
-	attempt, err := observed.ReadAttempt(current, j.unit.Name)
-	switch {
-	case err != nil:
-		return nil, err
-	case moved && !j.begun: // the newer document may have been deployed since the driver looked
-		return nil, j.superseded()
-	case attempt == nil && j.begun && (receipt == nil || receipt.UnitBlob != j.unit.Blob):
-		return nil, errOverlapped // another run removed our record
-	case attempt == nil:
-		return nil, nil
-	case j.operation == "" && attempt.Dirty: // a result that is carried over repairs nothing
-		return nil, errOverlapped
-	case j.begun && (attempt.UnitBlob != j.unit.Blob || attempt.DesiredRevision != j.series):
-		return nil, errOverlapped
-	}
-	edits := []gitstate.Edit{{Path: resource.AttemptPath(j.unit.Name), Delete: true}}
-	if current.BlobID(branchMarker) != "" {
-		edits = append(edits, gitstate.Edit{Path: branchMarker, Delete: true})
-	}
-	return edits, nil
-}
-
-// repairs reports whether the task follows a run that invalidated the Unit's Receipt.
-func (j *journal) repairs(current *gitstate.Snapshot) bool {
-	if j.begun {
-		return j.found.Invalidates()
-	}
-	attempt, err := observed.ReadAttempt(current, j.unit.Name)
-	return err == nil && attempt.Invalidates()
 }
 
 func sortedUnion(a, b []string) []string {

@@ -3,6 +3,7 @@ package runner
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -39,6 +40,8 @@ type Task struct {
 	Images []observed.ImagePin
 	// Evidence is that of a teardown which is done already, nil for none.
 	Evidence *resource.TeardownEvidence
+	// Observed is the head of the observed branch when the task was made. Apply needs it.
+	Observed *gitstate.Snapshot
 	// journal is set while the task may change the Unit.
 	journal *journal
 }

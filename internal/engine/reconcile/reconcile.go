@@ -180,7 +180,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if err != nil {
 		return none, false, err
 	}
-	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
+	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Observed: view.Observed, Receipt: receipt,
 		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply,
 		Rebuild: r.Rebuild, Replace: r.Replace, Accept: r.AcceptNewResult}
 	if len(kind.Artifacts) == 0 {
