@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -230,8 +231,8 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	if existing := heads[ref]; existing == nil {
 		p.Environments.KeepPins(view.Scope, ref)
 		if revision, err = p.Environments.Store.Publish(ctx, ref, commit.Revision(), ""); err != nil {
-			var push *gitstate.PushError
-			if errors.As(err, &push) && push.Kind == gitstate.Moved {
+			var push *transport.PushError
+			if errors.As(err, &push) && push.Kind == transport.Moved {
 				return Publication{}, errBaseMoved // another run is proposing too
 			}
 			return Publication{}, err

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -177,7 +178,7 @@ func (r *replay) missed(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if fetch := (*gitstate.FetchError)(nil); errors.As(err, &fetch) {
+	if fetch := (*transport.FetchError)(nil); errors.As(err, &fetch) {
 		return err
 	}
 	if text := what + ": " + err.Error(); what != "" && len(r.why) < 3 && !slices.Contains(r.why, text) {
