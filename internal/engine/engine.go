@@ -99,8 +99,8 @@ type Engine struct {
 	// surveys read sources of Units.
 	surveys *ownership.Surveys
 
-	// effects calls the drivers.
-	effects *runner.Executor
+	// runner calls the drivers.
+	runner *runner.Executor
 	// changes publishes to desired branches.
 	changes *publish.Publisher
 	root    string
@@ -168,13 +168,13 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	if server, name, ok := publish.ForgeOf(store.RemoteURL()); ok {
 		repository = server.Origin + "/" + name
 	}
-	e.effects = runner.New(runner.Config{
+	e.runner = runner.New(runner.Config{
 		Repository:   repository,
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
-	e.wire(&builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Effects: e.effects,
+	e.wire(&builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Runner: e.runner,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
 		Commit: c.Controller.Revision})
 	for _, w := range c.Warnings {

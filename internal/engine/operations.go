@@ -26,16 +26,16 @@ import (
 // wire gives each operation its dependencies.
 func (e *Engine) wire(documents *builder.Reader) {
 	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
-	e.Inspect = &inspect.Reader{Environments: e.environments, Effects: e.effects, Reviews: e.changes.Reviews, Emit: e.emit,
+	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Reviews: e.changes.Reviews, Emit: e.emit,
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.MayPush, Emit: e.emit}
-	drivers := operation.Drivers{Runner: e.effects, Surveys: e.surveys, MaxParallel: e.MaxParallel}
-	rollbacks := rollback.Maker{Store: e.store, Effects: e.effects, Emit: e.emit}
+	drivers := operation.Drivers{Runner: e.runner, Surveys: e.surveys, MaxParallel: e.MaxParallel}
+	rollbacks := rollback.Maker{Store: e.store, Runner: e.runner, Emit: e.emit}
 
-	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.effects,
+	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
 	e.promote = &promote.Service{Environments: e.environments, Apply: e.apply, Inspect: e.Inspect, Report: e.report,
 		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
@@ -47,11 +47,11 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
 	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
-	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.effects, Surveys: e.surveys,
+	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Surveys: e.surveys,
 		Confirm: confirm, Report: e.report}
-	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.effects,
+	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
 		Inspect: e.Inspect, Report: e.report}
-	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.effects, Report: e.report}
+	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 }
 
 // Apply publishes desired state built from documents.

@@ -45,7 +45,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
 		run.Result = report.RunWaiting
 	}
-	if err := e.effects.ReportLeases(ctx, p, r.Verbose); err != nil {
+	if err := e.runner.ReportLeases(ctx, p, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)

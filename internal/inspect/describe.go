@@ -77,7 +77,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	d.LastFailure = report.FailureOf(attempt)
-	if r.Effects != nil && !r.Environments.Offline {
+	if r.Runner != nil && !r.Environments.Offline {
 		held, err := r.heldUnits(ctx, s, view.Desired, view.Observed)
 		if err != nil {
 			return d, err

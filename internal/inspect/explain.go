@@ -28,7 +28,7 @@ type explainer struct {
 
 func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
 	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose,
-		sources: sourceHistory{reader: r, scope: view.Scope, surveys: ownership.NewSurveys(r.Environments, r.Effects.Drivers)}}
+		sources: sourceHistory{reader: r, scope: view.Scope, surveys: ownership.NewSurveys(r.Environments, r.Runner.Drivers)}}
 }
 
 // explain returns the lines below a Unit's READY line; none for other Units.

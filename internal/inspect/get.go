@@ -211,7 +211,7 @@ func (g *getter) collect(ctx context.Context) error {
 // for other answers.
 func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
-	if !g.TellsStates() || g.DesiredRevision != "" || desired == nil || g.reader.Effects == nil || g.reader.Environments.Offline {
+	if !g.TellsStates() || g.DesiredRevision != "" || desired == nil || g.reader.Runner == nil || g.reader.Environments.Offline {
 		return nil, nil
 	}
 	leases, err := g.reader.Environments.OpenLeases(g.project, t.environment.Name, t.refs)

@@ -23,24 +23,24 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	if r.Environments.Offline {
 		return nil, nil
 	}
-	leases, err := r.Effects.Leases(ctx, s)
+	leases, err := r.Runner.Leases(ctx, s)
 	if err != nil || len(leases) == 0 {
 		return nil, err
 	}
 	out := map[string]HeldUnit{}
 	for _, l := range leases {
-		ours, err := r.Effects.LeaseIsOurs(ctx, desired, l)
+		ours, err := r.Runner.LeaseIsOurs(ctx, desired, l)
 		if err != nil {
 			return nil, fmt.Errorf("whose is the lease of Unit %s: %w", l.QualifiedName, err)
 		}
 		if !ours {
 			continue
 		}
-		ended, err := r.Effects.EndedByReceipt(ctx, desired, observed, l)
+		ended, err := r.Runner.EndedByReceipt(ctx, desired, observed, l)
 		if err != nil {
 			return nil, err
 		}
-		h := HeldUnit{Report: r.leaseReport(ctx, s, l, ended), Reason: r.Effects.HeldReason(ctx, s, l, "")}
+		h := HeldUnit{Report: r.leaseReport(ctx, s, l, ended), Reason: r.Runner.HeldReason(ctx, s, l, "")}
 		if ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
@@ -50,8 +50,8 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 }
 
 func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, l *resource.EffectLease, ended bool) report.Lease {
-	known, _ := r.Effects.HolderOf(ctx, l)
-	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Effects.RunPage(l), Ended: ended,
+	known, _ := r.Runner.HolderOf(ctx, l)
+	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.RunPage(l), Ended: ended,
 		Over: ended || known == runner.HolderOver}
 	ctx, cancel := context.WithTimeout(ctx, runner.LookTimeout)
 	defer cancel()

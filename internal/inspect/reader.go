@@ -15,8 +15,8 @@ import (
 // writes nothing.
 type Reader struct {
 	Environments *environment.Repository
-	// Effects tell who holds Units, and which kinds there are drivers for; nil knows of nobody.
-	Effects *runner.Executor
+	// Runner tell who holds Units, and which kinds there are drivers for; nil knows of nobody.
+	Runner *runner.Executor
 	// Reviews are the open pull requests of candidates into a desired ref, by candidate ref; an error says why nobody knows.
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 	// Emit receives the events.

@@ -55,5 +55,5 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 
 // TearsDown reports whether a driver can finish the deletion of a Unit.
 func (r *Reader) TearsDown(u *observed.Unit) bool {
-	return r.Effects.Drivers.Destroys(u.Kind, u.Spec)
+	return r.Runner.Drivers.Destroys(u.Kind, u.Spec)
 }

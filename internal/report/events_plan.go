@@ -165,3 +165,11 @@ func (e WouldMark) note() Note {
 	}
 	return notef("DRY", "%s would be marked for deletion on %s", e.Name, e.Ref)
 }
+
+// WouldCancel describes a dry run of delete --cancel.
+type WouldCancel struct{ Name string }
+
+func (WouldCancel) event() {}
+func (e WouldCancel) note() Note {
+	return notef("DRY", "the deletion of %s would be cancelled", e.Name)
+}

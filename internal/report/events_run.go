@@ -86,3 +86,11 @@ func (e TeardownRetried) note() Note {
 	return notef("MENDED", "%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
 		e.Unit, Abbreviate(e.Pinned), Abbreviate(e.Fallback))
 }
+
+// NotMarked reports that there is no deletion to cancel.
+type NotMarked struct{ Name string }
+
+func (NotMarked) event() {}
+func (e NotMarked) note() Note {
+	return notef("KEEP", "%s is not marked for deletion", e.Name)
+}

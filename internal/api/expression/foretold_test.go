@@ -14,11 +14,11 @@ type foretold struct{ expression.Lookup }
 
 func (foretold) Receipt(string) (expression.Evidence, error) {
 	outputs := document.NewMap(document.NewField("known", document.NewString("value")))
-	return expression.Evidence{Document: document.NewMap(document.NewField("outputs", outputs)), Fingerprint: "f", Foretold: true}, nil
+	return expression.Evidence{Document: document.NewMap(document.NewField("outputs", outputs)), Fingerprint: "f", Planned: true}, nil
 }
 
 // A value that a plan does not know waits, and takes its dryFallback; a missing value in real evidence is an error instead.
-func TestForetoldEvidence(t *testing.T) {
+func TestPlannedEvidence(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		template, value string

@@ -28,9 +28,9 @@ type Evidence struct {
 	Fingerprint string
 	// Imported is the evidence object of an artifact that a Stack imports, nil for an artifact of this environment.
 	Imported *document.Node
-	// Foretold tells that the Document holds only what a plan foretells: a member of a member of it is complete, but more of
+	// Planned tells that the Document holds only what a plan foretells: a member of a member of it is complete, but more of
 	// them may come. So a pointer that leads nowhere, or not that deep, waits.
-	Foretold bool
+	Planned bool
 }
 
 // Cause is the kind of thing that a waiting reference lacks.
@@ -49,8 +49,8 @@ const (
 	NoImport Cause = "imported artifact is not available"
 	// DependencyNotReady is a Unit of spec.dependsOn that has no final desired document.
 	DependencyNotReady Cause = "dependency is not ready"
-	// NotForetold is a value that the producer's plan does not know. It occurs in plans only.
-	NotForetold Cause = "value is known after apply"
+	// NotPlanned is a value that the producer's plan does not know. It occurs in plans only.
+	NotPlanned Cause = "value is known after apply"
 )
 
 // Unavailable is the error of a reference whose evidence is not there yet.
@@ -233,8 +233,8 @@ var errParameter = errors.New("direct Units have no parameters")
 
 func (r *resolver) valueOf(e Evidence, pointer string, into *Fingerprints, key, fingerprint string) (*document.Node, error) {
 	value, err := valueAt(e.Document, pointer)
-	if e.Foretold && (err != nil || strings.Count(pointer, "/") < 2) {
-		return nil, &Unavailable{Cause: NotForetold, Producer: key}
+	if e.Planned && (err != nil || strings.Count(pointer, "/") < 2) {
+		return nil, &Unavailable{Cause: NotPlanned, Producer: key}
 	}
 	if err != nil {
 		return nil, err

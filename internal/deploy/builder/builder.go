@@ -69,10 +69,10 @@ type Reader struct {
 	Environments *environment.Repository
 	Surveys      *ownership.Surveys
 	Drivers      driver.Registry
-	// Effects renders payloads.
-	Effects *runner.Executor
-	Masker  *driver.Masker
-	Emit    func(report.Event)
+	// Runner renders payloads.
+	Runner *runner.Executor
+	Masker *driver.Masker
+	Emit   func(report.Event)
 	// Root is the worktree's directory and Work its files. Relative paths start at Directory.
 	Root, Directory string
 	Work            *authored.Tree
@@ -206,7 +206,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Dry:       b.Request.Dry,
 		DryPlan:   b.Request.Dry,
 		Promotion: promoted,
-		Foretold:  values.Planned,
+		Planned:   values.Planned,
 		Assumed:   values.Assumed,
 		Previous:  b.cache.last,
 		Changed:   values.Changed,

@@ -19,22 +19,22 @@ import (
 // checkLeases refuses to roll back while an effect may be under way anywhere in the environment (4.1 step 3).
 func (b *Rollback) checkLeases(ctx context.Context, p *environment.View) error {
 	s := b.scope
-	leases, err := b.Effects.Leases(ctx, s)
+	leases, err := b.Runner.Leases(ctx, s)
 	if err != nil {
 		return err
 	}
 	reasons := map[string]string{}
 	for _, l := range leases {
-		ours, err := b.Effects.LeaseIsOurs(ctx, p.Desired, l)
+		ours, err := b.Runner.LeaseIsOurs(ctx, p.Desired, l)
 		if err != nil {
 			return err
 		}
-		ended, err := b.Effects.EndedByReceipt(ctx, p.Desired, p.Observed, l)
+		ended, err := b.Runner.EndedByReceipt(ctx, p.Desired, p.Observed, l)
 		if err != nil {
 			return err
 		}
-		if ours && !ended && !b.Effects.Replaceable(ctx, l) {
-			reasons[l.QualifiedName] = b.Effects.HeldReason(ctx, s, l, "")
+		if ours && !ended && !b.Runner.Replaceable(ctx, l) {
+			reasons[l.QualifiedName] = b.Runner.HeldReason(ctx, s, l, "")
 		}
 	}
 	if len(reasons) > 0 {

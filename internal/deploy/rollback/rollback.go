@@ -29,8 +29,8 @@ type Request struct {
 // A Maker makes rollbacks.
 type Maker struct {
 	Store *gitstate.Store
-	// Effects tells of leases.
-	Effects *runner.Executor
+	// Runner tells of leases.
+	Runner *runner.Executor
 	// Emit takes what people are told.
 	Emit func(report.Event)
 }

@@ -36,9 +36,9 @@ func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, 
 	}
 	switch {
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.Note{Word: "KEEP", Text: r.Name + " is not marked for deletion"})
+		svc.Report.Emit(report.NotMarked{Name: r.Name})
 	case r.Dry:
-		svc.Report.Emit(report.Note{Word: "DRY", Text: "the deletion of " + r.Name + " would be cancelled"})
+		svc.Report.Emit(report.WouldCancel{Name: r.Name})
 	default:
 		return svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return CancelChange(view, r) })
 	}

@@ -27,7 +27,7 @@ func (a assuming) Receipt(unit string) (expression.Evidence, error) {
 		return e, err
 	}
 	if assumed, ok := a.assumed.Receipt(unit); ok {
-		assumed.Foretold = true // a pointer that leads nowhere in it waits
+		assumed.Planned = true // a pointer that leads nowhere in it waits
 		return assumed, nil
 	}
 	return e, err

@@ -63,10 +63,10 @@ type Input struct {
 	// Previous is the candidate that the same request was built into before, nil for none. The documents, the source and the
 	// functions have to be the same; a candidate that was built otherwise, or altered since, is ignored.
 	Previous *Candidate
-	// Changed are the Units of which Foretold tells something else than it did for Previous.
+	// Changed are the Units of which Planned tells something else than it did for Previous.
 	Changed []string
-	// Foretold returns the result that a producer's plan foretells where its Receipt is missing or stale; nil outside of plans.
-	Foretold func(unit string) (expression.Evidence, bool)
+	// Planned returns the result that a producer's plan foretells where its Receipt is missing or stale; nil outside of plans.
+	Planned func(unit string) (expression.Evidence, bool)
 	// Assumed stands in for evidence that is missing, stale or not wholly foretold, so that Units which wait for it have a
 	// document that a plan can be made from; their decisions say so. nil assumes nothing: what is published never holds any.
 	Assumed Assumed

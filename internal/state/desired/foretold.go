@@ -21,7 +21,7 @@ func (f foretelling) Receipt(unit string) (expression.Evidence, error) {
 		return e, err
 	}
 	if foretold, ok := f.foretold(unit); ok {
-		foretold.Foretold = true
+		foretold.Planned = true
 		return foretold, nil
 	}
 	return e, err

@@ -170,7 +170,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 			in.FinishesDeletions = seed%3 == 0
 			in.InputHashes = &InputHashes{}
 			if l.dry {
-				in.Foretold = func(unit string) (expression.Evidence, bool) {
+				in.Planned = func(unit string) (expression.Evidence, bool) {
 					text := l.told[unit]
 					if text == "" {
 						return expression.Evidence{}, false

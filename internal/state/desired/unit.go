@@ -184,8 +184,8 @@ func (b *builder) resolveOnce(in *unitInput) error {
 	present := unitLookup{Evidence: evidence, promotion: b.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
 		known: func(unit string) bool { return b.inputs[unit] != nil || b.State.Unit(unit) != nil }}
 	var lookup expression.Lookup = present
-	if b.Foretold != nil {
-		lookup = foretelling{lookup, b.Foretold}
+	if b.Planned != nil {
+		lookup = foretelling{lookup, b.Planned}
 	}
 	if err := b.fill(in, lookup); err != nil || b.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
 		return err
