@@ -15,6 +15,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -32,7 +33,7 @@ type Options struct {
 	Site *http.Client
 	// Pause is how long the driver waits between two looks at the site or at the invalidation; 0 is 5 and 20 seconds.
 	Pause time.Duration
-	// EmptyBucket lets a deletion remove what was published from the bucket; otherwise a deleted Unit waits.
+	// EmptyBucket makes "delete" the deletion policy of Units that set none.
 	EmptyBucket bool
 	// Mask hides secrets in the transcript and in errors.
 	Mask *driver.Masker
@@ -50,21 +51,17 @@ var (
 	_ driver.Verifier   = (*Driver)(nil)
 	_ driver.Checker    = (*Driver)(nil)
 	_ driver.Analyzer   = (*Driver)(nil)
-	_ driver.Destroyer  = destroyer{}
+	_ driver.Destroyer  = (*Driver)(nil)
 )
 
-// New returns the driver. It is a driver.Destroyer only when Options.EmptyBucket says so.
+// New returns the driver.
 func New(o Options) driver.Driver {
 	if o.Site == nil {
 		o.Site = &http.Client{Timeout: 30 * time.Second}
 	}
-	d := &Driver{options: o, registry: registry.New(registry.Options{
+	return &Driver{options: o, registry: registry.New(registry.Options{
 		Env: o.Env, Logins: o.Logins, AWS: o.AWS, Transport: o.Transport, Mask: o.Mask,
 	})}
-	if o.EmptyBucket {
-		return destroyer{d}
-	}
-	return d
 }
 
 // Kind returns "FrontendS3Cloudfront".
@@ -163,11 +160,20 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	}, nil
 }
 
-// A destroyer also removes what was published.
-type destroyer struct{ *Driver }
+// Destroys implements driver.ConditionalDestroyer.
+func (d *Driver) Destroys(spec *document.Node) bool {
+	return d.deletionPolicy(spec) != resource.DeleteManually
+}
+
+func (d *Driver) deletionPolicy(spec *document.Node) resource.DeletionPolicy {
+	return resource.DeletionPolicy(spec.Get("deletionPolicy").Str()).Or(d.options.EmptyBucket)
+}
 
 // Destroy removes the files of the published bundle and its runtime configuration from the bucket, and nothing else.
-func (d destroyer) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	if !d.Destroys(u.Spec) {
+		return nil, driver.ErrUnsupported
+	}
 	spec, err := parseSpec(u)
 	if err != nil {
 		return nil, err
@@ -176,7 +182,7 @@ func (d destroyer) Destroy(ctx context.Context, u driver.Unit) (*document.Node, 
 		return document.NewMap(document.NewField("objectsRemoved", document.NewInt(int64(n))))
 	}
 	published := u.Previous.Path("published", "bundle")
-	if published.IsNull() { // nothing is known to be the Unit's
+	if published.IsNull() || d.deletionPolicy(u.Spec) == resource.OrphanResources {
 		return removed(0), nil
 	}
 	if err := spec.setBundle(published.Str()); err != nil {

@@ -133,9 +133,6 @@ func TestTeardownTakesWhatTheReceiptNames(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	uri := f.bundle(release("app-1.js"))
-	if _, can := s3frontend.New(f.options).(driver.Destroyer); can {
-		t.Error("a teardown needs a yes")
-	}
 	result := f.published(uri)
 	if _, err := f.s3.PutObject(t.Context(), &s3.PutObjectInput{Bucket: aws.String(bucket), Key: aws.String("mine.txt"), Body: strings.NewReader("x")}); err != nil {
 		t.Fatal(err)
@@ -390,5 +387,25 @@ func TestOneOfManyFiles(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"PUT /assets/f-2500.txt"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
+	}
+}
+
+func TestDeletionPolicy(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	uri := f.bundle(release("app-1.js"))
+	result := f.published(uri)
+	for _, test := range []struct {
+		policy      string
+		emptyBucket bool
+		want        error
+		left        int
+	}{{"", false, driver.ErrUnsupported, 4}, {"manual", true, driver.ErrUnsupported, 4}, {"orphan", true, nil, 4}, {"delete", false, nil, 0}} {
+		u := f.unit(uri)
+		u.Spec, u.Previous, f.options.EmptyBucket = u.Spec.With("deletionPolicy", document.NewString(test.policy)), result.Result, test.emptyBucket
+		_, err := can[driver.Destroyer](t, s3frontend.New(f.options)).Destroy(t.Context(), u)
+		if !errors.Is(err, test.want) || len(f.objects()) != test.left {
+			t.Errorf("policy %q: want %v and %d objects left, got %v and %v", test.policy, test.want, test.left, err, f.objects())
+		}
 	}
 }
