@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The KubernetesManifests driver against a real API server: gets etcd and kube-apiserver, once, starts them and runs the tests with
-# them. Arguments go to go test. There are no nodes and no controllers: what these would write, the tests write.
+# Tests the KubernetesManifests driver against etcd, kube-apiserver and kube-controller-manager on loopback, and compares it
+# with kubectl, helm and kustomize. Arguments go to go test. The benchmark: bash hack/kube.sh -run '^$' -bench . -benchtime 5x
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh
@@ -10,6 +10,8 @@ need git git
 need openssl openssl
 need curl curl
 need_kubernetes
+
+go test -run '^$' ./test/kube >/dev/null # compile before the servers compete for the processors
 
 work=$(mktemp -d)
 stop() {
@@ -38,6 +40,7 @@ etcd --data-dir "$work/etcd" --unsafe-no-fsync --listen-client-urls "$store" --a
 openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
 printf '%s,admin,admin,system:masters\n%s-reader,reader,reader\n' "$token" "$token" >"$work/tokens"
 kube-apiserver --etcd-servers "$store" --bind-address 127.0.0.1 --secure-port "$port" --cert-dir "$work/certificates" \
+    --advertise-address 127.0.0.1 --endpoint-reconciler-type none \
     --token-auth-file "$work/tokens" --authorization-mode RBAC --service-cluster-ip-range 10.0.0.0/24 \
     --service-account-issuer https://kubernetes.default.svc --service-account-key-file "$work/accounts.key" \
     --service-account-signing-key-file "$work/accounts.key" --disable-admission-plugins ServiceAccount >"$work/server.log" 2>&1 &
@@ -50,7 +53,7 @@ context admin "$token"
 context reader "$token-reader"
 {
     printf 'apiVersion: v1\nkind: Config\nclusters:\n- {name: test, cluster: {server: "https://127.0.0.1:%s", insecure-skip-tls-verify: true}}\n' "$port"
-    printf 'contexts:\n'
+    printf 'current-context: admin\ncontexts:\n'
     cat "$work/contexts"
     printf 'users:\n'
     cat "$work/users"
@@ -70,4 +73,9 @@ if [ -z "$ready" ]; then
     exit 1
 fi
 
-GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt go test -count=1 -timeout 20m "$@" ./test/kube
+kube-controller-manager --kubeconfig "$work/kubeconfig" --secure-port 0 --leader-elect=false --kube-api-qps 200 --kube-api-burst 200 \
+    --controllers deployment,replicaset,job,ttl-after-finished,namespace,garbagecollector >"$work/controllers.log" 2>&1 &
+
+# The tests mostly wait for controllers, so more of them run at once than there are processors.
+GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt \
+    go test -count=1 -parallel 6 -timeout 20m "$@" ./test/kube

@@ -7,7 +7,9 @@ BUILDX_VERSION=0.34.1
 COSIGN_VERSION=3.0.4
 GOLANGCI_LINT_VERSION=v2.15.0
 GORELEASER_VERSION=2.11.2
+HELM_VERSION=4.2.0
 KUBERNETES_VERSION=1.34.3
+KUSTOMIZE_VERSION=5.8.1
 NODE_VERSION=24.16.0
 OPENTOFU_VERSION=1.11.5
 SYFT_VERSION=1.44.0
@@ -130,36 +132,11 @@ need_terraform() {
     export PATH="$bin:$PATH"
 }
 
-# need_kubernetes: kube-apiserver and etcd; from conda-forge where there is micromamba, else built from its module, with Debian's etcd.
+# need_kubernetes: a control plane, and the clients with which the driver is compared. KUSTOMIZE_VERSION matches the library.
 need_kubernetes() {
-    need_conda kubernetes "$KUBERNETES_VERSION" "kubernetes-server=$KUBERNETES_VERSION" etcd && return
-    local dir=$tools_dir/apiserver-$KUBERNETES_VERSION
-    if [ ! -x "$dir/bin/kube-apiserver" ]; then
-        echo "building kube-apiserver $KUBERNETES_VERSION; this takes some minutes, once" >&2
-        build_apiserver "$dir/bin/kube-apiserver" || return
-    fi
-    export PATH="$dir/bin:$PATH"
-    need etcd etcd-server
-}
-
-# build_apiserver FILE: its module cannot be installed by name, since it replaces the modules that are developed with it.
-build_apiserver() {
-    local work modules
-    work=$(mktemp -d) || return
-    (
-        cd "$work" || exit
-        printf 'package main\n\nimport (\n\t"os"\n\n\t"k8s.io/component-base/cli"\n\t"k8s.io/kubernetes/cmd/kube-apiserver/app"\n)\n\nfunc main() { os.Exit(cli.Run(app.NewAPIServerCommand())) }\n' >main.go
-        go mod init apiserver
-        modules=$(go mod download -json "k8s.io/kubernetes@v$KUBERNETES_VERSION" | sed -n 's/.*"GoMod": "\(.*\)",*/\1/p')
-        sed -n 's|^[[:space:]]*\(k8s.io/[^ ]*\) v0.0.0$|\1|p' "$modules" | while read -r module; do
-            go mod edit -replace "$module=$module@v0.${KUBERNETES_VERSION#1.}"
-        done
-        go get "k8s.io/kubernetes@v$KUBERNETES_VERSION"
-        go mod tidy
-        mkdir -p "$(dirname "$1")"
-        CGO_ENABLED=0 nice go build -ldflags '-s -w' -o "$1" .
-    ) >&2
-    local status=$?
-    rm -rf "$work"
-    return $status
+    type etcd kube-apiserver kube-controller-manager kubectl helm kustomize >/dev/null 2>&1 && return
+    need_conda kubernetes "$KUBERNETES_VERSION-$HELM_VERSION-$KUSTOMIZE_VERSION" etcd "kubernetes-server=$KUBERNETES_VERSION" \
+        "kubernetes-client=$KUBERNETES_VERSION" "kubernetes-helm=$HELM_VERSION" "kustomize=$KUSTOMIZE_VERSION" && return
+    echo "install micromamba, or etcd, kube-apiserver, kube-controller-manager, kubectl, Helm 4 and kustomize" >&2
+    return 1
 }

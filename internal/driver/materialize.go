@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"context"
 	"io"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -39,7 +40,7 @@ type Payload struct {
 
 // A Comparer shows how Unit.Payload differs from Unit.Published, with secrets hidden. It runs no tool and uses no network.
 type Comparer interface {
-	Compare(before, after map[string][]byte) (Plan, error)
+	Compare(ctx context.Context, u Unit) (Plan, error)
 }
 
 // Materializer is what renders Units of a kind, nil when nothing does.

@@ -48,7 +48,12 @@ func (u Unit) Check(file string, data []byte) error {
 func (u Unit) YAML() string {
 	gvk := resource.GVK{APIVersion: resource.UnitAPI, Kind: u.Kind}
 	kind, _ := resource.UnitKindOf(u.Kind)
+	manifests := ""
+	if path.Clean(u.SourcePath) == "." { // the root also holds gitopsctr's own documents and the workflows
+		manifests = "manifests/"
+	}
 	spec := strings.NewReplacer(
+		"MANIFESTS", manifests,
 		"NAME", u.Name,
 		"REGISTRY", cmp.Or(u.Registry, "registry.example.com/team"),
 		"DOCKERFILE", scalar(path.Join(u.SourcePath, "Dockerfile")),

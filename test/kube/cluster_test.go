@@ -1,5 +1,5 @@
-// Package kube drives KubernetesManifests Units against a real API server, which hack/kube.sh starts. It has no controllers: what
-// they would write, the tests write.
+// Package kube drives KubernetesManifests Units against a real API server and controller manager, which hack/kube.sh starts.
+// There are no nodes; runNode sets the status of pods.
 package kube
 
 import (
@@ -33,7 +33,7 @@ var (
 
 // A cluster is the API server with a namespace of the test's own, and a driver for it.
 type cluster struct {
-	t          *testing.T
+	t          testing.TB
 	kubeconfig string
 	namespace  string
 	config     *rest.Config
@@ -45,16 +45,17 @@ type cluster struct {
 
 func newCluster(t *testing.T, change ...func(*kubernetes.Options)) *cluster {
 	t.Helper()
+	t.Parallel()
+	return connect(t, change...)
+}
+
+func connect(t testing.TB, change ...func(*kubernetes.Options)) *cluster {
+	t.Helper()
 	kubeconfig := os.Getenv("GITOPSCTR_TEST_KUBECONFIG")
 	if kubeconfig == "" {
 		t.Skip("no API server; run hack/kube.sh")
 	}
-	t.Parallel()
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-	if config == nil {
-		config, err = clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: kubeconfig},
-			&clientcmd.ConfigOverrides{CurrentContext: "admin"}).ClientConfig()
-	}
 	check(t, err)
 	config.QPS = -1
 	client, err := dynamic.NewForConfig(config)
@@ -159,17 +160,8 @@ func (c *cluster) value(name, key string) string {
 	return text
 }
 
-// setStatus writes what a controller would.
-func (c *cluster) setStatus(kind schema.GroupVersionResource, name, status string) {
-	c.t.Helper()
-	live := c.get(kind, name)
-	live.Object["status"] = object("{apiVersion: v1, kind: Any, status: " + status + "}").Object["status"]
-	_, err := c.client.Resource(kind).Namespace(c.namespace).UpdateStatus(c.t.Context(), live, metav1.UpdateOptions{})
-	check(c.t, err)
-}
-
 // eventually waits for what another goroutine does.
-func eventually(t *testing.T, what string, done func() bool) {
+func eventually(t testing.TB, what string, done func() bool) {
 	t.Helper()
 	for end := time.Now().Add(5 * time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if done() {

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -99,7 +100,7 @@ func TestVersionThatEnded(t *testing.T) {
 	}
 	old := c.unit(budget("v1beta1"), direct, nil)
 	for _, err := range []error{second(c.driver.Plan(t.Context(), old)), second(c.driver.Reconcile(t.Context(), old))} {
-		if err == nil || !strings.Contains(err.Error(), "write apiVersion policy/v1, in which this cluster has it") {
+		if err == nil || !strings.Contains(err.Error(), "use apiVersion policy/v1, which this cluster serves") {
 			t.Errorf("want the version that there is, got %v", err)
 		}
 	}
@@ -227,8 +228,8 @@ func TestFailuresAreExplained(t *testing.T) {
 	c := newCluster(t)
 	for _, tc := range []struct{ name, manifests, delivery, want string }{
 		{"namespace missing", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: nowhere}}", direct, "add the Namespace to the manifests"},
-		{"forbidden", configMap("a", "x: one"), "{mode: direct, kubeContext: reader}", `apply ConfigMap NS/a: configmaps "a" is forbidden: User "reader" cannot patch`},
-		{"type unknown", "{apiVersion: example.test/v1, kind: Nothing, metadata: {name: a}}", direct, "install what defines this type first"},
+		{"forbidden", configMap("a", "x: one"), "{mode: direct, kubeContext: reader}", `read ConfigMap NS/a: configmaps "a" is forbidden: User "reader" cannot get`},
+		{"type unknown", "{apiVersion: example.test/v1, kind: Nothing, metadata: {name: a}}", direct, "add the CustomResourceDefinition"},
 		{"invalid", "{apiVersion: v1, kind: ConfigMap, metadata: {name: A_, namespace: NS}}", direct, "correct the manifest"},
 		{"context unknown", configMap("a", "x: one"), "{mode: direct, kubeContext: staging}", `has no context "staging"; known are admin, reader`},
 	} {
@@ -242,43 +243,20 @@ func TestFailuresAreExplained(t *testing.T) {
 	}
 }
 
-const deployment = `--- #
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web, namespace: NS}
-spec:
-  replicas: 2
-  selector: {matchLabels: {app: web}}
-  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: example.test/web}]}}
-`
-
-// TestWait: a Unit is delivered when its objects are as it says, and a timeout tells what they say.
+// TestWait covers a timeout, a rollout that completes during the wait, and one that fails for good.
 func TestWait(t *testing.T) {
 	c := newCluster(t)
-	waits := func(condition, seconds string) string {
-		return "{mode: direct, kubeContext: admin, prune: true, wait: [{resource: deploy/web, namespace: NS, condition: " + condition + ", timeoutSeconds: " + seconds + "}]}"
+	manifests := web("one", "", "")
+	c.reconcile(c.unit(manifests, waitFor("deploy/web", "Available=False", 600), nil))
+	_, err := c.driver.Reconcile(t.Context(), c.unit(manifests, waitFor("deploy/web", "Available", 1), nil))
+	if failure, ok := errors.AsType[*driver.Error](err); !ok || failure.Pointer != "/delivery/wait/0" {
+		t.Fatalf("want an error at the wait, got %v", err)
 	}
-	c.reconcile(c.unit(deployment, direct, nil))
-	c.setStatus(deployments, "web", `{observedGeneration: 1, replicas: 2, conditions: [{type: Available, status: "False", reason: MinimumReplicasUnavailable, message: no replica is ready}]}`)
-	_, err := c.driver.Reconcile(t.Context(), c.unit(deployment, waits("Available", "1"), nil))
-	var fault *driver.Error
-	if !errors.As(err, &fault) || fault.Pointer != "/delivery/wait/0" || !strings.Contains(err.Error(), "not within 1s") || !strings.Contains(err.Error(), "Available is False (MinimumReplicasUnavailable): no replica is ready") {
-		t.Errorf("want the reason at the wait, got %v", err)
-	}
-	ended := make(chan error, 1)
-	u := c.unit(deployment, waits("Available", "600"), nil)
-	go func() {
-		_, err := c.driver.Reconcile(t.Context(), u)
-		ended <- err
-	}()
-	eventually(t, "the wait", func() bool { return strings.Count(c.log.String(), "waiting for deploy/web") > 1 })
-	c.setStatus(deployments, "web", `{observedGeneration: 1, replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2, conditions: [{type: Available, status: "True", reason: MinimumReplicasAvailable}, {type: Progressing, status: "True", reason: NewReplicaSetAvailable}]}`)
-	check(t, <-ended)
-	c.reconcile(c.unit(deployment, waits("Current", "600"), nil))
-	c.setStatus(deployments, "web", `{observedGeneration: 1, replicas: 2, conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded, message: image is not there}]}`)
-	if _, err = c.driver.Reconcile(t.Context(), c.unit(deployment, waits("Available", "600"), nil)); err == nil || !strings.Contains(err.Error(), "it has failed") {
-		t.Errorf("want the wait ended by what has failed for good, got %v", err)
-	}
+	c.contains(err.Error(), "not within 1s", "Available is False (MinimumReplicasUnavailable)")
+	c.runNode()
+	c.reconcile(c.unit(web("two", "", ""), waitFor("deploy/web", "Current", 600), nil))
+	c.contains(fmt.Sprint(c.get(deployments, "web").Object["status"]), "observedGeneration:2", " replicas:1", "updatedReplicas:1")
+	c.refused(c.unit(web("broken", "progressDeadlineSeconds: 1", ""), waitFor("deploy/web", "Available", 600), nil), "it has failed")
 }
 
 // TestDeletion removes what was applied when the run is allowed to, and nothing otherwise.

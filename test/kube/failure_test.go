@@ -40,7 +40,7 @@ func TestServerGoes(t *testing.T) {
 	options.Env = []string{"KUBECONFIG=" + kubeconfig}
 	u := c.unit(manifests.String(), direct, nil)
 	_, err := kubernetes.New(options).Reconcile(t.Context(), u)
-	if err == nil || !strings.Contains(err.Error(), "run again; what was applied already is not done twice") {
+	if err == nil || !strings.Contains(err.Error(), "run again; the next run continues the delivery") {
 		t.Errorf("want it said what to do, got %v", err)
 	}
 	count := func() int {

@@ -1,61 +1,55 @@
 package kube
 
 import (
-	"context"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// TestManyObjects delivers 500 objects, and tells how long that takes beside the plainest client, and beside the
-// kubectl that GITOPSCTR_TEST_KUBECTL names. Times are for people: they are not judged.
+func manyConfigMaps(n int, data string) string {
+	var b strings.Builder
+	for i := range n {
+		b.WriteString(configMap(fmt.Sprint("c", i), data))
+	}
+	return b.String()
+}
+
+// TestManyObjects has enough objects to be read with a list request.
 func TestManyObjects(t *testing.T) {
 	c := newCluster(t)
-	const all = 500
-	manifests := func(prefix string) string {
-		var b strings.Builder
-		for i := range all {
-			b.WriteString(configMap(fmt.Sprintf("%s%d", prefix, i), "x: one"))
-		}
-		return b.String()
+	first := c.deliver(c.unit(manyConfigMaps(40, "x: one"), direct, nil))
+	c.contains(c.plan(c.next(first, manyConfigMaps(41, "x: one"), direct)), "[1 to create]")
+	c.contains(c.deliver(c.next(first, manyConfigMaps(30, "x: two"), direct)).Changes.String(), "30 to update, 10 to destroy")
+	if got := len(c.uids(configMaps)); got != 30 || c.value("c29", "x") != "two" {
+		t.Errorf("want 30 updated objects, got %d", got)
 	}
-	took := func(what string, do func()) {
-		begun := time.Now()
-		do()
-		t.Logf("%s: %d objects in %s", what, all, time.Since(begun).Round(time.Millisecond))
+}
+
+// BenchmarkDelivery reports the time for 500 objects as a ratio to kubectl apply --server-side.
+func BenchmarkDelivery(b *testing.B) {
+	steps := []struct {
+		name, data    string
+		ours, kubectl time.Duration
+	}{{name: "create", data: "x: one"}, {name: "unchanged", data: "x: one"}, {name: "update", data: "x: two"}}
+	connect(b).kubectlApply(configMap("warm-cache", ""), "--server-side")
+	for b.Loop() {
+		c, native := connect(b), connect(b)
+		var last driver.Result
+		for i, step := range steps {
+			manifests := manyConfigMaps(500, step.data)
+			u := c.next(last, manifests, direct)
+			start := time.Now()
+			last = c.deliver(u)
+			middle := time.Now()
+			native.kubectlApply(manifests, "--server-side")
+			steps[i].ours += middle.Sub(start)
+			steps[i].kubectl += time.Since(middle)
+		}
 	}
-	u := c.unit(manifests("ours-"), direct, nil)
-	took("gitopsctr", func() { u.Previous = c.reconcile(u) })
-	took("gitopsctr, nothing new", func() { c.reconcile(u) })
-	took("gitopsctr, verify", func() {
-		if drift, err := c.driver.Verify(t.Context(), u); err != nil || drift.Drifted {
-			t.Errorf("want no drift, got %v\n%s", err, drift.Text)
-		}
-	})
-	took("client-go", func() {
-		for i := range all {
-			name := fmt.Sprintf("raw-%d", i)
-			o := object(fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: %s}, data: {x: one}}", name, c.namespace))
-			_, err := c.client.Resource(configMaps).Namespace(c.namespace).Apply(t.Context(), name, o, metav1.ApplyOptions{FieldManager: "raw"})
-			check(t, err)
-		}
-	})
-	kubectl := os.Getenv("GITOPSCTR_TEST_KUBECTL")
-	if kubectl == "" {
-		return
+	for _, step := range steps {
+		b.ReportMetric(step.ours.Seconds()/step.kubectl.Seconds(), step.name+"/kubectl")
 	}
-	file := filepath.Join(t.TempDir(), "all.yaml")
-	check(t, os.WriteFile(file, []byte(strings.ReplaceAll(manifests("kubectl-"), "NS", c.namespace)), 0o644))
-	took("kubectl", func() {
-		command := exec.CommandContext(context.WithoutCancel(t.Context()), kubectl, "--kubeconfig", c.kubeconfig, "--context", "admin", "apply", "--server-side", "--filename", file)
-		if out, err := command.CombinedOutput(); err != nil {
-			t.Errorf("kubectl: %v\n%s", err, out)
-		}
-	})
 }

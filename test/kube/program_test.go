@@ -1,10 +1,7 @@
 package kube
 
 import (
-	"bytes"
-	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -31,26 +28,7 @@ func TestExample(t *testing.T) {
 	c := newCluster(t)
 	clone, remote := filepath.Join(t.TempDir(), "shop"), gittest.Bare(t)
 	check(t, os.CopyFS(clone, os.DirFS("../../examples/kubernetes")))
-	run := func(want int, args ...string) string {
-		t.Helper()
-		program, err := os.Executable()
-		check(t, err)
-		command := exec.CommandContext(t.Context(), program, args...)
-		command.Dir = clone
-		command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+c.kubeconfig, "HOME="+t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
-			"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test")
-		var out bytes.Buffer
-		command.Stdout, command.Stderr = &out, &out
-		err = command.Run()
-		exit := (*exec.ExitError)(nil)
-		if err != nil && !errors.As(err, &exit) {
-			t.Fatal(err)
-		}
-		if got := command.ProcessState.ExitCode(); got != want {
-			t.Fatalf("gitopsctr %s: want exit code %d, got %d:\n%s", strings.Join(args, " "), want, got, &out)
-		}
-		return out.String()
-	}
+	run := (&repository{cluster: c, dir: clone}).run
 	gittest.Clone(t, clone, remote)
 	run(0, "validate")
 
@@ -61,6 +39,7 @@ func TestExample(t *testing.T) {
 	_, rest, _ = strings.Cut(rest, "pointer: /images/web/uri\n")
 	rest, _, _ = strings.Cut(rest, "    wait:\n")
 	rest = strings.ReplaceAll(rest, "kubeContext: dev", "kubeContext: admin")
+	rest = strings.ReplaceAll(rest, "namespace: shop", "namespace: "+c.namespace)
 	head = strings.ReplaceAll(head, "namespace: shop", "namespace: "+c.namespace)
 	check(t, os.WriteFile(unit, []byte(head+"      image: registry.example.com/acme/shop:1\n"+rest), 0o644))
 	check(t, os.Remove(filepath.Join(clone, "deployment/environments/dev/units/images.yaml")))

@@ -10,16 +10,16 @@ import (
 var kubernetesManifests = UnitKind{
 	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1, Destroys: true,
 	shapes: unitShapes{
-		authored: unitSpec("Kubernetes manifests, plain or from a Helm chart.",
+		authored: unitSpec("Kubernetes manifests, plain or from a Helm chart or a kustomization.",
 			specSchemaField,
 			authoredSourceField(),
-			requiredField("materialize", kubernetesMaterialize(unitBindings), "How the manifests are made."),
+			requiredField("materialize", kubernetesMaterialize(unitBindings, referenceOrText, unitReference.template()), "How the manifests are made."),
 			requiredField("delivery", kubernetesDelivery, "How the manifests reach the cluster."),
 		),
 		desired: unitSpec("Kubernetes manifests that were rendered into the desired ref.",
 			specSchemaField,
 			desiredSourceField(),
-			requiredField("materialize", kubernetesMaterialize(materializedObject), "How the manifests were made."),
+			requiredField("materialize", kubernetesMaterialize(materializedObject, anyText, anyValue), "How the manifests were made."),
 			requiredField("delivery", kubernetesDelivery, "How the manifests reach the cluster."),
 			desiredInputsField(),
 			resolvedInputsField(),
@@ -38,7 +38,9 @@ var kubernetesManifests = UnitKind{
 					requiredField("healthStatus", oneOf("Healthy"), "Health status.")), "What was observed."))},
 		),
 	},
-	templates:    []templatePlace{{path: []string{"materialize", "values"}}},
+	templates: []templatePlace{
+		{path: []string{"materialize", "values"}}, {path: []string{"materialize", "images"}}, {path: []string{"materialize", "patches"}},
+	},
 	materializes: true,
 	publishedOnly: func(spec *document.Node) bool {
 		delivery := spec.Get("delivery")
@@ -61,21 +63,26 @@ var kubernetesManifests = UnitKind{
   #   releaseName: my-release
   #   namespace: my-namespace
   #   values: {}  # references may stand anywhere below, for example the image that another Unit built
+  # For a kustomization at source.path, write type: kustomize.
   materialize:
     type: plain
+    paths: ["MANIFESTS**/*.yaml", "MANIFESTS**/*.yml"]  # relative to source.path
   # external publishes the manifests for a controller that reads the desired ref, such as Argo CD or Flux. To apply them from here:
   # delivery:
   #   mode: direct
   #   kubeContext: my-cluster  # a context of the job's kubeconfig
+  #   namespace: my-namespace  # for objects that have none
+  #   deletionPolicy: delete   # delete the objects when the Unit is deleted
   #   prune: true              # delete objects that are gone from the manifests
   #   wait:
-  #     - {resource: deployment/my-deployment, namespace: my-namespace, condition: Available, timeoutSeconds: 300}
+  #     - {resource: deployment/my-deployment, namespace: my-namespace, condition: Current, timeoutSeconds: 300}
   delivery:
     mode: external
 `},
 }
 
-func kubernetesMaterialize(values *shape) *shape {
+// kubernetesMaterialize takes the shapes of a mapping, a string and any value, which accept references in an authored Unit.
+func kubernetesMaterialize(values, str, value *shape) *shape {
 	allowSecrets := defaultField("allowSecrets", anyFlag, document.NewBool(false),
 		"Allow Secret objects. They are then readable on the desired ref.")
 	return union("How the manifests are made.", "type",
@@ -84,15 +91,37 @@ func kubernetesMaterialize(values *shape) *shape {
 			requiredField("releaseName", anyText, "Name of the release."),
 			requiredField("namespace", anyText, "Namespace that the chart is rendered for."),
 			requiredField("values", values, "Values of the chart."),
-			allowSecrets)},
+			allowSecrets,
+			addedField("valuesFiles", anyTexts, "Values files, relative to source.path. Later files and values take precedence."),
+			addedField("kubeVersion", anyText, "Kubernetes version for .Capabilities.KubeVersion."),
+			addedField("apiVersions", anyTexts, "Additional API versions for .Capabilities.APIVersions."))},
 		variant{"plain", object("Manifest files, copied as they are.",
 			requiredField("type", oneOf("plain"), "plain: copy manifest files."),
 			optionalField("paths", anyTexts, "Globs relative to source.path; null: all .yaml and .yml files."),
+			allowSecrets)},
+		variant{"kustomize", object("A kustomization: source.path is its directory.",
+			field{name: "type", shape: oneOf("kustomize"), doc: "kustomize: build a kustomization.", presence: required, added: true},
+			omittedField("images", list(object("An image to replace.",
+				requiredField("name", anyText, "Name of the image in the manifests."),
+				omittedField("newName", str, "New name, or a complete reference with a tag or digest."),
+				omittedField("newTag", str, "New tag."),
+				omittedField("digest", str, "New digest."))), "Images to set in the kustomization."),
+			omittedField("patches", list(object("A patch.",
+				requiredField("patch", value, "A strategic merge patch or a JSON Patch, as a structure or a string."),
+				omittedField("target", kustomizeTarget, "The objects to patch."))), "Patches to append to those of the kustomization."),
 			allowSecrets)},
 	)
 }
 
 var (
+	kustomizeTarget = object("A selector of objects.",
+		omittedField("group", anyText, "API group."),
+		omittedField("version", anyText, "API version."),
+		omittedField("kind", anyText, "Kind."),
+		omittedField("name", anyText, "Name, as a regular expression."),
+		omittedField("namespace", anyText, "Namespace."),
+		omittedField("labelSelector", anyText, "Label selector."),
+		omittedField("annotationSelector", anyText, "Annotation selector."))
 	kubernetesDelivery = union("How the manifests reach the cluster.", "mode",
 		variant{"direct", object("Applied by gitopsctr.",
 			requiredField("mode", oneOf("direct"), "direct: server-side apply."),
@@ -101,8 +130,13 @@ var (
 			optionalField("wait", list(object("A condition to wait for.",
 				requiredField("resource", anyText, "TYPE/NAME, for example deployment/web."),
 				requiredField("namespace", anyText, "Namespace of the object."),
-				requiredField("condition", anyText, "Condition, for example Available, or TYPE=VALUE."),
-				requiredField("timeoutSeconds", anyInteger, "How long to wait."))), "Conditions to wait for after apply, in order."))},
+				requiredField("condition", anyText, "Current (fully rolled out), a condition type such as Ready, or TYPE=VALUE."),
+				requiredField("timeoutSeconds", anyInteger, "How long to wait."))), "Conditions to wait for after apply, in order."),
+			addedField("namespace", anyText, "Namespace of objects that have none. Default: that of the kubeconfig context."),
+			addedField("forceConflicts", anyFlag, "Take back fields that another field manager has changed, in every run."),
+			addedField("recreate", anyFlag, "Delete and create an object when an immutable field changes."),
+			addedField("timeoutSeconds", integer(0, 1), "Time limit of each Helm hook and each deletion. Default: 600."),
+			deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"))},
 		variant{"external", object("Delivered by another controller from the desired ref.",
 			requiredField("mode", oneOf("external"), "external: another controller delivers."),
 			optionalField("observer", argoObserver, "How the delivery is observed; null: not at all, the Unit ends as MATERIALIZED."))},
@@ -126,7 +160,7 @@ var (
 		requiredField("digest", text(sha256Digest), "Digest of the payload's files."),
 		requiredField("mediaType", anyText, "Media type of the payload."),
 		requiredField("metadata", object("",
-			requiredField("renderer", anyText, "What rendered it: helm or plain."),
+			requiredField("renderer", anyText, "What rendered it: helm, plain or kustomize."),
 			requiredField("inventory", kubernetesInventory, "The objects in it, sorted."),
 			optionalField("version", anyText, "Version of the renderer."),
 			optionalField("releaseName", anyText, "Not used."),

@@ -38,7 +38,7 @@ type UnitKind struct {
 
 // A Scaffold is the text of a new Unit of a kind (chapter A, section 9). NAME stands for the Unit's name, REGISTRY for the registry
 // and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
-// that makes its bundle.
+// that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the source.
 type Scaffold struct {
 	// Inputs is the pattern of the files that decide whether the Unit is new, "" for a kind without source.
 	Inputs string

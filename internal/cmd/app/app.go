@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
 )
 
 // Main runs the program with the process's arguments, as PID 1 below a small init, and returns its exit code.
@@ -23,7 +22,7 @@ func Main() int {
 // Run is Main without the init, with a context that ends at the first signal that asks for it, see untilAsked.
 func Run() int {
 	if len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
-		return chart.Child(os.Stdin, os.Stdout, os.Stderr)
+		return kubernetes.RenderChild(os.Stdin, os.Stdout, os.Stderr)
 	}
 	BoundMemory()
 	ctx, stop := untilAsked(context.Background())

@@ -69,5 +69,5 @@ func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, c
 func IsBeside(cause string) bool {
 	return strings.HasSuffix(cause, " changed") &&
 		(strings.HasPrefix(cause, "local module ") || strings.HasPrefix(cause, "link target ") || strings.HasPrefix(cause, "Dockerfile ") ||
-			strings.HasPrefix(cause, "build context ") || strings.HasPrefix(cause, "file "))
+			strings.HasPrefix(cause, "build context ") || strings.HasPrefix(cause, "file ") || strings.HasPrefix(cause, "directory "))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 
@@ -17,6 +18,19 @@ import (
 type Candidate struct {
 	State    *observed.State
 	Observed *gitstate.Snapshot
+}
+
+// Compare shows how a Unit's payload would change, without running a tool or contacting its infrastructure.
+func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
+	comparer, ok := w.executor.Drivers[t.Unit.Kind].(driver.Comparer)
+	if !ok {
+		return driver.Plan{}, driver.ErrUnsupported
+	}
+	u := driver.Unit{Environment: w.scope.Environment, QualifiedName: t.Unit.Name, Kind: t.Unit.Kind, Spec: t.Unit.Spec, Log: io.Discard}
+	if err := w.attachPayload(ctx, t, &u); err != nil {
+		return driver.Plan{}, err
+	}
+	return comparer.Compare(ctx, u)
 }
 
 // attachPayload gives a driver the Unit's rendered files and access to the records of who owns their objects.

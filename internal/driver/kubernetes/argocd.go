@@ -12,7 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 )
 
 // observeEvery is how often an Application is read. Argo CD itself looks at the ref every two or three minutes.
@@ -60,21 +62,21 @@ func (d *Driver) observer(u driver.Unit) (*observer, error) {
 		o.every = observeEvery
 	}
 	if spec.Get("access").Str() == "api" {
-		read, err := d.overAPI(spec.Get("argocdContext").Str(), o.name, o.namespace)
+		read, err := d.withEnv(u.Env).overAPI(spec.Get("argocdContext").Str(), o.name, o.namespace)
 		o.read = read
 		return o, err
 	}
-	c, err := d.connect(spec.Get("kubeContext").Str(), "/delivery/observer/kubeContext")
+	c, err := d.withEnv(u.Env).clusters.Connect(spec.Get("kubeContext").Str(), "/delivery/observer/kubeContext")
 	if err != nil {
 		return nil, err
 	}
 	o.read = func(ctx context.Context) (*application, error) {
-		found, err := c.dynamic.Resource(applications).Namespace(o.namespace).Get(ctx, o.name, metav1.GetOptions{})
+		found, err := c.Dynamic.Resource(applications).Namespace(o.namespace).Get(ctx, o.name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return nil, nil
 		}
 		if err != nil {
-			return nil, clusterError("read the Application "+o.name, err)
+			return nil, cluster.Error("read the Application "+o.name, err)
 		}
 		text, err := found.MarshalJSON()
 		if err != nil {
@@ -130,7 +132,7 @@ func (a *application) state() string {
 	return text
 }
 
-// delivered tells whether the Application has made the Unit's manifests true: those of the desired revision, or of another commit of
+// delivered reports whether the Application has deployed the Unit's manifests: those of the desired revision, or of another commit of
 // the ref that has the same ones.
 func (a *application) delivered(ctx context.Context, u driver.Unit) (bool, error) {
 	if a == nil || a.Status.Sync.Status != "Synced" || a.Status.Health.Status != "Healthy" {
@@ -158,7 +160,7 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 		if done || err != nil || a == nil || a.Status.Health.Status != "Degraded" {
 			return done, err
 		}
-		// An older revision may be degraded because of what the new one mends.
+		// An older revision may be degraded by a problem that the new one fixes.
 		if ours, err := sameManifests(ctx, u, a.Status.Sync.Revision); err != nil || !ours {
 			return false, err
 		}
@@ -182,24 +184,29 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 		document.NewField("healthStatus", text("Healthy")))))}, nil
 }
 
-// until reads the Application until done says so, and tells what changes meanwhile.
+// until reads the Application until done says so, and logs changes of its state.
 func (o *observer) until(ctx context.Context, u driver.Unit, op string, done func(*application) (bool, error)) error {
 	begun, said := time.Now(), ""
-	var asked patience
+	// A server that has never answered may not exist, so only later failures are retried.
+	outage := retry.Policy{Attempts: 1, Delay: o.every, Notify: func(_ int, err error, _ time.Duration) {
+		_, _ = fmt.Fprintf(u.Log, "retrying: %v\n", err)
+	}}
 	for {
-		a, err := o.read(ctx)
-		if !asked.bears(ctx, err) {
+		var a *application
+		err := outage.Do(ctx, func() (err error) {
+			a, err = o.read(ctx)
+			return retry.Transient(err)
+		})
+		if err != nil {
 			return err
 		}
-		state := "the server does not answer: " + errorDetail(err)
-		if err == nil {
-			if ended, err := done(a); ended || err != nil {
-				return err
-			}
-			state = a.state()
+		outage.Attempts = int(time.Minute / observeEvery)
+		if ended, err := done(a); ended || err != nil {
+			return err
 		}
+		state := a.state()
 		if state != said {
-			say(u, "waiting for the Application %s: %s", o.name, state)
+			_, _ = fmt.Fprintf(u.Log, "waiting for the Application %s: %s\n", o.name, state)
 			said = state
 		}
 		if time.Since(begun) >= o.timeout {
@@ -228,7 +235,8 @@ func (d *Driver) look(ctx context.Context, u driver.Unit) (driver.Drift, error) 
 	if same, err := a.delivered(ctx, u); same || err != nil {
 		return driver.Drift{}, err
 	}
-	text := transcribe(u, "The Application "+o.name+" has not delivered the manifests: "+a.state()+"\n")
+	text := "The Application " + o.name + " has not delivered the manifests: " + a.state() + "\n"
+	_, _ = fmt.Fprint(u.Log, text)
 	return driver.Drift{Drifted: true, Text: text,
 		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.namespace + "/" + o.name, Action: "update"}}}}, nil
 }

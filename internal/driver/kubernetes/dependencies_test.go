@@ -87,7 +87,7 @@ func wantCache(t *testing.T, manifest, renderer, version string, archive []byte)
 	if want := `data: {version: "` + version + `", size: "7"}`; !strings.Contains(manifest, want) {
 		t.Errorf("want %s of the dependency, got\n%s", want, manifest)
 	}
-	if want := helmVersion + " cache-" + version + "@sha256:" + document.SHA256Hex(archive); renderer != want {
+	if want := chart.Version + "+sdk cache-" + version + "@sha256:" + document.SHA256Hex(archive); renderer != want {
 		t.Errorf("recorded version: want %s, got %s", want, renderer)
 	}
 }
@@ -256,7 +256,7 @@ func TestChartsOfNobody(t *testing.T) {
 		"oci://" + host + "/acme":               "see that " + host + " can be reached from here",
 		"oci://acme":                            "its repository \"acme/cache\" names no registry",
 		"ftp://" + host:                         "its repository is no URL of a chart repository or a registry",
-		"file://../cache":                       "its charts/ directory has not cache; run helm dependency build, and commit what it puts there",
+		"file://../cache":                       "the dependency file://../cache: it is not in the repository",
 		"@stable":                               "it has no Chart.lock that says which version of cache is meant",
 	} {
 		_, _, err := renderShop(t, repository, "1.0.0", "")

@@ -1,12 +1,10 @@
-// Package kubernetes is the driver of KubernetesManifests Units (specification, chapter G 5): it renders a Helm chart or plain
-// manifests while the desired state advances, and delivers the rendered bytes to a cluster.
+// Package kubernetes is the driver of KubernetesManifests Units (docs/spec/g-drivers.md, section 5). It renders a Helm chart,
+// a kustomization or plain manifests onto the desired branch. Package delivery, or Argo CD, deploys that payload.
 //
-// Its central idea is that what is applied was published before: the cluster is given the payload of the desired ref, byte for byte,
-// and nothing is rendered when a Unit is reconciled, verified, planned again or rolled back.
+// Only published manifests are applied: nothing is rendered when a Unit is reconciled, verified or rolled back.
 package kubernetes
 
 import (
-	"context"
 	"sync"
 	"time"
 
@@ -14,6 +12,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -28,9 +27,9 @@ type Options struct {
 	Env []string
 	// RenderTimeout bounds one rendering; 0 is five minutes, of which a chart needs one second.
 	RenderTimeout time.Duration
-	// DeleteObjects lets a deletion remove what was applied from the cluster; otherwise a deleted Unit waits.
+	// DeleteObjects makes "delete" the deletion policy of Units that set none.
 	DeleteObjects bool
-	// ObserveEvery is the time between two looks at an Argo CD Application; 0 is five seconds.
+	// ObserveEvery is the polling interval for an Argo CD Application; 0 is five seconds.
 	ObserveEvery time.Duration
 	// Logins are credentials for registries of charts, besides those of the docker configuration.
 	Logins []registry.Login
@@ -42,7 +41,7 @@ type Options struct {
 type Driver struct {
 	options  Options
 	registry *registry.Client
-	logins   logins
+	clusters *cluster.Connector
 	charts   charts
 }
 
@@ -57,37 +56,22 @@ func New(o Options) *Driver {
 		o.RenderTimeout = 5 * time.Minute
 	}
 	quiet()
-	return &Driver{options: o, registry: registry.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
+	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask},
+		registry: registry.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
 }
 
-// quiet keeps the libraries from writing to standard error, past everything that guards a job's log. What they say there is in their
-// errors too.
+// withEnv returns the driver for a Unit's own environment variables. It shares no cached credentials with other Units.
+func (d *Driver) withEnv(env driver.Overrides) *Driver {
+	if len(env) == 0 {
+		return d
+	}
+	options := d.options
+	options.Env = env.Apply(options.Env)
+	return New(options)
+}
+
+// quiet keeps the libraries from writing to standard error, which would bypass redaction.
 var quiet = sync.OnceFunc(func() { klog.SetLogger(logr.Discard()) })
 
 // Kind returns "KubernetesManifests".
 func (*Driver) Kind() string { return Kind }
-
-// Materialize renders the Unit's payload: the chart's manifest, or copies of manifest files.
-func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (driver.Payload, error) {
-	how := r.Spec.Get("materialize")
-	var files map[string][]byte
-	var version string
-	var err error
-	if how.Get("type").Str() == "helm" {
-		files, version, err = d.renderChart(ctx, r)
-	} else {
-		files, err = copyManifests(r)
-	}
-	if err != nil {
-		return driver.Payload{}, err
-	}
-	found, err := readObjects(files)
-	if err != nil {
-		return driver.Payload{}, err
-	}
-	allowed := how.Get("allowSecrets")
-	if err := found.check(allowed != nil && allowed.Bool); err != nil {
-		return driver.Payload{}, err
-	}
-	return driver.Payload{Files: files, MediaType: mediaType, Metadata: metadata(how.Get("type").Str(), version, found.inventory())}, nil
-}

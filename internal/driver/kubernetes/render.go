@@ -3,227 +3,163 @@ package kubernetes
 import (
 	"bytes"
 	"context"
-	"encoding/gob"
-	"errors"
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 const (
 	mediaType = "application/vnd.gitopsctr.kubernetes-manifests.v1"
-	// manifestFile is the only file of a chart's payload.
+	// manifestFile is the only file in the payload of a chart or kustomization.
 	manifestFile = "manifest.yaml"
-	// helmVersion is what payloads say of their renderer; the reference has the answer of "helm version --short" there. Charts that
-	// were fetched follow, with their digests.
-	helmVersion = chart.Version + "+sdk"
-	// RenderArgument as the only argument makes the program render one chart, see chart.Child.
-	RenderArgument = "render-chart-for-gitopsctr"
+	// maxPayload limits the total size of a payload, which stays in Git forever.
+	maxPayload = 32 << 20
 )
 
-// maxPayload is how many bytes the files of a payload may have together: each of them stays in Git for ever.
-const maxPayload = 32 << 20
-
-// defaultPaths are the patterns of plain manifests when the Unit has none.
-var defaultPaths = []string{"**/*.yaml", "**/*.yml"}
-
-// renderChart renders the chart at source.path, with dependencies from elsewhere where it has them not. version says what with.
-func (d *Driver) renderChart(ctx context.Context, r driver.Rendering) (files map[string][]byte, version string, err error) {
-	how := r.Spec.Get("materialize")
-	dir, err := sourceDir(r, "the chart")
-	if err != nil {
-		return nil, "", err
-	}
-	values := how.Get("values")
-	asked := chart.Request{Dir: dir, Release: how.Get("releaseName").Str(), Namespace: how.Get("namespace").Str()}
-	if !values.IsNull() {
-		asked.Values = document.EncodeYAML(values)
-	}
-	op := "render the chart " + r.Spec.Path("source", "path").Str()
-	answer, err := d.runChart(ctx, r, op, asked)
-	version = helmVersion
-	if err == nil && len(answer.Missing) > 0 {
-		var found []fetchedChart
-		if found, err = d.fetchCharts(ctx, r, op, answer.Missing); err != nil {
-			return nil, "", err
-		}
-		for _, c := range found {
-			asked.Charts = append(asked.Charts, c.archive)
-			version += " " + c.String()
-		}
-		answer, err = d.runChart(ctx, r, op, asked)
-	}
-	switch {
-	case err != nil:
-		return nil, "", err
-	case answer.Err != "":
-		return nil, "", &driver.Error{Op: op, Detail: d.options.Mask.String(answer.Err)}
-	case len(bytes.TrimSpace(answer.Manifest)) == 0:
-		return nil, "", &driver.Error{Op: op, Detail: "it renders nothing", Fix: "correct its templates or materialize.values"}
-	case len(answer.Manifest) > maxPayload:
-		return nil, "", tooLarge(op)
-	}
-	return map[string][]byte{manifestFile: answer.Manifest}, version, nil
+// rendered is the output of a renderer.
+type rendered struct {
+	files    map[string][]byte
+	version  string
+	warnings []string
 }
 
-// runChart renders in a process of its own.
-func (d *Driver) runChart(ctx context.Context, r driver.Rendering, op string, asked chart.Request) (answer chart.Response, err error) {
-	var request bytes.Buffer
-	if err := gob.NewEncoder(&request).Encode(asked); err != nil {
-		return answer, err
+// Materialize renders the Unit's payload.
+func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.Payload, err error) {
+	how := r.Spec.Get("materialize")
+	var out rendered
+	switch how.Get("type").Str() {
+	case "helm":
+		out, err = d.renderChart(ctx, r)
+	case "kustomize":
+		out, err = d.renderKustomization(ctx, r)
+	default:
+		out.files, err = copyManifests(r)
 	}
-	limited, cancel := context.WithTimeoutCause(ctx, d.options.RenderTimeout, fmt.Errorf("it took more than %s", d.options.RenderTimeout))
-	defer cancel()
-	output := &boundedBuffer{left: maxPayload + 4096}
-	command := driver.Command{
-		Name: op, Path: d.options.Program, Args: []string{RenderArgument}, Dir: r.TempDir, Env: []string{"HOME=" + r.TempDir},
-		Stdin: &request, Stdout: output, Log: r.Log, Mask: d.options.Mask, Grace: 1, ReadOnly: true, // it has nothing to tidy up
+	if err != nil {
+		return driver.Payload{}, err
 	}
-	if err := command.Run(limited); err != nil {
-		switch {
-		case output.full:
-			return answer, tooLarge(op)
-		case limited.Err() != nil && ctx.Err() == nil:
-			return answer, &driver.Error{Op: op, Detail: context.Cause(limited).Error(),
-				Fix: "look for a template that repeats without end", Err: err}
+	objects, err := manifest.Read(out.files)
+	if err != nil {
+		return driver.Payload{}, err
+	}
+	allowed := how.Get("allowSecrets")
+	if err := objects.Check(allowed != nil && allowed.Bool); err != nil {
+		return driver.Payload{}, err
+	}
+	version := document.NewNull()
+	if out.version != "" {
+		version = document.NewString(out.version)
+	}
+	return driver.Payload{Files: out.files, MediaType: mediaType, Warnings: out.warnings, Metadata: document.NewMap(
+		document.NewField("renderer", document.NewString(how.Get("type").Str())),
+		document.NewField("inventory", objects.Inventory()),
+		document.NewField("version", version),
+		document.NewField("releaseName", document.NewNull()),
+		document.NewField("namespace", document.NewNull()))}, nil
+}
+
+// renderChart renders the chart at source.path. The version lists the fetched dependencies with their digests.
+func (d *Driver) renderChart(ctx context.Context, r driver.Rendering) (rendered, error) {
+	how := r.Spec.Get("materialize")
+	root, dir, err := sourceDir(r, "the chart")
+	if err != nil {
+		return rendered{}, err
+	}
+	request := &chart.Request{Root: root, Dir: dir, Release: how.Get("releaseName").Str(), Namespace: how.Get("namespace").Str(),
+		ValuesFiles: stringsOf(how.Get("valuesFiles")), KubeVersion: how.Get("kubeVersion").Str(), APIVersions: stringsOf(how.Get("apiVersions")),
+		Charts: map[chart.Dependency][]byte{}}
+	if values := how.Get("values"); !values.IsNull() {
+		request.Values = document.EncodeYAML(values)
+	}
+	op := "render the chart " + r.Spec.Path("source", "path").Str()
+	out := rendered{version: chart.Version + "+sdk"}
+	response, err := d.runChild(ctx, r, op, renderRequest{Chart: request})
+	if err == nil && len(response.Missing) > 0 {
+		var fetched []fetchedChart
+		if fetched, err = d.withEnv(r.Env).fetchCharts(ctx, r, op, response.Missing); err != nil {
+			return rendered{}, err
 		}
-		return answer, err
+		for _, c := range fetched {
+			request.Charts[c.Dependency] = c.archive
+			out.version += " " + c.String()
+		}
+		response, err = d.runChild(ctx, r, op, renderRequest{Chart: request})
 	}
-	if err := gob.NewDecoder(&output.Buffer).Decode(&answer); err != nil {
-		return answer, &driver.Error{Op: op, Err: fmt.Errorf("read what was rendered: %w", err)}
+	if err != nil {
+		return rendered{}, err
 	}
-	return answer, nil
+	if len(response.Unstable) > 0 {
+		out.warnings = []string{"the chart renders differently each time: " + strings.Join(response.Unstable, ", ") +
+			"; lookup finds nothing during rendering, so any change to the Unit or its source replaces the live value; " +
+			"set the value in the chart's values, or refer to an existing Secret"}
+	}
+	out.files, err = d.payloadFiles(op, response, dir, root)
+	return out, err
+}
+
+func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering) (rendered, error) {
+	root, dir, err := sourceDir(r, "the kustomization")
+	if err != nil {
+		return rendered{}, err
+	}
+	op := "build the kustomization " + r.Spec.Path("source", "path").Str()
+	request := &kustomize.Request{Root: root, Dir: dir, Overrides: document.CanonicalJSON(r.Spec.Get("materialize"))}
+	response, err := d.runChild(ctx, r, op, renderRequest{Kustomize: request})
+	if err != nil {
+		return rendered{}, err
+	}
+	files, err := d.payloadFiles(op, response, root)
+	return rendered{files: files, version: kustomize.Version + "+sdk"}, err
+}
+
+// payloadFiles checks a response. Paths in its error become relative to the temporary directories.
+func (d *Driver) payloadFiles(op string, response renderResponse, temporary ...string) (map[string][]byte, error) {
+	switch {
+	case response.Err != "":
+		for _, dir := range temporary {
+			response.Err = strings.ReplaceAll(response.Err, dir+string(filepath.Separator), "")
+		}
+		return nil, &driver.Error{Op: op, Detail: d.options.Mask.String(response.Err)}
+	case len(bytes.TrimSpace(response.Manifest)) == 0:
+		return nil, &driver.Error{Op: op, Detail: "it renders nothing", Fix: "correct its files or spec.materialize"}
+	case len(response.Manifest) > maxPayload:
+		return nil, tooLarge(op)
+	}
+	return map[string][]byte{manifestFile: response.Manifest}, nil
 }
 
 func tooLarge(op string) error {
-	return &driver.Error{Op: op, Detail: fmt.Sprintf("the manifests have more than %d MiB, which is too much for a Git ref",
-		maxPayload>>20), Fix: "cut the Unit into several"}
+	return &driver.Error{Op: op, Detail: fmt.Sprintf("the manifests exceed the limit of %d MiB", maxPayload>>20), Fix: "split the Unit"}
 }
 
-// copyManifests copies the files that materialize.paths selects.
-func copyManifests(r driver.Rendering) (map[string][]byte, error) {
-	if _, err := sourceDir(r, "the manifests"); err != nil {
-		return nil, err
+// sourceDir returns the directories of the repository and of source.path, with symbolic links resolved.
+func sourceDir(r driver.Rendering, what string) (root, dir string, err error) {
+	if root, err = filepath.EvalSymlinks(r.SourceDir); err != nil {
+		return "", "", err
 	}
 	at := r.Spec.Path("source", "path").Str()
-	root, err := os.OpenRoot(r.SourceDir)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = root.Close() }()
-	disk, err := source.NewDisk(root)
-	if err != nil {
-		return nil, err
-	}
-	index, err := source.NewIndex(disk)
-	if err != nil {
-		return nil, err
-	}
-	patterns, given := defaultPaths, r.Spec.Path("materialize", "paths")
-	if !given.IsNull() && len(given.Items()) > 0 {
-		patterns = nil
-		for _, p := range given.Items() {
-			patterns = append(patterns, p.Str())
-		}
-	}
-	files, size := map[string][]byte{}, 0
-	for i, pattern := range patterns {
-		pointer := ""
-		if !given.IsNull() && len(given.Items()) > 0 {
-			pointer = fmt.Sprintf("/materialize/paths/%d", i)
-		}
-		matches, err := selectFiles(index, at, pattern, pointer)
-		if err != nil {
-			return nil, err
-		}
-		for _, name := range matches {
-			if files[name] != nil {
-				continue
-			}
-			data, err := index.FileSystem().ReadFile(path.Join(at, name))
-			if err != nil {
-				return nil, err
-			}
-			if size += len(data); size > maxPayload {
-				return nil, tooLarge("copy the manifests at " + at)
-			}
-			files[name] = append([]byte{}, data...)
-		}
-	}
-	if len(files) == 0 {
-		return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: "/materialize",
-			Detail: "no file below " + at + " matches " + strings.Join(patterns, " or "), Fix: "correct source.path or materialize.paths"}
-	}
-	return files, nil
-}
-
-// selectFiles are the files that a pattern selects below a directory. A match that is a symbolic link is an error: the ref holds
-// files only, and what a link leads to may be selected by its own name.
-func selectFiles(index *source.Index, at, pattern, pointer string) ([]string, error) {
-	matches, err := index.Glob(at, pattern)
-	if err != nil {
-		return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: pointer, Detail: err.Error(),
-			Fix: "write a pattern below source.path", Err: err}
-	}
-	var names []string
-	for _, m := range matches {
-		switch {
-		case m.File.Symlink():
-			return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: pointer,
-				Detail: path.Join(at, m.Path) + " is a symbolic link",
-				Fix:    "commit the file itself, or choose patterns that leave the link out"}
-		case m.File.Mode != source.ModeDir && m.File.Mode != source.ModeSubmodule:
-			names = append(names, m.Path)
-		}
-	}
-	return names, nil
-}
-
-// sourceDir is the absolute directory of source.path.
-func sourceDir(r driver.Rendering, what string) (string, error) {
-	at := r.Spec.Path("source", "path").Str()
-	dir := filepath.Join(r.SourceDir, filepath.FromSlash(at))
+	dir = filepath.Join(root, filepath.FromSlash(at))
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return "", &driver.Error{Op: "render " + what, Pointer: "/source/path", Detail: at + " is not a directory",
+		return "", "", &driver.Error{Op: "render " + what, Pointer: "/source/path", Detail: at + " is not a directory",
 			Fix: "name the directory of " + what}
 	}
-	return dir, nil
+	dir, err = filepath.EvalSymlinks(dir)
+	return root, dir, err
 }
 
-// A boundedBuffer takes a number of bytes and fails for more.
-type boundedBuffer struct {
-	bytes.Buffer
-	left int
-	full bool
-}
-
-var errFull = errors.New("too much output")
-
-func (b *boundedBuffer) Write(p []byte) (int, error) {
-	if b.left -= len(p); b.left < 0 {
-		b.full = true
-		return 0, errFull
+func stringsOf(list *document.Node) (values []string) {
+	if list.IsNull() {
+		return nil
 	}
-	return b.Buffer.Write(p)
-}
-
-// metadata is spec.materialization.metadata.
-func metadata(renderer, version string, inventory *document.Node) *document.Node {
-	said := document.NewNull()
-	if version != "" {
-		said = document.NewString(version)
+	for _, item := range list.Items() {
+		values = append(values, item.Str())
 	}
-	return document.NewMap(
-		document.NewField("renderer", document.NewString(renderer)),
-		document.NewField("inventory", inventory),
-		document.NewField("version", said),
-		document.NewField("releaseName", document.NewNull()),
-		document.NewField("namespace", document.NewNull()))
+	return values
 }

@@ -23,7 +23,7 @@ import (
 // TestMain lets the test binary be the program that renders charts.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == RenderArgument {
-		os.Exit(chart.Child(os.Stdin, os.Stdout, os.Stderr))
+		os.Exit(RenderChild(os.Stdin, os.Stdout, os.Stderr))
 	}
 	os.Exit(m.Run())
 }
@@ -107,15 +107,15 @@ func texts(files map[string][]byte) map[string]string {
 	return out
 }
 
-// manifest is an object in one line.
-func manifest(kind, name string) string {
+// oneLine returns an object in one line.
+func oneLine(kind, name string) string {
 	return "{apiVersion: v1, kind: " + kind + ", metadata: {name: " + name + "}}\n"
 }
 
 func TestPlainSelection(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{
-		"a.yaml": manifest("ConfigMap", "a"), ".hidden.yaml": manifest("ConfigMap", "h"), "sub/b.yml": manifest("ConfigMap", "b"),
+		"a.yaml": oneLine("ConfigMap", "a"), ".hidden.yaml": oneLine("ConfigMap", "h"), "sub/b.yml": oneLine("ConfigMap", "b"),
 		"run.sh": "#!/bin/sh\n", "links/l.yaml": "-> ../a.yaml",
 	}
 	for _, tc := range []struct {
@@ -149,16 +149,16 @@ func TestPlainSelection(t *testing.T) {
 func TestInventory(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, text, want string }{
-		{"empty doc + comments", "---\n# nothing\n---\n" + manifest("ConfigMap", "a"), "v1 ConfigMap  a"},
-		{"yaml1.1 bool name", manifest("ConfigMap", "yes"), "metadata.name is not a string"},
-		{"yaml1.1 octal name", manifest("ConfigMap", "0123"), "metadata.name is not a string"},
-		{"quoted", manifest("ConfigMap", "'yes'"), "v1 ConfigMap  yes"},
+		{"empty doc + comments", "---\n# nothing\n---\n" + oneLine("ConfigMap", "a"), "v1 ConfigMap  a"},
+		{"yaml1.1 bool name", oneLine("ConfigMap", "yes"), "metadata.name is not a string"},
+		{"yaml1.1 octal name", oneLine("ConfigMap", "0123"), "metadata.name is not a string"},
+		{"quoted", oneLine("ConfigMap", "'yes'"), "v1 ConfigMap  yes"},
 		{"ns null", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: null}}", "metadata.namespace is not a string"},
 		{"ns empty", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: ''}}", "v1 ConfigMap  a"},
 		{"generateName", "{apiVersion: v1, kind: ConfigMap, metadata: {generateName: a-}}", "has no metadata.name"},
-		{"secret", "---\n" + manifest("Secret", "s"), "a.yaml:2 holds Secret s, which everybody could read who reads the desired ref"},
+		{"secret", "---\n" + oneLine("Secret", "s"), "a.yaml:2 holds Secret s, which everybody could read who reads the desired ref"},
 		{"other Secret", "{apiVersion: x.io/v1, kind: Secret, metadata: {name: s}}", "x.io/v1 Secret  s"},
-		{"dup", manifest("ConfigMap", "a") + "---\n" + manifest("ConfigMap", "a"), "a.yaml:3: ConfigMap a is in a.yaml:1 too"},
+		{"dup", oneLine("ConfigMap", "a") + "---\n" + oneLine("ConfigMap", "a"), "a.yaml:3: ConfigMap a is in a.yaml:1 too"},
 		{"scalar doc", "hello", "is not a Kubernetes object"},
 		{"list doc", "- a", "is not a Kubernetes object"},
 		{"bad yaml", "a: b: c", "a.yaml:1: "},
@@ -166,11 +166,11 @@ func TestInventory(t *testing.T) {
 		{"dup key", "apiVersion: v1\nkind: ConfigMap\nkind: Other\nmetadata: {name: a}\n", "v1 Other  a"},
 		{"anchor merge", "apiVersion: v1\nkind: ConfigMap\nx: &m {name: m}\nmetadata: {<<: *m}\n", "v1 ConfigMap  m"},
 		{"order", "{apiVersion: v1, kind: Service, metadata: {name: x, namespace: b}}\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: a}}\n---\n" +
-			"{apiVersion: v1, kind: ConfigMap, metadata: {name: B, namespace: a}}\n---\n" + manifest("ConfigMap", "z") + "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: y, namespace: a}}",
+			"{apiVersion: v1, kind: ConfigMap, metadata: {name: B, namespace: a}}\n---\n" + oneLine("ConfigMap", "z") + "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: y, namespace: a}}",
 			"apps/v1 Deployment a y, v1 ConfigMap  z, v1 ConfigMap a B, v1 ConfigMap a a, v1 Service b x"},
 		// The reference takes a named List for one object and does not look into it.
-		{"list", "{apiVersion: v1, kind: List, items: [" + manifest("ConfigMap", "a") + ", " + manifest("Service", "b") + "]}", "v1 ConfigMap  a, v1 Service  b"},
-		{"secret in a list", "{apiVersion: v1, kind: List, metadata: {name: l}, items: [" + manifest("Secret", "a") + "]}", "a.yaml:1, item 0 holds Secret a"},
+		{"list", "{apiVersion: v1, kind: List, items: [" + oneLine("ConfigMap", "a") + ", " + oneLine("Service", "b") + "]}", "v1 ConfigMap  a, v1 Service  b"},
+		{"secret in a list", "{apiVersion: v1, kind: List, metadata: {name: l}, items: [" + oneLine("Secret", "a") + "]}", "a.yaml:1, item 0 holds Secret a"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -265,6 +265,7 @@ func TestLibraryVersion(t *testing.T) {
 	check(t, err)
 	for _, want := range []string{
 		"helm.sh/helm/v4 " + chart.Version,
+		"sigs.k8s.io/kustomize/api v0.21.1",                                   // update kustomize.Version with it
 		"k8s.io/client-go v0." + strings.TrimPrefix(chart.KubeVersion, "v1."), // what "helm template" makes of it
 	} {
 		if want = strings.TrimSuffix(want, ".0"); !strings.Contains(string(mod), want) {

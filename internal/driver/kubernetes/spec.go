@@ -2,6 +2,8 @@ package kubernetes
 
 import (
 	"fmt"
+	"io/fs"
+	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -17,8 +19,8 @@ func (*Driver) Check(authored *document.Node) error {
 		pointer string
 		names   []string
 	}{
-		{how, "/materialize", []string{"releaseName", "namespace"}},
-		{delivery, "/delivery", []string{"kubeContext"}},
+		{how, "/materialize", []string{"releaseName", "namespace", "kubeVersion"}},
+		{delivery, "/delivery", []string{"kubeContext", "namespace"}},
 		{delivery.Get("observer"), "/delivery/observer", []string{"application", "applicationNamespace", "argocdContext", "kubeContext"}},
 	} {
 		if err := checkTexts(f.in, f.pointer, f.names...); err != nil {
@@ -30,6 +32,11 @@ func (*Driver) Check(authored *document.Node) error {
 			if err := source.CheckPath(p.Str()); err != nil {
 				return invalid(fmt.Sprintf("/materialize/paths/%d", i), err.Error(), "write a pattern below source.path, such as **/*.yaml")
 			}
+		}
+	}
+	for i, file := range stringsOf(how.Get("valuesFiles")) {
+		if path.IsAbs(file) || !fs.ValidPath(path.Join(authored.Path("source", "path").Str(), file)) {
+			return invalid(fmt.Sprintf("/materialize/valuesFiles/%d", i), file+" is outside the repository", "write a path relative to source.path")
 		}
 	}
 	if err := checkTimeout(delivery.Get("observer"), "/delivery/observer"); err != nil {
@@ -49,7 +56,7 @@ func (*Driver) Check(authored *document.Node) error {
 	return nil
 }
 
-// checkTexts refuses members that are there and empty.
+// checkTexts refuses empty strings.
 func checkTexts(in *document.Node, pointer string, names ...string) error {
 	for _, name := range names {
 		if n := in.Get(name); n != nil && n.Kind == document.String && n.Str() == "" {
@@ -70,7 +77,7 @@ func checkTimeout(in *document.Node, pointer string) error {
 	return nil
 }
 
-// invalid is a fault of the Unit's own document.
+// invalid returns an error in the Unit's own document.
 func invalid(pointer, detail, fix string) error {
 	return &driver.Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
 }

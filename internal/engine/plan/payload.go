@@ -1,41 +1,43 @@
 package plan
 
 import (
+	"context"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// payloads returns a Unit's payload as it would be published and as it is; the second is empty for a new Unit. Both are nil for a
-// kind without payload.
-func (p *planning) payloads(name string) (next, published map[string][]byte, err error) {
-	if next, err = p.next.Payload(name); err != nil || next == nil {
-		return nil, nil, err
+// attachPayloads adds the candidate's payload, the published one and the ownership records to the task of a rendered Unit.
+func (p *planning) attachPayloads(t *runner.Task) (err error) {
+	name := t.Unit.Name
+	if t.Payload, err = p.next.Payload(name); err != nil || t.Payload == nil {
+		return err
 	}
-	if published, err = p.view.State.Payload(name); published == nil {
-		published = map[string][]byte{}
+	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
+	if t.Receipt, err = p.next.Receipt(name); err != nil {
+		return err
 	}
-	return next, published, err
+	if t.Published, err = p.view.State.Payload(name); t.Published == nil {
+		t.Published = map[string][]byte{}
+	}
+	return err
 }
 
 // completePayload compares the payloads of a Unit that no driver planned, because another controller delivers it or drivers are
 // disabled.
-func (p *planning) completePayload(r *report.UnitResult, notAsked bool) {
+func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, notAsked bool) {
 	status, err := p.next.Status(r.Unit)
 	if err != nil || status.Condition != observed.Materialized && !notAsked {
 		return
 	}
-	comparer, ok := p.svc.Drivers.Runner.Drivers[r.Kind].(driver.Comparer)
-	if !ok {
+	t := runner.Task{Unit: p.next.Unit(r.Unit)}
+	if t.Unit == nil || p.attachPayloads(&t) != nil {
 		return
 	}
-	next, published, err := p.payloads(r.Unit)
-	if err != nil {
-		return
-	}
-	plan, err := comparer.Compare(published, next)
+	plan, err := p.work.Compare(ctx, t)
+	r.Warnings = append(r.Warnings, plan.Warnings...)
 	if err != nil || !plan.Changes.Any() { // the document's own difference is shown all the same
 		return
 	}

@@ -96,7 +96,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	changedLine := svc.Inspect.ChangedLine(s)
 	p.changedLine = func(before, now string, u *resource.Unit) (string, int) { return changedLine(ctx, before, now, u) }
-	outcome, err := p.outcome(run, start)
+	outcome, err := p.outcome(ctx, run, start)
 	if names, listErr := environment.Names(s.Tree, s.Project); listErr == nil {
 		outcome.Environments = len(names)
 	}
@@ -266,11 +266,11 @@ func (p *planning) evidence(unit string) (expression.Evidence, bool) {
 }
 
 // outcome puts the report together.
-func (p *planning) outcome(run report.Run, start time.Time) (operation.Outcome, error) {
+func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
 	svc := p.svc
 	var err error
 	p.applier.ReportWaits(p.candidate)
-	if run.Units, err = p.results(); err != nil {
+	if run.Units, err = p.results(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
 	p.tellApproximate(run.Units)

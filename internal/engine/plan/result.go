@@ -21,7 +21,7 @@ import (
 )
 
 // results are the Units in scope as the report shows them: what the candidate decided, and what their plans say.
-func (p *planning) results() ([]report.UnitResult, error) {
+func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 	next := *p.view
 	next.State = p.next
 	results, err := p.applier.Results(&next, p.candidate)
@@ -34,7 +34,7 @@ func (p *planning) results() ([]report.UnitResult, error) {
 		return !covered
 	})
 	for i := range results {
-		p.complete(&results[i])
+		p.complete(ctx, &results[i])
 	}
 	if p.request.WholeEnvironment() {
 		inspect.MarkUnauthored(results, p.next, p.scope.Environment, p.applier.Documents.Authors)
@@ -43,7 +43,7 @@ func (p *planning) results() ([]report.UnitResult, error) {
 }
 
 // complete adds to a Unit's state what is known of its future.
-func (p *planning) complete(r *report.UnitResult) {
+func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	f := &report.Foresight{Certainty: report.Exact}
 	if plan := p.plans[r.Unit]; plan != nil {
 		state, receipt, revision, position, producers, template := r.State, r.Receipt, r.ReceiptRevision,
@@ -56,7 +56,7 @@ func (p *planning) complete(r *report.UnitResult) {
 			f.Certainty = plan.result.Foresight.Certainty
 		}
 	}
-	p.completePayload(r, f.Certainty == report.DocumentOnly)
+	p.completePayload(ctx, r, f.Certainty == report.DocumentOnly)
 	r.Foresight = f
 	f.Diff, f.Changed = p.diff(r.Unit)
 	if u := p.next.Unit(r.Unit); u != nil {

@@ -74,7 +74,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
 		Images: p.next.ImagePins(name)}
-	if t.Payload, t.Published, err = p.payloads(name); err != nil {
+	if err := p.attachPayloads(&t); err != nil {
 		return err
 	}
 	if t.Earlier, err = p.next.LastRecorded(name); err != nil {

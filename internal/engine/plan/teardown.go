@@ -39,6 +39,10 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if dir := p.request.ReportDir; dir != "" {
 			t.ReportDir = unitDirectory(dir, name)
 		}
+		if err := p.attachPayloads(&t); err != nil {
+			results[i] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
+			continue
+		}
 		group.Go(func() error {
 			results[i] = p.work.PlanTeardown(ctx, t)
 			return nil

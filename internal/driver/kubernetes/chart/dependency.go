@@ -1,13 +1,19 @@
 package chart
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
+	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	"sigs.k8s.io/yaml"
 )
 
 // A Dependency is a chart that another one needs, at one version. Repository is a URL, of the scheme oci for a registry.
@@ -26,35 +32,87 @@ func (e *MissingError) Error() string {
 	return "its charts/ directory has not " + strings.Join(names, ", ")
 }
 
-// complete tells whether a chart has all of its dependencies. What it lacks has the version that Chart.lock says, so that the same
-// commit means the same charts tomorrow.
-func complete(c *chart.Chart) error {
-	var missing []Dependency
+const localScheme = "file://"
+
+// addDependencies loads the dependencies that are not in a chart's charts/ directory, and returns those that must be fetched
+// first. chain lists the directories from the top chart to this one.
+func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Dependency, err error) {
+	vendored := slices.Clone(c.Dependencies())
+	added := map[Dependency]bool{} // one chart may have several aliases
 	for i, wanted := range c.Metadata.Dependencies {
-		if slices.ContainsFunc(c.Dependencies(), func(d *chart.Chart) bool { return d.Name() == wanted.Name }) {
+		if slices.ContainsFunc(vendored, func(d *chart.Chart) bool { return d.Name() == wanted.Name }) {
 			continue
 		}
-		d, err := locked(c, i)
-		if err != nil {
-			return err
+		d, local := Dependency{Name: wanted.Name, Repository: wanted.Repository}, strings.HasPrefix(wanted.Repository, localScheme)
+		if !local {
+			if d, err = locked(c, i); err != nil {
+				return nil, err
+			}
 		}
-		if !slices.Contains(missing, d) { // one chart may have several aliases
+		switch {
+		case added[d]:
+		case local:
+			more, err := r.addLocal(c, wanted, chain)
+			if err != nil {
+				return nil, fmt.Errorf("the dependency %s: %w", wanted.Repository, err)
+			}
+			missing = append(missing, more...)
+		case r.Charts[d] == nil:
 			missing = append(missing, d)
+		default:
+			dependency, err := chartloader.LoadArchive(bytes.NewReader(r.Charts[d]))
+			if err != nil {
+				return nil, fmt.Errorf("the archive of a dependency: %w", err)
+			}
+			c.AddDependency(dependency)
+		}
+		added[d] = true
+	}
+	return missing, nil
+}
+
+func (r Request) addLocal(parent *chart.Chart, wanted *chart.Dependency, chain []string) ([]Dependency, error) {
+	dir, err := r.resolve(chain[len(chain)-1], strings.TrimPrefix(wanted.Repository, localScheme))
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(chain, dir) {
+		return nil, errors.New("it depends on itself")
+	}
+	c, err := chartloader.LoadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	if c.Name() != wanted.Name || !chartutil.IsCompatibleRange(wanted.Version, c.Metadata.Version) {
+		return nil, fmt.Errorf("it is %s %s, but Chart.yaml asks for %s %s", c.Name(), c.Metadata.Version, wanted.Name, wanted.Version)
+	}
+	parent.AddDependency(c)
+	return r.addDependencies(c, append(chain, dir))
+}
+
+// LocalDependencies returns the relative paths of the file:// dependencies of the chart in dir.
+func LocalDependencies(tree fs.FS, dir string) (paths []string) {
+	for _, name := range []string{"Chart.yaml", "requirements.yaml"} {
+		var metadata chart.Metadata
+		if data, err := fs.ReadFile(tree, path.Join(dir, name)); err != nil || yaml.Unmarshal(data, &metadata) != nil {
+			continue // rendering reports it
+		}
+		for _, d := range metadata.Dependencies {
+			if d != nil && strings.HasPrefix(d.Repository, localScheme) {
+				paths = append(paths, strings.TrimPrefix(d.Repository, localScheme))
+			}
 		}
 	}
-	if len(missing) > 0 {
-		return &MissingError{missing}
-	}
-	return nil
+	return paths
 }
 
 // exactVersion is a version in full: 1.2 means the newest of 1.2.
 var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
-// locked is the dependency at an index with the version and the repository that are sure.
+// locked returns a dependency at the version of Chart.lock, so that a commit always means the same chart.
 func locked(c *chart.Chart, i int) (Dependency, error) {
 	wanted := c.Metadata.Dependencies[i]
-	if wanted.Repository == "" || strings.HasPrefix(wanted.Repository, "file:") {
+	if wanted.Repository == "" {
 		return Dependency{}, fmt.Errorf("its charts/ directory has not %s; run helm dependency build, and commit what it puts there", wanted.Name)
 	}
 	alias := strings.HasPrefix(wanted.Repository, "@") || strings.HasPrefix(wanted.Repository, "alias:")

@@ -1,18 +1,17 @@
 // Package chart renders Helm charts, byte for byte as "helm template --include-crds" of the same version does.
 //
-// Templates are programs: one that never ends, or that makes gigabytes, cannot be stopped from within. So a chart is rendered in a
-// process of its own, which has no environment and no secrets, and which is given up when it takes too long or too much. Child is
-// the inside of that process: it reads a Request from its standard input and writes a Response to its standard output.
-//
 // It uses Helm's engine, not its actions: these bring clients for clusters, registries and databases of releases, which a
 // rendering does not need. What "helm template" does around the engine is in Render, and a test holds it against the command.
 package chart
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"helm.sh/helm/v4/pkg/chart/common"
@@ -26,8 +25,7 @@ import (
 	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
 )
 
-// Version is that of the Helm library; payloads say that it made them. KubeVersion is what charts are told of the cluster, which
-// is not asked: the version that "helm template" of Version assumes.
+// Version is that of the Helm library. KubeVersion is the default of "helm template" in that version.
 const (
 	Version     = "v4.3.3"
 	KubeVersion = "v1.37.0"
@@ -35,13 +33,18 @@ const (
 
 // A Request says what to render.
 type Request struct {
-	// Dir is the absolute directory of the chart.
-	Dir                string
+	// Root and Dir are the absolute directories of the repository and the chart, without symbolic links.
+	Root, Dir          string
 	Release, Namespace string
 	// Values are those given for the chart, as YAML.
 	Values []byte
+	// ValuesFiles are relative to Dir. Later files and Values take precedence.
+	ValuesFiles []string
+	// KubeVersion and APIVersions are the flags of "helm template" with these names.
+	KubeVersion string
+	APIVersions []string
 	// Charts are the archives of dependencies that its charts/ directory does not have.
-	Charts [][]byte
+	Charts map[Dependency][]byte
 }
 
 // Render returns the manifests of a release: its CRDs, its objects in the order of installation, and its hooks, tests included.
@@ -53,19 +56,19 @@ func Render(ctx context.Context, r Request) ([]byte, error) {
 	if err := chartutil.ValidateReleaseName(r.Release); err != nil {
 		return nil, fmt.Errorf("release name %q: %w", r.Release, err)
 	}
-	given, err := chartloader.LoadValues(bytes.NewReader(r.Values))
+	given, err := r.values()
 	if err != nil {
 		return nil, err
 	}
 	if err := chartutil.ProcessDependencies(c, given); err != nil {
 		return nil, fmt.Errorf("its dependencies: %w", err)
 	}
-	capabilities, err := capabilities()
+	capabilities, err := r.capabilities()
 	if err != nil {
 		return nil, err
 	}
 	if wants := c.Metadata.KubeVersion; wants != "" && !chartutil.IsCompatibleRange(wants, capabilities.KubeVersion.String()) {
-		return nil, fmt.Errorf("it wants Kubernetes %s, but charts are rendered for %s", wants, KubeVersion)
+		return nil, fmt.Errorf("it wants Kubernetes %s, but is rendered for %s; set materialize.kubeVersion", wants, capabilities.KubeVersion.String())
 	}
 	options := common.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: true}
 	values, err := util.ToRenderValues(c, given, options, capabilities)
@@ -101,23 +104,57 @@ func load(r Request) (*chart.Chart, error) {
 	if kind := c.Metadata.Type; kind != "" && kind != "application" {
 		return nil, fmt.Errorf("it is a %s chart, which can only be a dependency of another one", kind)
 	}
-	for _, archive := range r.Charts {
-		dependency, err := chartloader.LoadArchive(bytes.NewReader(archive))
-		if err != nil {
-			return nil, fmt.Errorf("the archive of a dependency: %w", err)
-		}
-		c.AddDependency(dependency)
+	missing, err := r.addDependencies(c, []string{r.Dir})
+	if err == nil && len(missing) > 0 {
+		err = &MissingError{missing}
 	}
-	return c, complete(c)
+	return c, err
 }
 
-func capabilities() (*common.Capabilities, error) {
-	version, err := common.ParseKubeVersion(KubeVersion)
+// values merges the values files in order, and then the inline values.
+func (r Request) values() (common.Values, error) {
+	merged := common.Values{}
+	for _, name := range r.ValuesFiles {
+		values, err := r.readValues(name)
+		if err != nil {
+			return nil, fmt.Errorf("the values file %s: %w", name, err)
+		}
+		merged = chartloader.MergeMaps(merged, values)
+	}
+	inline, err := chartloader.LoadValues(bytes.NewReader(r.Values))
+	return chartloader.MergeMaps(merged, inline), err
+}
+
+func (r Request) readValues(name string) (common.Values, error) {
+	file, err := r.resolve(r.Dir, name)
 	if err != nil {
 		return nil, err
 	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return chartloader.LoadValues(bytes.NewReader(data))
+}
+
+// resolve follows a relative path and its symbolic links, and refuses to leave the repository.
+func (r Request) resolve(dir, name string) (string, error) {
+	target, err := filepath.EvalSymlinks(filepath.Join(dir, filepath.FromSlash(name)))
+	relative, relErr := filepath.Rel(r.Root, target)
+	if err != nil || relErr != nil || filepath.IsAbs(name) || !filepath.IsLocal(relative) {
+		return "", errors.New("it is not in the repository; the path is relative to the chart")
+	}
+	return target, nil
+}
+
+func (r Request) capabilities() (*common.Capabilities, error) {
+	version, err := common.ParseKubeVersion(cmp.Or(r.KubeVersion, KubeVersion))
+	if err != nil {
+		return nil, fmt.Errorf("materialize.kubeVersion: %w", err)
+	}
 	c := common.DefaultCapabilities.Copy()
 	c.KubeVersion = *version
+	c.APIVersions = append(c.APIVersions, r.APIVersions...)
 	return c, nil
 }
 

@@ -23,9 +23,11 @@ spec:
   delivery:
     mode: direct
     kubeContext: dev
+    namespace: shop
     prune: true
+    deletionPolicy: delete
     wait:
       - resource: deployment/shop
         namespace: shop
-        condition: Available
+        condition: Current
         timeoutSeconds: 300

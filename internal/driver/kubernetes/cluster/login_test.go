@@ -1,4 +1,4 @@
-package kubernetes
+package cluster
 
 import (
 	"crypto/tls"
@@ -38,11 +38,18 @@ func TestPluginGivesCertificate(t *testing.T) {
 	check(t, os.WriteFile(filepath.Join(dir, "answer"), answer, 0o600))
 	check(t, os.WriteFile(filepath.Join(dir, "config"), []byte("apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: '"+server.URL+"', insecure-skip-tls-verify: true}}]\n"+
 		"contexts: [{name: ci, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {exec: {apiVersion: client.authentication.k8s.io/v1beta1, command: cat, args: ["+dir+"/answer]}}}]\n"), 0o600))
-	c, err := New(Options{Env: []string{"KUBECONFIG=" + filepath.Join(dir, "config"), "PATH=" + os.Getenv("PATH")}}).connect("ci", "/delivery/kubeContext")
+	c, err := (&Connector{Env: []string{"KUBECONFIG=" + filepath.Join(dir, "config"), "PATH=" + os.Getenv("PATH")}}).Connect("ci", "/delivery/kubeContext")
 	check(t, err)
 	version, err := c.discovery.ServerVersion()
 	check(t, err)
 	if version.GitVersion != "v1.34.3" {
 		t.Errorf("got %s", version)
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -1,4 +1,4 @@
-package kubernetes
+package cluster
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
 
 // eksTokenLife is how long a token of EKS is good for, less a minute.
@@ -46,8 +47,8 @@ func parseEKS(c *clientcmdapi.ExecConfig) (l eksLogin, ok bool) {
 	return l, true
 }
 
-// token makes what the command would print: a signed question who is asking, which the cluster puts to AWS.
-func (l eksLogin) token(ctx context.Context) (*auth.ExecCredentialStatus, error) {
+// token builds the same token as the command: a presigned GetCallerIdentity request.
+func (l eksLogin) token(ctx context.Context, env []string) (*auth.ExecCredentialStatus, error) {
 	fail := func(err error) (*auth.ExecCredentialStatus, error) {
 		return nil, &driver.Error{Op: "log in to the EKS cluster " + l.cluster, Detail: err.Error(), Err: err,
 			Fix: "give the job AWS credentials, for example with aws-actions/configure-aws-credentials"}
@@ -59,7 +60,7 @@ func (l eksLogin) token(ctx context.Context) (*auth.ExecCredentialStatus, error)
 	if l.profile != "" {
 		options = append(options, config.WithSharedConfigProfile(l.profile))
 	}
-	cfg, err := config.LoadDefaultConfig(ctx, options...)
+	cfg, err := awsconfig.Load(ctx, env, options...)
 	if err != nil {
 		return fail(err)
 	}

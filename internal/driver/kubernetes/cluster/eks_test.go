@@ -1,4 +1,4 @@
-package kubernetes
+package cluster
 
 import (
 	"encoding/base64"
@@ -16,7 +16,7 @@ func TestEKSToken(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "AKIDEXAMPLE")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "canary")
 	t.Setenv("AWS_SESSION_TOKEN", "session")
-	p := &plugin{driver: New(Options{Env: []string{"PATH=/nowhere"}}), context: "production", config: &clientcmdapi.ExecConfig{
+	p := &plugin{connector: &Connector{Env: []string{"PATH=/nowhere"}}, context: "production", config: &clientcmdapi.ExecConfig{
 		Command: "aws", Args: []string{"--region", "eu-central-1", "eks", "get-token", "--cluster-name", "shop", "--output", "json"},
 		APIVersion: "client.authentication.k8s.io/v1beta1",
 	}}

@@ -1,4 +1,4 @@
-package kubernetes
+package cluster
 
 import (
 	"context"
@@ -26,17 +26,17 @@ const (
 )
 
 // A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". The library would run it with our
-// standard error and environment; as every other tool it is a stranger. The library does the rest: it keeps tokens until they expire.
+// standard error and environment; like every other tool it is untrusted. The library does the rest: it keeps tokens until they expire.
 type plugin struct {
-	driver  *Driver
-	context string
-	config  *clientcmdapi.ExecConfig
-	request []byte // what the plugin is told, see KUBERNETES_EXEC_INFO
-	// last is what it answered last, nil before.
+	connector *Connector
+	context   string
+	config    *clientcmdapi.ExecConfig
+	request   []byte // the value of KUBERNETES_EXEC_INFO
+	// last is the latest response, or nil.
 	last atomic.Pointer[auth.ExecCredentialStatus]
 }
 
-// logins are the plugins that ran, with their tokens, by all that could change these. The Units of a run share them.
+// logins caches tokens by plugin configuration and server. The Units of a run share them.
 type logins struct {
 	mu    sync.Mutex
 	known map[string]*login
@@ -48,11 +48,11 @@ type login struct {
 }
 
 // logIn gets the credentials of a context from its plugin, when it has one.
-func (d *Driver) logIn(config *rest.Config, context string) error {
+func (c *Connector) logIn(config *rest.Config, context string) error {
 	if config.ExecProvider == nil {
 		return nil
 	}
-	p := &plugin{driver: d, context: context, config: config.ExecProvider}
+	p := &plugin{connector: c, context: context, config: config.ExecProvider}
 	var err error
 	if p.request, err = pluginRequest(config); err != nil {
 		return p.fail(err.Error(), "correct the kubeconfig")
@@ -62,9 +62,9 @@ func (d *Driver) logIn(config *rest.Config, context string) error {
 	if err != nil {
 		return err
 	}
-	d.logins.mu.Lock()
-	defer d.logins.mu.Unlock()
-	l := d.logins.known[string(key)]
+	c.logins.mu.Lock()
+	defer c.logins.mu.Unlock()
+	l := c.logins.known[string(key)]
 	if l == nil {
 		l = &login{plugin: p, tokens: transport.NewCachedTokenSource(p)}
 	}
@@ -72,10 +72,10 @@ func (d *Driver) logIn(config *rest.Config, context string) error {
 	if err != nil {
 		return err
 	}
-	if d.logins.known == nil {
-		d.logins.known = map[string]*login{}
+	if c.logins.known == nil {
+		c.logins.known = map[string]*login{}
 	}
-	d.logins.known[string(key)] = l
+	c.logins.known[string(key)] = l
 	if last := l.plugin.last.Load(); last.ClientCertificateData != "" {
 		config.CertData, config.KeyData = []byte(last.ClientCertificateData), []byte(last.ClientKeyData)
 		config.CertFile, config.KeyFile = "", ""
@@ -86,7 +86,7 @@ func (d *Driver) logIn(config *rest.Config, context string) error {
 	return nil
 }
 
-// pluginRequest is what a plugin is told: of the cluster only when the kubeconfig says so.
+// pluginRequest builds the plugin's input. It describes the cluster only if the kubeconfig asks for that.
 func pluginRequest(config *rest.Config) ([]byte, error) {
 	var asked auth.ExecCredential
 	asked.Kind, asked.APIVersion = "ExecCredential", config.ExecProvider.APIVersion
@@ -112,7 +112,7 @@ func (p *plugin) Token() (*oauth2.Token, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.driver.options.Mask.Add(got.Token)
+	p.connector.Mask.Add(got.Token)
 	p.last.Store(got)
 	until := time.Now().Add(keepToken)
 	if got.ExpirationTimestamp != nil {
@@ -126,13 +126,13 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 	if p.config.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
 		return nil, p.fail("its credential plugin "+p.config.Command+" asks for input, which nobody here can give", "log in by another way")
 	}
-	env := append([]string{}, p.driver.options.Env...)
+	env := append([]string{}, p.connector.Env...)
 	for _, e := range p.config.Env {
 		env = append(env, e.Name+"="+e.Value)
 	}
 	if l, ok := parseEKS(p.config); ok {
 		if _, err := driver.LookPath(env, p.config.Command); err != nil {
-			return l.token(ctx)
+			return l.token(ctx, env)
 		}
 	}
 	install := p.config.InstallHint
@@ -142,7 +142,7 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 	answer := driver.Answer{Most: 1 << 20}
 	command := driver.Command{
 		Name: "log in to the cluster " + p.context + " with " + p.config.Command, Path: p.config.Command, Args: p.config.Args,
-		Env: append(env, "KUBERNETES_EXEC_INFO="+string(p.request)), Stdout: &answer, Mask: p.driver.options.Mask,
+		Env: append(env, "KUBERNETES_EXEC_INFO="+string(p.request)), Stdout: &answer, Mask: p.connector.Mask,
 		Grace: time.Second, ReadOnly: true, Install: install,
 	}
 	if err := command.Run(ctx); err != nil {
@@ -155,7 +155,7 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 		return nil, p.fail(p.config.Command+" answered no ExecCredential with a status", "look for a newer version of it")
 	case got.APIVersion != p.config.APIVersion:
 		return nil, p.fail(fmt.Sprintf("%s answered in version %q, but the kubeconfig says %q", p.config.Command,
-			got.APIVersion, p.config.APIVersion), "write the kubeconfig anew")
+			got.APIVersion, p.config.APIVersion), "write the kubeconfig again")
 	case got.Status.Token == "" && got.Status.ClientCertificateData == "":
 		return nil, p.fail(p.config.Command+" answered neither a token nor a certificate", "log in again")
 	}

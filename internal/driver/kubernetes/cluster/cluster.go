@@ -1,0 +1,144 @@
+// Package cluster connects to an API server, reads objects and explains errors. It knows nothing about Units.
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/restmapper"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A Cluster is an API server and the cached list of its types.
+type Cluster struct {
+	// Namespace is the default namespace of the kubeconfig context.
+	Namespace string
+	Dynamic   dynamic.Interface
+
+	server    string
+	metadata  metadata.Interface
+	discovery discovery.DiscoveryInterface
+	mapper    *restmapper.DeferredDiscoveryRESTMapper
+}
+
+// Discover loads the server's types, replacing the cached ones.
+func (c *Cluster) Discover() error {
+	c.mapper.Reset()
+	_, err := c.mapper.RESTMapping(schema.GroupKind{Kind: "Namespace"})
+	return err
+}
+
+// Place returns the ID that an object has in the cluster: without a namespace if its type has none, and otherwise with
+// namespace as the default. An unknown type counts as namespaced.
+func (c *Cluster) Place(id manifest.ID, namespace string) manifest.ID {
+	id.Namespace = cmp.Or(id.Namespace, namespace)
+	if mapping, err := c.mapper.RESTMapping(id.GVK().GroupKind()); err == nil && mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		id.Namespace = ""
+	}
+	return id
+}
+
+// Resource returns the client for an object in exactly its API version.
+func (c *Cluster) Resource(id manifest.ID) (dynamic.ResourceInterface, error) {
+	gvk := id.GVK()
+	mapping, err := c.mapper.RESTMapping(gvk.GroupKind(), gvk.Version)
+	if meta.IsNoMatchError(err) {
+		if other, otherErr := c.mapper.RESTMapping(gvk.GroupKind()); otherErr == nil {
+			err = &versionError{served: other.GroupVersionKind.GroupVersion().String(), err: err}
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		return c.Dynamic.Resource(mapping.Resource), nil
+	}
+	return c.Dynamic.Resource(mapping.Resource).Namespace(id.Namespace), nil
+}
+
+// servedResource falls back to another API version, because objects outlive the version in which they were applied.
+func (c *Cluster) servedResource(id manifest.ID) (dynamic.ResourceInterface, error) {
+	resource, err := c.Resource(id)
+	if version, ok := errors.AsType[*versionError](err); ok {
+		id.APIVersion = version.served
+		return c.Resource(id)
+	}
+	return resource, err
+}
+
+// Lookup resolves a type as kubectl's command line does: deployment, deploy or deployments.apps.
+func (c *Cluster) Lookup(typeName, namespace, name string) (manifest.ID, error) {
+	mapper := restmapper.NewShortcutExpander(c.mapper, c.discovery, nil)
+	versioned, unversioned := schema.ParseResourceArg(typeName)
+	gvk, err := mapper.KindFor(unversioned.WithVersion(""))
+	if err != nil && versioned != nil {
+		gvk, err = mapper.KindFor(*versioned)
+	}
+	if err != nil {
+		return manifest.ID{}, err
+	}
+	return c.Place(manifest.ID{APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind, Name: name}, namespace), nil
+}
+
+// Apply sends a server-side apply.
+func (c *Cluster) Apply(ctx context.Context, body *unstructured.Unstructured, o metav1.ApplyOptions) (*unstructured.Unstructured, error) {
+	resource, err := c.Resource(manifest.IDOf(body))
+	if err != nil {
+		return nil, err
+	}
+	return resource.Apply(ctx, body.GetName(), body, o)
+}
+
+// Delete deletes exactly this object, and not a later one of the same name.
+func (c *Cluster) Delete(ctx context.Context, live *unstructured.Unstructured, dependents metav1.DeletionPropagation) error {
+	id := manifest.IDOf(live)
+	resource, err := c.servedResource(id)
+	if err == nil {
+		err = resource.Delete(ctx, id.Name,
+			metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(live.GetUID())), PropagationPolicy: &dependents})
+	}
+	if err != nil && !apierrors.IsNotFound(err) {
+		return Error("delete "+id.String(), err)
+	}
+	return nil
+}
+
+// An Identity distinguishes clusters. It is "UID@SERVER": short hashes of the UID of the kube-system Namespace and of the
+// server's address. UID is empty if the credentials cannot read that Namespace.
+type Identity string
+
+// Identify returns the cluster's identity.
+func (c *Cluster) Identify(ctx context.Context) (Identity, error) {
+	hash := func(text string) string { return document.SHA256Hex([]byte(text))[:10] }
+	system, err := c.Dynamic.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}).
+		Get(ctx, metav1.NamespaceSystem, metav1.GetOptions{})
+	switch {
+	case err == nil:
+		return Identity(hash(string(system.GetUID())) + "@" + hash(c.server)), nil
+	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
+		return Identity("@" + hash(c.server)), nil
+	}
+	return "", err
+}
+
+// Same compares UIDs if both are known, and addresses otherwise.
+func (i Identity) Same(other Identity) bool {
+	uid, server, _ := strings.Cut(string(i), "@")
+	otherUID, otherServer, _ := strings.Cut(string(other), "@")
+	if uid != "" && otherUID != "" {
+		return uid == otherUID
+	}
+	return server == otherServer
+}

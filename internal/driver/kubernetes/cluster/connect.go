@@ -1,0 +1,126 @@
+package cluster
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/discovery/cached/memory"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/restmapper"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// requestTimeout bounds one request. Admission webhooks may take 30 seconds each.
+const requestTimeout = 2 * time.Minute
+
+// A Connector opens the clusters of a kubeconfig and caches their credentials. It is safe for concurrent use.
+type Connector struct {
+	// Env locates the kubeconfig and is passed to credential plugins.
+	Env []string
+	// Mask receives the tokens that plugins return.
+	Mask *driver.Masker
+
+	logins logins
+}
+
+// Connect returns the cluster of a kubeconfig context without contacting it. pointer is the field that names the context.
+func (c *Connector) Connect(context, pointer string) (*Cluster, error) {
+	config, namespace, err := c.restConfig(context, pointer)
+	if err != nil {
+		return nil, err
+	}
+	config.UserAgent = "gitopsctr"
+	config.QPS = -1 // rely on the server's flow control; the default of 5 requests a second is too slow
+	config.Timeout = requestTimeout
+	config.WarningHandler = rest.NoWarnings{} // the default handler bypasses redaction
+	client, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return nil, Error("connect to the cluster "+context, err)
+	}
+	found, err := discovery.NewDiscoveryClientForConfigAndClient(config, client)
+	if err != nil {
+		return nil, Error("connect to the cluster "+context, err)
+	}
+	objects, err := dynamic.NewForConfigAndClient(config, client)
+	if err != nil {
+		return nil, Error("connect to the cluster "+context, err)
+	}
+	metadataOnly, err := metadata.NewForConfigAndClient(config, client)
+	if err != nil {
+		return nil, Error("connect to the cluster "+context, err)
+	}
+	known := memory.NewMemCacheClient(found)
+	return &Cluster{Namespace: namespace, Dynamic: objects, server: config.Host, metadata: metadataOnly, discovery: known,
+		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
+}
+
+// inCluster is the context of the cluster in which this process is a pod. It has to be asked for: a job whose login step is missing
+// must not deliver to the cluster that runs the jobs.
+const inCluster = "in-cluster"
+
+// restConfig reads the kubeconfig files as kubectl does.
+func (c *Connector) restConfig(context, pointer string) (*rest.Config, string, error) {
+	files := c.kubeconfigs()
+	rules := &clientcmd.ClientConfigLoadingRules{Precedence: files}
+	all, err := rules.Load()
+	if err != nil {
+		return nil, "", &driver.Error{Op: "read the kubeconfig", Detail: err.Error(), Err: err}
+	}
+	if all.Contexts[context] == nil {
+		if context == inCluster {
+			return podConfig(pointer)
+		}
+		known := "there is none"
+		if names := slices.Sorted(maps.Keys(all.Contexts)); len(names) > 0 {
+			known = "known are " + wording.List(names)
+		}
+		return nil, "", &driver.Error{Op: "connect to the cluster", Pointer: pointer,
+			Detail: fmt.Sprintf("%s has no context %q; %s", strings.Join(files, " and "), context, known),
+			Fix:    "write the kubeconfig in a step before (for EKS: aws eks update-kubeconfig --alias " + context + "), or correct " + pointer}
+	}
+	config := clientcmd.NewNonInteractiveClientConfig(*all, context, &clientcmd.ConfigOverrides{}, rules)
+	namespace, _, err := config.Namespace()
+	if err != nil {
+		return nil, "", &driver.Error{Op: "read the kubeconfig", Detail: err.Error(), Err: err}
+	}
+	out, err := config.ClientConfig()
+	if err != nil {
+		return nil, "", &driver.Error{Op: "read the kubeconfig context " + context, Detail: err.Error(), Err: err}
+	}
+	return out, namespace, c.logIn(out, context)
+}
+
+// podConfig is the access of a pod's service account to its own cluster.
+func podConfig(pointer string) (*rest.Config, string, error) {
+	config, err := rest.InClusterConfig()
+	if err != nil {
+		return nil, "", &driver.Error{Op: "connect to the cluster", Pointer: pointer,
+			Detail: "this is not a pod with a service account: " + err.Error(),
+			Fix:    "run the job in the cluster, or write a kubeconfig with the context " + inCluster, Err: err}
+	}
+	namespace, err := os.ReadFile("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
+	if err != nil {
+		return nil, "", &driver.Error{Op: "connect to the cluster", Detail: err.Error(), Err: err}
+	}
+	return config, strings.TrimSpace(string(namespace)), nil
+}
+
+// kubeconfigs are the files of KUBECONFIG, or the one of the home directory.
+func (c *Connector) kubeconfigs() []string {
+	if list, _ := driver.Lookup(c.Env, "KUBECONFIG"); list != "" {
+		return slices.DeleteFunc(filepath.SplitList(list), func(file string) bool { return file == "" })
+	}
+	home, _ := driver.Lookup(c.Env, "HOME")
+	return []string{filepath.Join(home, ".kube", "config")}
+}

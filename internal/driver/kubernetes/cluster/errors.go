@@ -1,0 +1,136 @@
+package cluster
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Error describes a failed request and its remedy.
+func Error(op string, err error) *driver.Error {
+	e := &driver.Error{Op: op, Detail: err.Error(), Err: err}
+	if request, ok := errors.AsType[*url.Error](err); ok { // the path only repeats op
+		e.Detail = request.Err.Error()
+		if at, err := url.Parse(request.URL); err == nil {
+			e.Detail = at.Host + ": " + e.Detail
+		}
+	}
+	var version *versionError
+	switch {
+	case errors.As(err, &version):
+		e.Fix = "use apiVersion " + version.served + ", which this cluster serves"
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		e.Fix = "set the cluster's certificate-authority-data in the kubeconfig"
+	case IsDenied(err):
+		e.Fix = "grant the permission to this context's role: applying needs get, create and patch; pruning and hooks need delete"
+	case apierrors.IsUnauthorized(err):
+		e.Detail, e.Fix = "the server does not accept the credentials of the context", "renew them; cloud tokens expire within minutes"
+	case meta.IsNoMatchError(err):
+		e.Fix = "add the CustomResourceDefinition to the manifests, or install it in a Unit that this one depends on"
+	case IsNamespaceMissing(err):
+		e.Fix = "add the Namespace to the manifests, or create it first"
+	case IsInvalid(err):
+		e.Fix = "correct the manifest"
+	case statusOf(err).Code == 0:
+		e.Fix = "check that the cluster is reachable and run again; the next run continues the delivery"
+	}
+	return e
+}
+
+// Join combines the errors of several objects, ignoring nil.
+func Join(failures []error) error {
+	failures = slices.DeleteFunc(slices.Clone(failures), func(err error) bool { return err == nil })
+	joined := errors.Join(failures...)
+	if len(failures) < 2 {
+		return joined
+	}
+	return &driver.Error{Op: fmt.Sprintf("%d objects", len(failures)), Detail: "\n" + joined.Error(), Err: joined}
+}
+
+// A versionError reports that the server has a type only in other API versions.
+type versionError struct {
+	served string
+	err    error
+}
+
+func (e *versionError) Error() string { return e.err.Error() }
+func (e *versionError) Unwrap() error { return e.err }
+
+// IsInvalid reports whether the server rejected the content of a manifest. It reports schema violations with status 500.
+func IsInvalid(err error) bool {
+	message := statusOf(err).Message
+	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) ||
+		errors.As(err, new(*versionError)) || strings.Contains(message, "failed to create typed patch object") ||
+		strings.Contains(message, "denied the request") || strings.Contains(message, "violates PodSecurity")
+}
+
+// IsMissingPrerequisite reports whether an object's type or Namespace does not exist.
+func IsMissingPrerequisite(err error) bool {
+	return IsNamespaceMissing(err) || meta.IsNoMatchError(err) && !IsInvalid(err)
+}
+
+// IsNamespaceMissing reports whether an object's Namespace does not exist.
+func IsNamespaceMissing(err error) bool {
+	return apierrors.IsNotFound(err) && strings.HasPrefix(statusOf(err).Message, "namespaces ")
+}
+
+var denied = regexp.MustCompile(`cannot \w+ resource`)
+
+// IsDenied reports whether the credentials lack a permission. Admission controllers use the same status code.
+func IsDenied(err error) bool {
+	return apierrors.IsForbidden(err) && denied.MatchString(statusOf(err).Message)
+}
+
+// IsInaccessible reports whether a request failed before the server looked at the object.
+func IsInaccessible(err error) bool {
+	return IsDenied(err) || apierrors.IsUnauthorized(err) || errors.As(err, new(*url.Error))
+}
+
+var immutable = regexp.MustCompile(`immutable|may not change|cannot change roleRef|updates to .* are forbidden`)
+
+// IsImmutable reports whether the server rejected a change to an immutable field.
+func IsImmutable(err error) bool {
+	return IsInvalid(err) && immutable.MatchString(statusOf(err).Message)
+}
+
+// A Conflict is a field that another manager has set to a different value.
+type Conflict struct{ Field, Manager string }
+
+func (c Conflict) String() string { return fmt.Sprintf("%s belongs to %q", c.Field, c.Manager) }
+
+// Conflicts returns the conflicts of a failed apply, or nil for any other error.
+func Conflicts(err error) []Conflict {
+	details := statusOf(err).Details
+	if details == nil {
+		return nil
+	}
+	var conflicts []Conflict
+	for _, cause := range details.Causes {
+		if cause.Type != metav1.CauseTypeFieldManagerConflict {
+			continue
+		}
+		c := Conflict{Field: cause.Field}
+		if _, err := fmt.Sscanf(cause.Message, "conflict with %q", &c.Manager); err != nil {
+			c.Manager = cause.Message
+		}
+		conflicts = append(conflicts, c)
+	}
+	return conflicts
+}
+
+func statusOf(err error) metav1.Status {
+	if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		return status.Status()
+	}
+	return metav1.Status{}
+}

@@ -1,0 +1,185 @@
+package cluster
+
+import (
+	"context"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/discovery"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// Get returns an object, or nil if it or its type does not exist.
+func (c *Cluster) Get(ctx context.Context, id manifest.ID) (*unstructured.Unstructured, error) {
+	var live *unstructured.Unstructured
+	resource, err := c.servedResource(id)
+	if err == nil {
+		live, err = resource.Get(ctx, id.Name, metav1.GetOptions{})
+	}
+	switch {
+	case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, Error("read "+id.String(), err)
+	}
+	return live, nil
+}
+
+// listThreshold is the number of objects of one type and namespace from which GetAll tries a list request.
+const listThreshold = 16
+
+// GetAll returns the objects that exist.
+func (c *Cluster) GetAll(ctx context.Context, ids []manifest.ID) (map[manifest.Key]*unstructured.Unstructured, error) {
+	collections := map[manifest.ID][]manifest.ID{}
+	for _, id := range ids {
+		collection := id
+		collection.Name = ""
+		collections[collection] = append(collections[collection], id)
+	}
+	found := make(map[manifest.Key]*unstructured.Unstructured, len(ids))
+	var single []manifest.ID
+	for _, wanted := range collections {
+		byName := c.tryList(ctx, wanted)
+		if byName == nil {
+			single = append(single, wanted...)
+		}
+		for _, id := range wanted {
+			found[id.Key()] = byName[id.Name]
+		}
+	}
+	var mu sync.Mutex
+	return found, Each(ctx, single, func(id manifest.ID) error {
+		live, err := c.Get(ctx, id)
+		mu.Lock()
+		defer mu.Unlock()
+		found[id.Key()] = live
+		return err
+	})
+}
+
+// tryList reads a whole collection. It returns nil if that is not allowed or not worthwhile.
+func (c *Cluster) tryList(ctx context.Context, wanted []manifest.ID) map[string]*unstructured.Unstructured {
+	if len(wanted) < listThreshold {
+		return nil
+	}
+	resource, err := c.servedResource(wanted[0])
+	if err != nil {
+		return nil
+	}
+	list, err := resource.List(ctx, metav1.ListOptions{Limit: int64(4 * len(wanted))})
+	if err != nil || list.GetContinue() != "" {
+		return nil
+	}
+	byName := make(map[string]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		byName[list.Items[i].GetName()] = &list.Items[i]
+	}
+	return byName
+}
+
+// FinalState replays the history of a deleted object from a known state. It returns nil if the server does not allow the
+// watch or no longer has the history.
+func (c *Cluster) FinalState(ctx context.Context, known *unstructured.Unstructured) *unstructured.Unstructured {
+	resource, err := c.Resource(manifest.IDOf(known))
+	if err != nil {
+		return nil
+	}
+	events, err := resource.Watch(ctx,
+		metav1.ListOptions{FieldSelector: "metadata.name=" + known.GetName(), ResourceVersion: known.GetResourceVersion()})
+	if err != nil {
+		return nil
+	}
+	defer events.Stop()
+	for event := range events.ResultChan() {
+		if final, ok := event.Object.(*unstructured.Unstructured); ok && event.Type == watch.Deleted {
+			return final
+		}
+	}
+	return nil
+}
+
+// Contents are the objects that the server deletes together with a Namespace or CustomResourceDefinition.
+type Contents struct {
+	Objects map[manifest.ID]metav1.Object
+	// Partial is set if some types could not be listed.
+	Partial bool
+}
+
+// Contents lists the metadata of the objects in a Namespace, or of the type that a CustomResourceDefinition defines.
+func (c *Cluster) Contents(ctx context.Context, container *unstructured.Unstructured) (Contents, error) {
+	id := manifest.IDOf(container)
+	op := "list the contents of " + id.String()
+	groups, err := c.discovery.ServerPreferredResources()
+	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
+		return Contents{}, Error(op, err)
+	}
+	contents := Contents{Objects: map[manifest.ID]metav1.Object{}, Partial: err != nil && id.IsNamespace()}
+	namespace := metav1.NamespaceAll
+	if id.IsNamespace() {
+		namespace = id.Name
+	}
+	var types []meta.RESTMapping
+	for _, group := range discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list", "delete"}}, groups) {
+		for _, r := range group.APIResources {
+			gvk := schema.FromAPIVersionAndKind(group.GroupVersion, r.Kind)
+			if id.IsNamespace() && r.Namespaced && r.Name != "events" || gvk.GroupKind() == manifest.DefinedKind(container) {
+				types = append(types, meta.RESTMapping{GroupVersionKind: gvk, Resource: gvk.GroupVersion().WithResource(r.Name)})
+			}
+		}
+	}
+	var mu sync.Mutex
+	err = Each(ctx, types, func(t meta.RESTMapping) error {
+		list, err := c.metadata.Resource(t.Resource).Namespace(namespace).List(ctx, metav1.ListOptions{})
+		mu.Lock()
+		defer mu.Unlock()
+		switch {
+		case apierrors.IsForbidden(err):
+			contents.Partial = true
+		case apierrors.IsNotFound(err): // the type was just deleted
+		case err != nil:
+			return Error(op, err)
+		default:
+			apiVersion, kind := t.GroupVersionKind.ToAPIVersionAndKind()
+			for _, item := range list.Items {
+				contents.Objects[manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: item.Namespace, Name: item.Name}] = &item
+			}
+		}
+		return nil
+	})
+	return contents, err
+}
+
+// parallel is the number of concurrent requests of one Unit.
+const parallel = 8
+
+// Each calls do for the items concurrently, starting them in order. After a failure it starts no more and returns all errors.
+func Each[T any](ctx context.Context, items []T, do func(T) error) error {
+	var group sync.WaitGroup
+	slots := make(chan struct{}, parallel)
+	failures := make([]error, len(items))
+	healthy, fail := context.WithCancel(ctx)
+	defer fail()
+	for i, item := range items {
+		if slots <- struct{}{}; healthy.Err() != nil {
+			break
+		}
+		group.Go(func() {
+			defer func() { <-slots }()
+			if failures[i] = do(item); failures[i] != nil {
+				fail()
+			}
+		})
+	}
+	group.Wait()
+	if err := Join(failures); err != nil || ctx.Err() == nil {
+		return err
+	}
+	return &driver.Error{Op: "deliver the manifests", Err: context.Cause(ctx)}
+}

@@ -1,0 +1,145 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A hookRun is the planned execution of a Helm hook in one phase.
+type hookRun struct {
+	diff.Change
+	object manifest.Object
+	phase  manifest.Phase
+}
+
+// planReleaseHooks adds the install or upgrade hooks, unless this payload is already completely deployed.
+func (d *Delivery) planReleaseHooks(set *changeSet) {
+	if len(d.hooks) == 0 || d.history.digest == d.settings.digest && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
+		return
+	}
+	pre, post := manifest.PreInstall, manifest.PostInstall
+	set.markers = append(set.markers, hooksStarted)
+	if d.history.digest != "" || d.history.markers[installed] || slices.ContainsFunc(set.writes, d.continuesRelease) {
+		pre, post = manifest.PreUpgrade, manifest.PostUpgrade
+		set.markers = append(set.markers, installed)
+	}
+	set.preHooks, set.postHooks = d.planHooks(pre), d.planHooks(post)
+}
+
+// continuesRelease reports whether an object shows that the release was installed already: by Helm, by this Unit under
+// its previous name, or by this Unit before the cluster's identity changed.
+func (d *Delivery) continuesRelease(w *write) bool {
+	if w.live == nil || w.Cascades() || manifest.Protection(w.live) != "" { // these survive an uninstallation
+		return false
+	}
+	return w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.settings.releaseName ||
+		slices.ContainsFunc(w.takeover.managers, d.peers.retired) ||
+		!d.history.markers[hooksStarted] && slices.Contains(appliers(w.live), d.manager)
+}
+
+func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
+	var runs []hookRun
+	for _, o := range d.hooks.In(phase) {
+		change := diff.Between(o.ID, nil, o.Body())
+		change.Notes = []string{string(phase) + " hook"}
+		// Recreating a hook is routine and counts as destructive only where data is lost.
+		if o.IsVolume() && d.applied[o.Key()] != nil && o.HasPolicy(manifest.BeforeCreation) {
+			change.Action = diff.Replace
+		}
+		runs = append(runs, hookRun{Change: change, object: o, phase: phase})
+	}
+	return runs
+}
+
+// validateHooks returns the errors of the hooks that the server rejects as invalid.
+func (d *Delivery) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool) (rejections []error) {
+	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
+		if err := d.validateNew(ctx, h.object); cluster.IsInvalid(err) && !redefined[h.Key().GroupKind] {
+			rejections = append(rejections, d.applyError(h.ID, err))
+		}
+	}
+	return rejections
+}
+
+// runHooks runs the hooks of one phase in order. As in Helm, successful hooks are deleted only at the end of the phase,
+// because a later Job may need an earlier ServiceAccount.
+func (d *Delivery) runHooks(ctx context.Context, hooks []hookRun) (err error) {
+	if len(hooks) == 0 {
+		return nil
+	}
+	for i, h := range hooks {
+		if err = d.runHook(ctx, h); ctx.Err() != nil {
+			return cmp.Or(err, context.Cause(ctx))
+		}
+		if err != nil {
+			err = errors.Join(err, d.deleteHook(ctx, h.object, manifest.OnFailure))
+			hooks = hooks[:i]
+			break
+		}
+	}
+	for _, h := range slices.Backward(hooks) {
+		err = errors.Join(err, d.deleteHook(ctx, h.object, manifest.OnSuccess))
+	}
+	if err != nil {
+		return err
+	}
+	if err := d.cluster.Discover(); err != nil { // hooks may install CRDs
+		return cluster.Error("list the types of the cluster", err)
+	}
+	return nil
+}
+
+func (d *Delivery) runHook(ctx context.Context, h hookRun) error {
+	if err := d.deleteHook(ctx, h.object, manifest.BeforeCreation); err != nil {
+		return err
+	}
+	d.log("running the %s hook %s", h.phase, h.ID)
+	live, err := d.apply(ctx, h.object)
+	if err != nil {
+		return err
+	}
+	d.unit.Changed(h.Resource())
+	switch {
+	case h.IsCRD():
+		return d.awaitServed(ctx, h.object)
+	case !runsToCompletion(h.ID):
+		return nil
+	}
+	return d.await(ctx, goal{
+		id: h.ID, name: fmt.Sprintf("the %s hook %s", h.phase, h.ID), known: live, reached: succeeded, failed: failed,
+		timeout: d.settings.timeout,
+		fix:     fmt.Sprintf("see kubectl logs --namespace %s %s/%s; delivery.timeoutSeconds sets the time limit", h.Namespace, strings.ToLower(h.Kind), h.Name),
+	})
+}
+
+// deleteHook deletes a hook's object if it has the policy, and waits until it is gone.
+func (d *Delivery) deleteHook(ctx context.Context, hook manifest.Object, policy manifest.DeletePolicy) error {
+	if !hook.HasPolicy(policy) || hook.Cascades() {
+		return nil
+	}
+	live, err := d.cluster.Get(ctx, hook.ID)
+	if err != nil || live == nil {
+		return err
+	}
+	// A Job or Pod can only run again if it is deleted.
+	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(d.peers.declaring(ctx, hook.Key())) > 0) {
+		return nil
+	}
+	if err := d.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); err != nil {
+		return err
+	}
+	return d.awaitGone(ctx, live, d.settings.timeout)
+}
+
+func runsToCompletion(id manifest.ID) bool { return id.IsJob() || id.Is("", "Pod") }

@@ -1,0 +1,65 @@
+package delivery
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// PlanOffline compares the payload with the published one, without contacting a cluster.
+func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
+	if previous := d.previousSettings(ctx); previous.context != "" && !d.settings.external {
+		if previous.namespace != d.settings.namespace {
+			d.warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
+		}
+		if previous.context != d.settings.context {
+			d.warn("delivery.kubeContext changes, so all objects may be created in another cluster")
+		}
+	}
+	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)
+}
+
+func (d *Delivery) compareManifests(ctx context.Context, before, after map[string][]byte) (driver.Plan, error) {
+	d.cluster = nil
+	if err := d.loadPeers(ctx); err != nil {
+		return driver.Plan{}, err
+	}
+	old, err := d.deployable(before)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	next, err := d.deployable(after)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	for _, o := range next {
+		d.declared[o.Key()] = o.ID
+	}
+	changes := diff.Manifests(old, next)
+	for i, c := range changes {
+		switch {
+		case d.settings.external: // the other controller's rules apply
+		case c.Action == diff.Update && d.settings.recreate:
+			changes[i].Notes = []string{"replaced instead if a changed field is immutable"}
+		case c.Action == diff.Destroy:
+			v := d.judgeDeclarations(ctx, c.ID, c.Before, d.settings.prune)
+			if slices.ContainsFunc(old, func(o manifest.Object) bool { return o.ID == c.ID && d.outlivesRelease(o) }) {
+				v = keep("Helm does not delete it either")
+			}
+			r := removal{Change: c}
+			r.decide(v)
+			changes[i] = r.Change
+		}
+	}
+	return d.report(changes), nil
+}
+
+// deployable returns the objects and hooks that a release of a payload creates.
+func (d *Delivery) deployable(payload map[string][]byte) (manifest.Objects, error) {
+	all, err := manifest.Read(payload)
+	regular, hooks := d.settings.split(all)
+	return append(regular, hooks.In(manifest.PreInstall, manifest.PostInstall, manifest.PreUpgrade, manifest.PostUpgrade)...), err
+}

@@ -1,0 +1,218 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// peers answers questions about the other Units of the environment. When in doubt it assumes that a Unit uses this cluster
+// and any namespace, which can only prevent deletions.
+type peers struct {
+	delivery  *Delivery
+	ownership driver.Ownership
+	all       []*peer
+
+	mu        sync.Mutex
+	locations map[string]location // by kubeconfig context
+}
+
+type peer struct {
+	driver.Peer
+	settings settings
+	manager  string
+	// purging is set if the Unit is marked for deletion and will delete its objects.
+	purging bool
+	ids     []manifest.ID
+	objects func() (manifest.Objects, error)
+}
+
+// A location says whether a Unit delivers to this cluster, and to which default namespace ("" if unknown).
+type location struct {
+	here      bool
+	namespace string
+}
+
+// loadPeers reads the current desired state.
+func (d *Delivery) loadPeers(ctx context.Context) (err error) {
+	ps := &peers{delivery: d, locations: map[string]location{}}
+	if d.unit.Ownership != nil {
+		if ps.ownership, err = d.unit.Ownership(ctx); err != nil {
+			return err
+		}
+	}
+	for _, unit := range ps.ownership.Peers {
+		p := &peer{Peer: unit, settings: parseSettings(unit.Spec), manager: fieldManager(d.unit.Environment, unit.Name)}
+		p.purging = p.Deleting && !p.settings.external && p.settings.deletion.Or(d.options.DeleteByDefault) == resource.DeleteResources
+		if p.ids, err = manifest.ReadInventory(unit.Spec.Path("materialization", "metadata", "inventory")); err != nil {
+			return fmt.Errorf("Unit %s: %w", unit.Name, err)
+		}
+		p.objects = sync.OnceValues(func() (manifest.Objects, error) {
+			files, err := unit.Payload()
+			if err != nil {
+				return nil, err
+			}
+			return manifest.Read(files)
+		})
+		ps.all = append(ps.all, p)
+	}
+	d.peers = ps
+	return nil
+}
+
+// declaring returns the Units that need an object.
+func (ps *peers) declaring(ctx context.Context, key manifest.Key) []*peer {
+	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool { return p.purging || !ps.declares(ctx, p, key) })
+}
+
+func (ps *peers) declares(ctx context.Context, p *peer, key manifest.Key) bool {
+	return slices.ContainsFunc(p.ids, func(id manifest.ID) bool {
+		return id.Name == key.Name && id.Key().GroupKind == key.GroupKind && ps.mayBeIn(ctx, p, id, key.Namespace)
+	})
+}
+
+// mayBeIn reports whether a peer's object may be in this cluster and namespace. The namespace "" matches all.
+func (ps *peers) mayBeIn(ctx context.Context, p *peer, id manifest.ID, namespace string) bool {
+	if namespace != "" && id.Namespace != "" && id.Namespace != namespace {
+		return false
+	}
+	at := ps.locate(ctx, p)
+	return at.here && (namespace == "" || cmp.Or(id.Namespace, at.namespace, namespace) == namespace)
+}
+
+// inside returns the Units that need objects in a Namespace or of a CRD.
+func (ps *peers) inside(ctx context.Context, container *unstructured.Unstructured) []*peer {
+	isCRD, kind, c := manifest.IDOf(container).IsCRD(), manifest.DefinedKind(container), ps.delivery.cluster
+	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
+		return p.purging && !p.hasDeleteHooks() || !slices.ContainsFunc(p.ids, func(id manifest.ID) bool {
+			if isCRD {
+				return id.Key().GroupKind == kind && ps.locate(ctx, p).here
+			}
+			if c == nil { // the scope of a type is unknown offline
+				return id.Namespace != "" && ps.mayBeIn(ctx, p, id, container.GetName())
+			}
+			return c.Place(id, container.GetName()).Namespace != "" && ps.mayBeIn(ctx, p, id, container.GetName())
+		})
+	})
+}
+
+// unrendered returns the waiting Units to which an object may have moved. Only Units of the same Stack, or direct Units
+// among themselves, count: one stuck preview must not stop the pruning of all others.
+func (ps *peers) unrendered(ctx context.Context) []*peer {
+	stack := path.Dir(ps.delivery.unit.QualifiedName)
+	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
+		return !p.Waiting || p.Deleting || path.Dir(p.Name) != stack || !ps.locate(ctx, p).here
+	})
+}
+
+// unpredictable reports whether the same change includes Units whose effect on the cluster is unknown.
+func (ps *peers) unpredictable() bool {
+	return len(ps.ownership.PendingProducers) > 0 || slices.ContainsFunc(ps.all, func(p *peer) bool { return p.Waiting })
+}
+
+// gaveUp reports whether a field manager is a Unit of this environment that no longer delivers an object.
+func (ps *peers) gaveUp(ctx context.Context, manager string, key manifest.Key) bool {
+	p := ps.byManager(manager)
+	return ps.retired(manager) || p != nil && !ps.declares(ctx, p, key)
+}
+
+// retired reports whether a field manager is a Unit of this environment that is deleted or marked for deletion.
+func (ps *peers) retired(manager string) bool {
+	if p := ps.byManager(manager); p != nil {
+		return p.Deleting
+	}
+	name, ours := strings.CutPrefix(manager, fieldManager(ps.delivery.unit.Environment, ""))
+	return ours && ps.ownership.Deleted != nil && ps.ownership.Deleted(name)
+}
+
+func (ps *peers) byManager(manager string) *peer {
+	if i := slices.IndexFunc(ps.all, func(p *peer) bool { return p.manager == manager }); i >= 0 {
+		return ps.all[i]
+	}
+	return nil
+}
+
+func (ps *peers) locate(ctx context.Context, p *peer) location {
+	d, at := ps.delivery, location{here: true}
+	if p.settings.kubeconfig == d.settings.kubeconfig {
+		at = ps.locateContext(ctx, p.settings.context)
+	}
+	// Without access to the Unit's context, its last delivery shows which cluster it uses.
+	if at.namespace == "" && p.Location != "" && !p.settings.external && d.cluster != nil {
+		at.here = d.identity.Same(cluster.Identity(p.Location))
+	}
+	at.namespace = cmp.Or(p.settings.namespace, at.namespace)
+	return at
+}
+
+// identifyTimeout bounds the request that identifies another context's cluster.
+const identifyTimeout = 15 * time.Second
+
+func (ps *peers) locateContext(ctx context.Context, name string) location {
+	d := ps.delivery
+	switch {
+	case name == "":
+		return location{here: true}
+	case d.cluster == nil: // an offline plan rather shows a deletion too many
+		return location{here: name == d.settings.context}
+	case name == d.settings.context:
+		return location{here: true, namespace: d.cluster.Namespace}
+	}
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	if at, known := ps.locations[name]; known {
+		return at
+	}
+	at := location{here: true}
+	if other, err := d.options.Clusters.Connect(name, ""); err == nil {
+		ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
+		defer cancel()
+		if identity, err := other.Identify(ctx); err == nil {
+			at = location{here: identity.Same(d.identity), namespace: other.Namespace}
+		}
+	}
+	ps.locations[name] = at
+	return at
+}
+
+// hasDeleteHooks reports whether the Unit's teardown may still need its Namespace and CRDs.
+func (p *peer) hasDeleteHooks() bool {
+	objects, err := p.objects()
+	_, hooks := p.settings.split(objects)
+	return err != nil || len(hooks.In(manifest.PreDelete, manifest.PostDelete)) > 0
+}
+
+// definition returns the Unit's CustomResourceDefinition for a type.
+func (p *peer) definition(kind schema.GroupKind) (manifest.Object, bool) {
+	if p.Deleting || !slices.ContainsFunc(p.ids, manifest.ID.IsCRD) {
+		return manifest.Object{}, false
+	}
+	objects, _ := p.objects() // an unreadable payload fails that Unit's own plan
+	for _, o := range objects {
+		if o.IsCRD() && manifest.DefinedKind(o.Content) == kind {
+			return o, true
+		}
+	}
+	return manifest.Object{}, false
+}
+
+func namesOf(units []*peer) []string {
+	names := make([]string, len(units))
+	for i, p := range units {
+		names[i] = p.Name
+	}
+	return names
+}

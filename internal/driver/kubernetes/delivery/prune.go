@@ -1,0 +1,159 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A removal is the planned fate of a live object that the Unit owns and no longer declares.
+type removal struct {
+	diff.Change
+	record record
+	// protection is a reason to keep the object that only its manifest shows.
+	protection string
+	verdict    verdict
+}
+
+func (r *removal) decide(v verdict) {
+	r.verdict, r.Action, r.Notes = v, v.action, nil
+	switch {
+	case v.action == diff.Destroy && terminating(r.Before), v.action != diff.Destroy && r.record.deferred:
+		r.Action = diff.None // an earlier run has reported it
+	case v.action != diff.Destroy:
+		r.Notes = []string{"it stays, since " + v.reason}
+	case v.reason != "":
+		r.Notes = []string{v.reason}
+	}
+}
+
+// planRemovals judges every owned object that is not declared, in deletion order.
+func (d *Delivery) planRemovals(ctx context.Context) ([]*removal, error) {
+	protections := d.manifestProtections()
+	var removals []*removal
+	for key, own := range d.history.owned {
+		if _, declared := d.declared[key]; !declared {
+			removals = append(removals, &removal{Change: diff.Change{ID: own.id}, record: own, protection: protections[key]})
+		}
+	}
+	err := cluster.Each(ctx, removals, func(r *removal) (err error) {
+		if r.Before, err = d.cluster.Get(ctx, r.ID); r.record.inherited && cluster.IsDenied(err) {
+			return nil // it stays in the inventory of the Unit that created it
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	removals = slices.DeleteFunc(removals, func(r *removal) bool { return r.Before == nil })
+	slices.SortFunc(removals, func(a, b *removal) int { return cmp.Or(cmp.Compare(stageOf(b.ID), stageOf(a.ID)), a.Compare(b.ID)) })
+	for _, r := range removals {
+		v, err := d.judge(ctx, r, removals)
+		if err != nil {
+			return nil, err
+		}
+		r.decide(v)
+	}
+	return removals, nil
+}
+
+// manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.
+func (d *Delivery) manifestProtections() map[manifest.Key]string {
+	reasons := map[manifest.Key]string{}
+	for _, o := range slices.Concat(d.objects, d.hooks) {
+		if protection := manifest.Protection(o.Content); protection != "" {
+			reasons[o.Key()] = "it is protected by " + protection
+		} else if d.outlivesRelease(o) {
+			reasons[o.Key()] = "Helm does not delete it either"
+		}
+	}
+	return reasons
+}
+
+// removeAll executes removals stage by stage. Hooks and waits may have taken minutes, so it reads the desired state again.
+func (d *Delivery) removeAll(ctx context.Context, removals []*removal) error {
+	if slices.ContainsFunc(removals, deletes) {
+		if err := d.loadPeers(ctx); err != nil {
+			return err
+		}
+	}
+	for s := stages - 1; s >= 0; s-- {
+		batch := slices.DeleteFunc(slices.Clone(removals), func(r *removal) bool { return stageOf(r.ID) != s })
+		if err := cluster.Each(ctx, batch, func(r *removal) error { return d.remove(ctx, r, removals) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func deletes(r *removal) bool { return r.verdict.action == diff.Destroy }
+
+func (d *Delivery) remove(ctx context.Context, r *removal, others []*removal) error {
+	if deletes(r) {
+		live, err := d.cluster.Get(ctx, r.ID)
+		if err != nil || live == nil || terminating(live) {
+			return err
+		}
+		r.Before = live
+		v, err := d.judge(ctx, r, others)
+		if err != nil {
+			return err
+		}
+		if waiting := d.peers.unrendered(ctx); v.action == diff.Destroy && len(waiting) > 0 && len(d.declared) > 0 {
+			v = keep("Unit %s is not rendered yet and may declare it; it is pruned afterwards", abridge(namesOf(waiting))).deferTo(waiting)
+		}
+		r.decide(v)
+	}
+	switch {
+	case deletes(r):
+		if err := d.cluster.Delete(ctx, r.Before, metav1.DeletePropagationBackground); err != nil {
+			return err
+		}
+		d.log("deleted %s", r.ID)
+		d.unit.Changed(r.Resource())
+	case r.Action == diff.Move:
+		d.log("%s stays, since %s", r.ID, r.verdict.reason)
+	case r.Action == diff.Forget:
+		d.warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
+	}
+	if r.verdict.shared && d.settings.prune {
+		return d.dropFields(ctx, r.ID)
+	}
+	return nil
+}
+
+// dropFields gives up the Unit's fields of a shared object. The last applier must not do so, since that would empty it.
+func (d *Delivery) dropFields(ctx context.Context, id manifest.ID) error {
+	return concurrentWrites.Do(ctx, func() error {
+		live, err := d.cluster.Get(ctx, id)
+		if err != nil || live == nil {
+			return err
+		}
+		if all := appliers(live); len(all) < 2 || !slices.Contains(all, d.manager) {
+			return nil
+		}
+		bare := &unstructured.Unstructured{}
+		bare.SetGroupVersionKind(live.GroupVersionKind())
+		bare.SetNamespace(live.GetNamespace())
+		bare.SetName(live.GetName())
+		bare.SetUID(live.GetUID())
+		bare.SetResourceVersion(live.GetResourceVersion())
+		_, err = d.cluster.Apply(ctx, bare, metav1.ApplyOptions{FieldManager: d.manager})
+		switch {
+		case err == nil, cluster.IsInvalid(err): // the fields stay if the object is not valid without them
+			return nil
+		case apierrors.IsConflict(err):
+			return retry.Transient(cluster.Error("give up the fields of "+id.String(), err))
+		}
+		return cluster.Error("give up the fields of "+id.String(), err)
+	})
+}

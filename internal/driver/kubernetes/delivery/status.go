@@ -1,0 +1,117 @@
+package delivery
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A condition is one entry of delivery.wait.
+type condition struct {
+	resource, namespace string // resource is TYPE/NAME
+	name, value         string
+	timeout             time.Duration
+	pointer             string
+}
+
+// met reports whether the object has the condition. "Current" works for every kind and follows kstatus.
+func (c condition) met(live *unstructured.Unstructured) bool {
+	if live == nil || terminating(live) && !manifest.SelfDeleting(live) {
+		return false
+	}
+	id, has := manifest.IDOf(live), conditionMet(live, c.name, c.value)
+	switch current := strings.EqualFold(c.name, "Current"); {
+	case current && id.IsJob(): // kstatus is satisfied as soon as a Job starts
+		return succeeded(live)
+	case current:
+		return has || hasStatus(live, status.CurrentStatus)
+	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(c.value, "True"):
+		return has && hasStatus(live, status.CurrentStatus) // the old pods alone make a Deployment Available
+	}
+	return has
+}
+
+// succeeded reports whether a Job or Pod has completed successfully.
+func succeeded(live *unstructured.Unstructured) bool {
+	return live != nil && (conditionMet(live, "Complete", "True") || manifest.String(live, "status", "phase") == "Succeeded")
+}
+
+// failed reports whether further waiting is pointless.
+func failed(live *unstructured.Unstructured) bool {
+	if live != nil && manifest.IDOf(live).Is("", "Pod") { // an unschedulable or restarting Pod may still succeed
+		return manifest.String(live, "status", "phase") == "Failed"
+	}
+	return hasStatus(live, status.FailedStatus)
+}
+
+func hasStatus(live *unstructured.Unstructured, want status.Status) bool {
+	result := compute(live)
+	return result != nil && result.Status == want
+}
+
+// conditionMet reports whether an object has a condition for its current generation.
+func conditionMet(live *unstructured.Unstructured, name, value string) bool {
+	if live == nil {
+		return false
+	}
+	all, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
+	for _, item := range all {
+		fields, _ := item.(map[string]any)
+		kind, _ := fields["type"].(string)
+		is, _ := fields["status"].(string)
+		if !strings.EqualFold(kind, name) {
+			continue
+		}
+		seen, known, _ := unstructured.NestedInt64(fields, "observedGeneration")
+		if !known {
+			seen, known, _ = unstructured.NestedInt64(live.Object, "status", "observedGeneration")
+		}
+		return strings.EqualFold(is, value) && (!known || seen >= live.GetGeneration())
+	}
+	return false
+}
+
+// compute returns the kstatus result, or nil if there is none.
+func compute(live *unstructured.Unstructured) *status.Result {
+	if live == nil {
+		return nil
+	}
+	result, err := status.Compute(live)
+	if err != nil {
+		return nil
+	}
+	return result
+}
+
+// describe summarizes the state and conditions of an object in one line.
+func describe(live *unstructured.Unstructured) string {
+	if live == nil {
+		return "it does not exist"
+	}
+	if terminating(live) {
+		return fmt.Sprintf("it is terminating, with the finalizers %v", live.GetFinalizers())
+	}
+	var parts []string
+	if result := compute(live); result != nil && result.Message != "" {
+		parts = append(parts, result.Message)
+	}
+	all, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
+	for _, item := range all {
+		fields, _ := item.(map[string]any)
+		message, _ := fields["message"].(string)
+		reason, _ := fields["reason"].(string)
+		if message == "" && reason == "" {
+			continue
+		}
+		parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%v is %v (%s): %s", fields["type"], fields["status"], reason, message), ": "))
+	}
+	if len(parts) == 0 {
+		return "it reports no status"
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,169 @@
+package delivery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// Teardown follows the Unit's deletion policy and returns the number of deleted objects.
+func (d *Delivery) Teardown(ctx context.Context) (deleted int, err error) {
+	switch d.settings.deletion.Or(d.options.DeleteByDefault) {
+	case resource.OrphanResources:
+		d.log("the objects stay, since delivery.deletionPolicy is orphan")
+		return 0, nil
+	case resource.DeleteManually:
+		return 0, driver.ErrUnsupported
+	}
+	set, err := d.planTeardown(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if waiting := d.peers.unrendered(ctx); len(waiting) > 0 && slices.ContainsFunc(set.removals, deletes) {
+		return 0, fmt.Errorf("%w until Unit %s is rendered, which may take over its objects", driver.ErrPostponed, abridge(namesOf(waiting)))
+	}
+	if err := d.uninstall(ctx, set); err != nil {
+		return 0, err
+	}
+	return diff.Count(set.changes()).Destroy, nil
+}
+
+// PlanTeardown previews Teardown. Without a deletion policy it shows the deletions, because the job that runs the teardown
+// may enable them although the job that plans does not.
+func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
+	if policy := d.settings.deletion.Or(true); policy != resource.DeleteResources {
+		changes := diff.Manifests(d.objects, nil)
+		for i := range changes {
+			changes[i].Action, changes[i].Notes = diff.Forget, []string{"it stays, since delivery.deletionPolicy is " + string(policy)}
+		}
+		return d.report(changes), nil
+	}
+	if !d.settings.external {
+		if d.settings.deletion.Or(d.options.DeleteByDefault) != resource.DeleteResources {
+			d.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
+		}
+		set, err := d.planTeardown(ctx)
+		if err == nil {
+			return d.report(set.changes()), nil
+		}
+		if ctx.Err() != nil || errors.As(err, new(*rejectedError)) {
+			return driver.Plan{}, err
+		}
+		d.warn("the cluster was not asked, so this lists the manifests only: %v", err)
+	}
+	d.settings.prune = true
+	return d.compareManifests(ctx, d.unit.Payload, nil)
+}
+
+// planTeardown computes the changeSet of a Teardown.
+func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
+	if err := d.connect(ctx); err != nil {
+		return nil, err
+	}
+	if d.history.elsewhere {
+		return nil, &rejectedError{&driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
+			Detail: "context " + d.settings.context + " points at a different cluster than the last delivery",
+			Fix:    "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
+	}
+	deployed := d.history.digest != "" || d.history.markers[hooksStarted]
+	for _, o := range slices.Concat(d.objects, d.hooks) { // older releases kept no record of failed runs
+		d.remember(record{id: o.ID})
+	}
+	d.settings.prune = true
+	removals, err := d.planRemovals(ctx)
+	if err != nil {
+		return nil, err
+	}
+	set := &changeSet{removals: removals}
+	// A renamed Unit continues the release, so it is not uninstalled.
+	continued := slices.ContainsFunc(d.peers.all, func(p *peer) bool {
+		return !p.Deleting && p.settings.releaseName == d.settings.releaseName &&
+			p.settings.releaseNamespace == d.settings.releaseNamespace && d.settings.helm && d.peers.locate(ctx, p).here
+	})
+	if !deployed || continued {
+		return set, nil
+	}
+	if !d.history.markers[preDeleteDone] {
+		set.preHooks = d.runnable(ctx, d.planHooks(manifest.PreDelete))
+	}
+	set.postHooks = d.runnable(ctx, d.planHooks(manifest.PostDelete))
+	return set, nil
+}
+
+// runnable drops the hooks whose Namespace is gone, as it is when a teardown was interrupted at its end.
+func (d *Delivery) runnable(ctx context.Context, hooks []hookRun) []hookRun {
+	return slices.DeleteFunc(hooks, func(h hookRun) bool {
+		err := d.validateNew(ctx, h.object)
+		gone := cluster.IsNamespaceMissing(err) || apierrors.HasStatusCause(err, "NamespaceTerminating")
+		if gone {
+			d.warn("the %s hook %s is skipped, since its Namespace is deleted", h.phase, h.ID)
+		}
+		return gone
+	})
+}
+
+// uninstall executes the changeSet of a Teardown.
+func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
+	const step = "delete the objects"
+	if err := d.begin(ctx, step, set); err != nil {
+		return err
+	}
+	if err := d.runHooks(ctx, set.preHooks); err != nil {
+		return err
+	}
+	if len(set.preHooks) > 0 { // they cannot be repeated once the objects that they use are gone
+		done := driver.Change{Step: step, Planned: diff.Count(set.changes()), Inventory: []string{d.attemptEntry(string(preDeleteDone))}}
+		if err := d.unit.BeginChange(ctx, done); err != nil {
+			return err
+		}
+	}
+	// Custom resources go first, while the operator that handles their finalizers still runs. Post-delete hooks may need
+	// their Namespace, CRDs and the objects of other hooks.
+	var custom, regular, last []*removal
+	for _, r := range set.removals {
+		group := r.Key().Group
+		switch {
+		case r.Cascades() || slices.ContainsFunc(d.hooks, func(h manifest.Object) bool { return h.Key() == r.Key() }):
+			last = append(last, r)
+		case slices.ContainsFunc(d.objects, func(o manifest.Object) bool { return o.IsCRD() && manifest.DefinedKind(o.Content).Group == group }):
+			custom = append(custom, r)
+		default:
+			regular = append(regular, r)
+		}
+	}
+	for _, batch := range [][]*removal{custom, regular} {
+		if err := d.removeAndWait(ctx, batch); err != nil {
+			return err
+		}
+	}
+	if err := d.runHooks(ctx, set.postHooks); err != nil {
+		return err
+	}
+	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
+		if !d.outlivesRelease(h.object) && !slices.ContainsFunc(last, func(r *removal) bool { return r.Key() == h.Key() }) {
+			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applied[h.Key()]}, verdict: verdict{action: diff.Destroy}})
+		}
+	}
+	return d.removeAndWait(ctx, last)
+}
+
+func (d *Delivery) removeAndWait(ctx context.Context, removals []*removal) error {
+	if err := d.removeAll(ctx, removals); err != nil {
+		return err
+	}
+	return cluster.Each(ctx, removals, func(r *removal) error {
+		if !deletes(r) {
+			return nil
+		}
+		return d.awaitGone(ctx, r.Before, d.settings.timeout)
+	})
+}

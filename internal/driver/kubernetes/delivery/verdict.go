@@ -1,0 +1,171 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A verdict says what happens to an object that the Unit no longer declares.
+type verdict struct {
+	// action is Destroy, Move or Forget.
+	action diff.Action
+	// reason says why the object stays, or what its deletion includes.
+	reason string
+	// deferred keeps the object in the inventory, so that this Unit or one of the heirs deletes it later.
+	deferred bool
+	heirs    []string
+	// shared is set if another deployer has applied the object, so that the Unit can drop its own fields.
+	shared bool
+}
+
+func keep(format string, args ...any) verdict {
+	return verdict{action: diff.Forget, reason: fmt.Sprintf(format, args...)}
+}
+
+func (v verdict) deferTo(heirs []*peer) verdict {
+	v.deferred, v.heirs = true, namesOf(heirs)
+	return v
+}
+
+// systemNamespaces cannot or must not be deleted.
+var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-node-lease"}
+
+// judgeDeclarations applies the rules that need no cluster. The object is a live one or a manifest.
+func (d *Delivery) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
+	if owners := d.peers.declaring(ctx, id.Key()); len(owners) > 0 {
+		v := verdict{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
+		v.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(appliers(object), p.manager) })
+		if v.shared || !prune {
+			return v
+		}
+		return v.deferTo(owners)
+	}
+	switch protection := manifest.Protection(object); {
+	case !prune:
+		return keep("delivery.prune is false")
+	case protection != "":
+		return keep("it is protected by %s", protection)
+	case id.IsNamespace() && slices.Contains(systemNamespaces, id.Name):
+		return keep("it is a system namespace")
+	case !id.Cascades():
+		return verdict{action: diff.Destroy}
+	}
+	for key := range d.declared {
+		if contains(object, key) {
+			return keep("deleting it would delete objects that this Unit declares").deferTo(nil)
+		}
+	}
+	if users := d.peers.inside(ctx, object); len(users) > 0 {
+		return keep("deleting it would delete objects that Unit %s declares", abridge(namesOf(users))).deferTo(users)
+	}
+	return verdict{action: diff.Destroy, reason: "also deletes all of its objects"}
+}
+
+// judge decides about a live object. others are all removals of the run, of which the non-cascading ones are already judged.
+func (d *Delivery) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
+	live := r.Before
+	applied := slices.Contains(appliers(live), d.manager)
+	// Without a matching UID the name alone proves nothing. An apply of a bare manifest leaves no field manager at all.
+	if r.record.uid != string(live.GetUID()) && !applied && (r.record.uid != "" || len(managers(live)) > 0) {
+		return keep("this Unit did not create the live object"), nil
+	}
+	// An heir that does not prune completes only deletions that cannot affect its own objects.
+	prune := d.settings.prune || r.record.inherited && !applied && !r.Cascades()
+	v := d.judgeDeclarations(ctx, r.ID, live, prune)
+	if v.action != diff.Destroy {
+		return v, nil
+	}
+	if r.protection != "" {
+		return keep("%s", r.protection), nil
+	}
+	if other := cmp.Or(d.foreignUnit(live), d.otherDeployer(live)); other != "" {
+		v = keep("%s applied it too", other)
+		v.shared = true
+		return v, nil
+	}
+	if r.Cascades() && !terminating(live) {
+		return d.judgeContents(ctx, live, others)
+	}
+	return v, nil
+}
+
+// judgeContents keeps a Namespace or CRD if any of its objects must stay, and otherwise lists them.
+func (d *Delivery) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
+	listed := map[manifest.Key]bool{}
+	for _, r := range removals {
+		if r.Cascades() || !contains(container, r.Key()) {
+			continue
+		}
+		if r.verdict.action != diff.Destroy {
+			return keep("deleting it would delete %s, which stays", r.ID).deferTo(nil), nil
+		}
+		listed[r.Key()] = true
+	}
+	contents, err := d.cluster.Contents(ctx, container)
+	if err != nil {
+		return verdict{}, err
+	}
+	var volumes, rest []string
+	for _, id := range slices.SortedFunc(maps.Keys(contents.Objects), manifest.ID.Compare) {
+		o := contents.Objects[id]
+		switch protection, unit := manifest.Protection(o), d.foreignUnit(o); {
+		case listed[id.Key()] || terminating(o):
+		case protection != "":
+			return keep("deleting it would delete %s, which is protected by %s", id, protection).deferTo(nil), nil
+		case unit != "":
+			return keep("deleting it would delete %s, which %s applied", id, unit).deferTo(nil), nil
+		case id.IsVolume():
+			volumes = append(volumes, id.String())
+		default:
+			rest = append(rest, id.String())
+		}
+	}
+	v := verdict{action: diff.Destroy, reason: "also deletes " + cmp.Or(abridge(slices.Concat(volumes, rest)), "no other object")}
+	if contents.Partial {
+		v.reason += ", and possibly objects of types that this context cannot list"
+	}
+	return v, nil
+}
+
+// foreignUnit returns the field manager of a Unit that may want an object although no peer declares it: a Unit of another
+// environment or repository, or one that orphaned the object.
+func (d *Delivery) foreignUnit(o metav1.Object, except ...string) string {
+	for _, manager := range appliers(o) {
+		if manager == d.manager || !strings.HasPrefix(manager, managerPrefix) || slices.Contains(except, manager) {
+			continue
+		}
+		if p := d.peers.byManager(manager); p == nil || !p.purging && !p.settings.prune {
+			return manager
+		}
+	}
+	return ""
+}
+
+// otherDeployer returns another tool that applies the object. A controller that only adds fields does not count.
+func (d *Delivery) otherDeployer(o metav1.Object) string {
+	all := appliers(o)
+	for _, manager := range all {
+		if !strings.HasPrefix(manager, managerPrefix) && (!slices.Contains(all, d.manager) || shareFields(o, manager, d.manager)) {
+			return manager
+		}
+	}
+	return ""
+}
+
+// contains reports whether deleting a Namespace or CRD deletes an object.
+func contains(container *unstructured.Unstructured, key manifest.Key) bool {
+	if manifest.IDOf(container).IsNamespace() {
+		return key.Namespace == container.GetName()
+	}
+	return key.GroupKind == manifest.DefinedKind(container)
+}

@@ -1,0 +1,132 @@
+// Package diff describes changes to Kubernetes objects and prints them without the values of Secrets.
+package diff
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// An Action is one of [driver.Actions], or None.
+type Action string
+
+// The actions on Kubernetes objects.
+const (
+	None    Action = ""
+	Create  Action = "create"
+	Update  Action = "update"
+	Replace Action = "replace"
+	Destroy Action = "destroy"
+	Forget  Action = "forget" // the object stays but is no longer managed
+	Move    Action = "move"   // the object passes to another Unit
+	Import  Action = "import" // the object is adopted as it is
+)
+
+// A Change is an action on one object. Before is nil for Create, and After is nil for Destroy, Forget and Move.
+type Change struct {
+	manifest.ID
+	Action        Action
+	Before, After *unstructured.Unstructured
+	// Notes explain the action.
+	Notes []string
+}
+
+// Between returns the change from one state of an object to another. before is nil for a new object.
+func Between(id manifest.ID, before, after *unstructured.Unstructured) Change {
+	c := Change{ID: id, Before: before, After: after}
+	switch {
+	case before == nil:
+		c.Action = Create
+	case !reflect.DeepEqual(authored(before), authored(after)):
+		c.Action = Update
+	}
+	return c
+}
+
+// Manifests compares two payloads without a cluster. Objects match across API versions. Since the default namespace is
+// unknown, an object without a namespace also matches an otherwise unmatched one that has a namespace.
+func Manifests(before, after manifest.Objects) []Change {
+	unmatched := slices.Clone(before)
+	matches := make([]*unstructured.Unstructured, len(after))
+	for _, exact := range []bool{true, false} {
+		for i, o := range after {
+			if matches[i] != nil {
+				continue
+			}
+			at := slices.IndexFunc(unmatched, func(old manifest.Object) bool {
+				return old.Name == o.Name && old.Key().GroupKind == o.Key().GroupKind &&
+					(old.Namespace == o.Namespace || !exact && (old.Namespace == "" || o.Namespace == ""))
+			})
+			if at >= 0 {
+				matches[i] = unmatched[at].Content
+				unmatched = slices.Delete(unmatched, at, at+1)
+			}
+		}
+	}
+	var changes []Change
+	for i, o := range after {
+		if c := Between(o.ID, matches[i], o.Content); c.Action != None {
+			changes = append(changes, c)
+		}
+	}
+	for _, o := range unmatched {
+		changes = append(changes, Change{ID: o.ID, Action: Destroy, Before: o.Content})
+	}
+	return changes
+}
+
+// Fields returns the paths of the changed fields, such as ".spec.replicas". It is empty unless both states exist.
+func (c Change) Fields() []string {
+	if c.Before == nil || c.After == nil {
+		return nil
+	}
+	return changedFields("", authored(c.Before), authored(c.After))
+}
+
+func changedFields(path string, before, after any) (paths []string) {
+	switch old := before.(type) {
+	case map[string]any:
+		if next, ok := after.(map[string]any); ok {
+			both := maps.Clone(old)
+			maps.Copy(both, next)
+			for _, key := range slices.Sorted(maps.Keys(both)) {
+				paths = append(paths, changedFields(path+"."+key, old[key], next[key])...)
+			}
+			return paths
+		}
+	case []any:
+		if next, ok := after.([]any); ok && len(old) == len(next) {
+			for i := range old {
+				paths = append(paths, changedFields(fmt.Sprintf("%s[%d]", path, i), old[i], next[i])...)
+			}
+			return paths
+		}
+	}
+	if reflect.DeepEqual(before, after) {
+		return nil
+	}
+	return []string{path}
+}
+
+// authored returns a copy of an object without the fields that the server maintains.
+func authored(o *unstructured.Unstructured) map[string]any {
+	if o == nil {
+		return nil
+	}
+	out := o.DeepCopy().Object
+	delete(out, "status")
+	for _, name := range []string{"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"} {
+		unstructured.RemoveNestedField(out, "metadata", name)
+	}
+	// Client-side apply stores a copy of the whole object here, Secret values included.
+	unstructured.RemoveNestedField(out, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration")
+	if annotations, _, _ := unstructured.NestedMap(out, "metadata", "annotations"); len(annotations) == 0 {
+		unstructured.RemoveNestedField(out, "metadata", "annotations")
+	}
+	return out
+}

@@ -1,0 +1,101 @@
+package diff
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Plan counts and prints changes.
+func Plan(changes []Change) driver.Plan {
+	var text strings.Builder
+	for _, c := range changes {
+		if c.Action != None {
+			text.WriteString(c.text())
+		}
+	}
+	return driver.Plan{Changes: Count(changes), Text: text.String()}
+}
+
+// Count summarizes changes, listing the destructive ones first.
+func Count(changes []Change) driver.Changes {
+	var n driver.Changes
+	counters := map[Action]*int{
+		Create: &n.Create, Update: &n.Update, Replace: &n.Replace, Destroy: &n.Destroy, Forget: &n.Forget, Move: &n.Move, Import: &n.Import,
+	}
+	for _, action := range driver.Actions() {
+		for _, c := range changes {
+			if c.Action == Action(action) {
+				*counters[c.Action]++
+				n.Resources = append(n.Resources, c.Resource())
+			}
+		}
+	}
+	return n
+}
+
+// Resource returns the change in the form that all drivers share.
+func (c Change) Resource() driver.ResourceChange {
+	return driver.ResourceChange{Address: c.String(), Action: string(c.Action)}
+}
+
+// text prints a title and a unified diff of the YAML.
+func (c Change) text() string {
+	title := fmt.Sprintf("# %s: %s", c, c.Action)
+	if len(c.Notes) > 0 {
+		title += " (" + strings.Join(c.Notes, "; ") + ")"
+	}
+	if c.Action == Forget || c.Action == Move {
+		return title + "\n"
+	}
+	before, after := authored(c.Before), authored(c.After)
+	if strings.EqualFold(c.Kind, "Secret") {
+		hideValues(before, after)
+	}
+	const headerLines = 3
+	lines := strings.SplitAfterN(string(diff.Diff("before", encode(before), "after", encode(after))), "\n", headerLines+1)
+	if len(lines) <= headerLines {
+		return title + "\n"
+	}
+	return title + "\n" + lines[headerLines]
+}
+
+func encode(object map[string]any) []byte {
+	if object == nil {
+		return nil
+	}
+	text, err := yaml.Marshal(object)
+	if err != nil {
+		return []byte(err.Error() + "\n")
+	}
+	return text
+}
+
+// hideValues replaces the values of a Secret, so that one can still see which of them differ.
+func hideValues(before, after map[string]any) {
+	for _, part := range []string{"data", "stringData"} {
+		old, _ := before[part].(map[string]any)
+		next, _ := after[part].(map[string]any)
+		for key, value := range old {
+			other, both := next[key]
+			switch {
+			case both && !reflect.DeepEqual(value, other):
+				old[key], next[key] = "*** (before)", "*** (after)"
+			case both:
+				old[key], next[key] = "***", "***"
+			default:
+				old[key] = "***"
+			}
+		}
+		for key := range next {
+			if _, both := old[key]; !both {
+				next[key] = "***"
+			}
+		}
+	}
+}

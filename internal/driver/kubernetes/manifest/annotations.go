@@ -1,0 +1,112 @@
+package manifest
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// A Phase is a point in a Helm release at which hooks run.
+type Phase string
+
+// The phases that gitopsctr runs.
+const (
+	PreInstall  Phase = "pre-install"
+	PostInstall Phase = "post-install"
+	PreUpgrade  Phase = "pre-upgrade"
+	PostUpgrade Phase = "post-upgrade"
+	PreDelete   Phase = "pre-delete"
+	PostDelete  Phase = "post-delete"
+)
+
+// A DeletePolicy says when a hook's object is deleted.
+type DeletePolicy string
+
+// The values of helm.sh/hook-delete-policy.
+const (
+	BeforeCreation DeletePolicy = "before-hook-creation"
+	OnSuccess      DeletePolicy = "hook-succeeded"
+	OnFailure      DeletePolicy = "hook-failed"
+)
+
+const hookAnnotation = "helm.sh/hook"
+
+// SplitHooks separates the output of a chart into regular objects and hooks in execution order. It drops hooks that never
+// run, such as tests.
+func (o Objects) SplitHooks() (regular, hooks Objects) {
+	for _, object := range o {
+		switch {
+		case !object.IsHook():
+			regular = append(regular, object)
+		case object.RunsIn(PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreDelete, PostDelete):
+			hooks = append(hooks, object)
+		}
+	}
+	slices.SortStableFunc(hooks, func(a, b Object) int {
+		return cmp.Or(cmp.Compare(a.weight(), b.weight()), cmp.Compare(a.Name, b.Name))
+	})
+	return regular, hooks
+}
+
+// IsHook reports whether Helm treats the object as a hook.
+func (o Object) IsHook() bool { return o.annotation(hookAnnotation) != "" && !o.FromCRDDirectory() }
+
+// In returns the hooks that run in any of the phases.
+func (o Objects) In(phases ...Phase) Objects {
+	return slices.DeleteFunc(slices.Clone(o), func(hook Object) bool { return !hook.RunsIn(phases...) })
+}
+
+// RunsIn reports whether the hook runs in any of the phases.
+func (o Object) RunsIn(phases ...Phase) bool {
+	return slices.ContainsFunc(phases, func(p Phase) bool { return listed(o.annotation(hookAnnotation), string(p)) })
+}
+
+// HasPolicy reports whether the hook has a delete policy. The default is BeforeCreation.
+func (o Object) HasPolicy(policy DeletePolicy) bool {
+	return listed(cmp.Or(o.annotation("helm.sh/hook-delete-policy"), string(BeforeCreation)), string(policy))
+}
+
+func (o Object) weight() int {
+	weight, _ := strconv.Atoi(o.annotation("helm.sh/hook-weight")) // Helm also reads an invalid weight as 0
+	return weight
+}
+
+var crdDirectory = regexp.MustCompile(`^[^/]+(/charts/[^/]+)*/crds/`)
+
+// FromCRDDirectory reports whether the object comes from a chart's crds/ directory, whose objects Helm never deletes.
+func (o Object) FromCRDDirectory() bool { return crdDirectory.MatchString(o.Template) }
+
+func (o Object) annotation(key string) string {
+	return String(o.Content, "metadata", "annotations", key)
+}
+
+// protections are the markers with which Helm, Argo CD and Flux exclude an object from deletion.
+var protections = []struct{ key, value string }{
+	{"helm.sh/resource-policy", "keep"},
+	{"argocd.argoproj.io/sync-options", "Prune=false"},
+	{"argocd.argoproj.io/sync-options", "Prune=confirm"},
+	{"argocd.argoproj.io/sync-options", "Delete=false"},
+	{"argocd.argoproj.io/sync-options", "Delete=confirm"},
+	{"kustomize.toolkit.fluxcd.io/prune", "disabled"},
+	{"kustomize.toolkit.fluxcd.io/reconcile", "disabled"},
+}
+
+// Protection returns the annotation or label that protects an object from deletion, or "".
+func Protection(o metav1.Object) string {
+	annotations, labels := o.GetAnnotations(), o.GetLabels()
+	for _, p := range protections {
+		if listed(annotations[p.key], p.value) || listed(labels[p.key], p.value) {
+			return p.key + ": " + p.value
+		}
+	}
+	return ""
+}
+
+// listed reports whether a comma-separated list contains a value, ignoring case and spaces.
+func listed(list, value string) bool {
+	return slices.ContainsFunc(strings.Split(list, ","), func(item string) bool { return strings.EqualFold(strings.TrimSpace(item), value) })
+}

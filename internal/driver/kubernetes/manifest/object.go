@@ -1,0 +1,160 @@
+// Package manifest parses Kubernetes manifests and interprets their annotations. It never contacts a cluster.
+package manifest
+
+import (
+	"encoding/base64"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// An Object is one manifest of a payload.
+type Object struct {
+	ID
+	// Place is its file and line. Template is the chart file that produced it, if any.
+	Place, Template string
+	Content         *unstructured.Unstructured
+}
+
+// Objects are manifests in payload order.
+type Objects []Object
+
+// Check refuses an empty payload, duplicates, and Secrets unless they are allowed.
+func (o Objects) Check(allowSecrets bool) error {
+	if len(o) == 0 {
+		return &driver.Error{Op: "read the manifests", Detail: "they hold no object"}
+	}
+	first := map[ID]string{}
+	for _, object := range o {
+		if before, twice := first[object.ID]; twice {
+			return errorAt(object.Place, object.String()+" is in "+before+" too")
+		}
+		first[object.ID] = object.Place
+		if object.IsSecret() && !allowSecrets {
+			return &driver.Error{Op: object.Place, Pointer: "/materialize/allowSecrets",
+				Detail: object.Place + " holds " + object.String() + ", which everybody could read who reads the desired ref",
+				Fix:    "let the cluster fetch the secret (External Secrets, Sealed Secrets), or set materialize.allowSecrets to true if it is not sensitive"}
+		}
+	}
+	return nil
+}
+
+// Inventory returns the sorted list of objects that desired documents and Receipts contain.
+func (o Objects) Inventory() *document.Node {
+	sorted := slices.SortedFunc(slices.Values(o), func(a, b Object) int { return a.Compare(b.ID) })
+	items := make([]*document.Node, len(sorted))
+	for i, id := range sorted {
+		items[i] = document.NewMap(
+			document.NewField("apiVersion", document.NewString(id.APIVersion)),
+			document.NewField("kind", document.NewString(id.Kind)),
+			document.NewField("namespace", document.NewString(id.Namespace)),
+			document.NewField("name", document.NewString(id.Name)))
+	}
+	return document.NewList(items...)
+}
+
+// ReadInventory is the inverse of [Objects.Inventory]. A null list is empty.
+func ReadInventory(list *document.Node) ([]ID, error) {
+	if list.IsNull() {
+		return nil, nil
+	}
+	var ids []ID
+	for _, item := range list.Items() {
+		id := ID{item.Get("apiVersion").Str(), item.Get("kind").Str(), item.Get("namespace").Str(), item.Get("name").Str()}
+		if id.APIVersion == "" || id.Kind == "" || id.Name == "" {
+			return nil, &driver.Error{Op: "read the inventory", Detail: "an object has no apiVersion, kind or name",
+				Fix: "revert manual edits of the desired and observed branches"}
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
+}
+
+// SecretValues returns the values of all Secrets, both plain and base64-encoded.
+func (o Objects) SecretValues() []string {
+	var values []string
+	for _, object := range o {
+		if !object.IsSecret() {
+			continue
+		}
+		for _, encoded := range stringsOf(object.Content, "data") {
+			values = append(values, encoded)
+			if plain, err := base64.StdEncoding.DecodeString(encoded); err == nil {
+				values = append(values, string(plain))
+			}
+		}
+		for _, plain := range stringsOf(object.Content, "stringData") {
+			values = append(values, plain, base64.StdEncoding.EncodeToString([]byte(plain)))
+		}
+	}
+	return values
+}
+
+// Body returns the content to send to the server. A Secret's stringData becomes data: the server does not track who owns
+// the keys that it converts itself, so it would never remove them.
+func (o Object) Body() *unstructured.Unstructured {
+	body := o.Content.DeepCopy()
+	body.SetNamespace(o.Namespace)
+	if !o.IsSecret() {
+		return body
+	}
+	if body.Object["data"] == nil {
+		delete(body.Object, "data")
+	}
+	for key, plain := range stringsOf(body, "stringData") {
+		if unstructured.SetNestedField(body.Object, base64.StdEncoding.EncodeToString([]byte(plain)), "data", key) == nil {
+			unstructured.RemoveNestedField(body.Object, "stringData", key)
+		}
+	}
+	if rest, ok := body.Object["stringData"].(map[string]any); ok && len(rest) == 0 { // the server reports malformed values
+		delete(body.Object, "stringData")
+	}
+	return body
+}
+
+// SelfDeleting reports whether the object is a Job that the cluster deletes after it finishes.
+func SelfDeleting(o *unstructured.Unstructured) bool {
+	_, set, _ := unstructured.NestedInt64(o.Object, "spec", "ttlSecondsAfterFinished")
+	return set && IDOf(o).IsJob()
+}
+
+// DefinedKind returns the type that a CustomResourceDefinition defines.
+func DefinedKind(crd *unstructured.Unstructured) schema.GroupKind {
+	return schema.GroupKind{Group: String(crd, "spec", "group"), Kind: String(crd, "spec", "names", "kind")}
+}
+
+// ServedVersions returns the versions that a CustomResourceDefinition serves.
+func ServedVersions(crd *unstructured.Unstructured) []string {
+	var names []string
+	versions, _, _ := unstructured.NestedSlice(crd.Object, "spec", "versions")
+	for _, version := range versions {
+		fields, _ := version.(map[string]any)
+		served, _ := fields["served"].(bool)
+		if name, ok := fields["name"].(string); ok && served {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// String returns the string at a path, or "".
+func String(o *unstructured.Unstructured, path ...string) string {
+	value, _, _ := unstructured.NestedString(o.Object, path...)
+	return value
+}
+
+// stringsOf returns the string values of a top-level map.
+func stringsOf(o *unstructured.Unstructured, field string) map[string]string {
+	values := map[string]string{}
+	all, _ := o.Object[field].(map[string]any)
+	for key, value := range all {
+		if text, ok := value.(string); ok {
+			values[key] = text
+		}
+	}
+	return values
+}

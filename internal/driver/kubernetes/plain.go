@@ -1,0 +1,93 @@
+package kubernetes
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// defaultPaths are the patterns of plain manifests when the Unit has none.
+var defaultPaths = []string{"**/*.yaml", "**/*.yml"}
+
+// copyManifests copies the files that materialize.paths selects.
+func copyManifests(r driver.Rendering) (map[string][]byte, error) {
+	if _, _, err := sourceDir(r, "the manifests"); err != nil {
+		return nil, err
+	}
+	at := r.Spec.Path("source", "path").Str()
+	root, err := os.OpenRoot(r.SourceDir)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = root.Close() }()
+	disk, err := source.NewDisk(root)
+	if err != nil {
+		return nil, err
+	}
+	index, err := source.NewIndex(disk)
+	if err != nil {
+		return nil, err
+	}
+	patterns, given := defaultPaths, r.Spec.Path("materialize", "paths")
+	if !given.IsNull() && len(given.Items()) > 0 {
+		patterns = nil
+		for _, p := range given.Items() {
+			patterns = append(patterns, p.Str())
+		}
+	}
+	files, size := map[string][]byte{}, 0
+	for i, pattern := range patterns {
+		pointer := ""
+		if !given.IsNull() && len(given.Items()) > 0 {
+			pointer = fmt.Sprintf("/materialize/paths/%d", i)
+		}
+		matches, err := selectFiles(index, at, pattern, pointer)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range matches {
+			if files[name] != nil {
+				continue
+			}
+			data, err := index.FileSystem().ReadFile(path.Join(at, name))
+			if err != nil {
+				return nil, err
+			}
+			if size += len(data); size > maxPayload {
+				return nil, tooLarge("copy the manifests at " + at)
+			}
+			files[name] = append([]byte{}, data...)
+		}
+	}
+	if len(files) == 0 {
+		return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: "/materialize",
+			Detail: "no file below " + at + " matches " + strings.Join(patterns, " or "), Fix: "correct source.path or materialize.paths"}
+	}
+	return files, nil
+}
+
+// selectFiles are the files that a pattern selects below a directory. A match that is a symbolic link is an error: the ref holds
+// files only, and what a link leads to may be selected by its own name.
+func selectFiles(index *source.Index, at, pattern, pointer string) ([]string, error) {
+	matches, err := index.Glob(at, pattern)
+	if err != nil {
+		return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: pointer, Detail: err.Error(),
+			Fix: "write a pattern below source.path", Err: err}
+	}
+	var names []string
+	for _, m := range matches {
+		switch {
+		case m.File.Symlink():
+			return nil, &driver.Error{Op: "copy the manifests at " + at, Pointer: pointer,
+				Detail: path.Join(at, m.Path) + " is a symbolic link",
+				Fix:    "commit the file itself, or choose patterns that leave the link out"}
+		case m.File.Mode != source.ModeDir && m.File.Mode != source.ModeSubmodule:
+			names = append(names, m.Path)
+		}
+	}
+	return names, nil
+}

@@ -1,0 +1,96 @@
+package kube
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// A repository is a project with the environment dev, deployed by the real program.
+type repository struct {
+	*cluster
+	dir, remote string
+}
+
+func newRepository(t *testing.T) *repository {
+	t.Helper()
+	r := &repository{cluster: newCluster(t), dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
+	for _, name := range []string{"gitopsctr.yaml", "deployment/environments/dev/environment.yaml"} {
+		text, err := os.ReadFile("../../examples/kubernetes/" + name)
+		check(t, err)
+		r.write(name, string(text))
+	}
+	gittest.Clone(t, r.dir, r.remote)
+	return r
+}
+
+func (r *repository) write(name, text string) {
+	r.t.Helper()
+	file := filepath.Join(r.dir, name)
+	check(r.t, os.MkdirAll(filepath.Dir(file), 0o755))
+	check(r.t, os.WriteFile(file, []byte(r.fill(text)), 0o644))
+}
+
+func unitFile(name string) string { return "deployment/environments/dev/units/" + name + ".yaml" }
+
+func (r *repository) declare(name, materialize, delivery string) {
+	r.write(unitFile(name), fmt.Sprintf("apiVersion: unit.gitopsctr.io/v1\nkind: KubernetesManifests\nmetadata: {name: %s}\n"+
+		"spec: {source: {path: %[1]s}, materialize: %s, delivery: %s}\n", name, materialize, delivery))
+}
+
+// plain writes a Unit of plain manifests.
+func (r *repository) plain(name, manifests, delivery string) {
+	r.write(name+"/all.yaml", manifests)
+	r.declare(name, "{type: plain}", delivery)
+}
+
+// chart writes a Unit for the release "shop" of a chart with one template.
+func (r *repository) chart(name, template, values string) {
+	r.write(name+"/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n")
+	r.write(name+"/templates/all.yaml", template)
+	r.declare(name, "{type: helm, releaseName: shop, namespace: NS, values: {"+values+"}}", delivery(""))
+}
+
+// drop removes a Unit's document, so that the next converge deletes the Unit.
+func (r *repository) drop(name string) { check(r.t, os.Remove(filepath.Join(r.dir, unitFile(name)))) }
+
+func (r *repository) push() {
+	r.t.Helper()
+	if strings.TrimSpace(gittest.Run(r.t, r.dir, "status", "--porcelain")) != "" {
+		gittest.Commit(r.t, r.dir, "Change the Units")
+		gittest.Run(r.t, r.dir, "push", "--quiet", "origin", "HEAD:refs/heads/main")
+	}
+}
+
+func (r *repository) converge(want int, flags ...string) string {
+	r.t.Helper()
+	r.push()
+	return r.run(want, append([]string{"converge", "--environment", "dev", "--authored", "--partition", "all", "--source-revision", "HEAD", "--yes"}, flags...)...)
+}
+
+func (r *repository) preview(want int, flags ...string) string {
+	r.t.Helper()
+	r.push()
+	return r.run(want, append([]string{"plan", "--environment", "dev", "--partition", "all", "--source-revision", "HEAD"}, flags...)...)
+}
+
+// run runs the program, checks its exit code and returns its output.
+func (r *repository) run(want int, args ...string) string {
+	r.t.Helper()
+	program, err := os.Executable()
+	check(r.t, err)
+	command := exec.CommandContext(r.t.Context(), program, args...)
+	command.Dir = r.dir
+	command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
+		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test")
+	out, err := command.CombinedOutput()
+	if got := command.ProcessState.ExitCode(); got != want {
+		r.t.Fatalf("gitopsctr %s: want exit code %d, got %d (%v):\n%s", strings.Join(args, " "), want, got, err, out)
+	}
+	return string(out)
+}
