@@ -1,0 +1,1 @@
+domain = "prod.example.test"
