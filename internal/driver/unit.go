@@ -51,6 +51,8 @@ type Unit struct {
 	Ownership func(ctx context.Context) (Ownership, error)
 	// Reapply is set if the user asked to repair drift.
 	Reapply bool
+	// RolledBack is set while the hold of a rollback freezes the Unit.
+	RolledBack bool
 	// Recorded are the artifacts of the Unit's last Receipt by their names, when that is about this very document and they are
 	// sound: what others pinned. nil is none.
 	Recorded map[string]*document.Node

@@ -31,6 +31,7 @@ var hookChart = doc("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app-"+tag
 	bare("ConfigMap", "name: settings, annotations: {"+hook("pre-install,pre-upgrade", 2, "hook-succeeded")+"}") +
 	job("seed", tag, hook("post-install", 0, "hook-succeeded"), "") +
 	job("notify", tag, hook("post-upgrade", 0, "hook-succeeded"), "") +
+	job("restore", tag, hook("pre-rollback", 0, "hook-succeeded"), "") +
 	job("backup", tag, hook("pre-delete", 0, "hook-succeeded"), "") +
 	job("cleanup", tag, hook("post-delete", 0, "hook-succeeded"), "") +
 	job("smoke", tag, hook("test", 0, ""), "")
@@ -78,19 +79,23 @@ func TestHooksRunAsInHelm(t *testing.T) {
 	native.runNode()
 	ours, helms := r.recordEvents(), native.recordEvents()
 	r.plain("other", bare("ServiceAccount", "name: other"), delivery(""))
+	var revisions []string
 	for _, version := range []string{"one", "two"} {
 		r.chart("shop", hookChart, "tag: "+version)
 		plan := r.preview(0)
 		r.contains(plan, "Job NS/migrate: create (pre-")
 		r.lacks(plan, "/smoke", "/backup")
 		r.converge(0)
+		revisions = append(revisions, r.desiredRevision())
 		native.helm("upgrade", "--install", "shop", filepath.Join(r.dir, "shop"), "--set", "tag="+version)
 	}
 	r.write("shop/README.md", "The same manifests run no hooks.")
 	r.converge(0)
 	r.run(0, "verify", "--environment", "dev")
+	r.rollBack(revisions[0])
+	native.helm("rollback", "shop", "1")
 	r.drop("shop")
-	r.converge(0)
+	r.converge(0, "--lift-hold")
 	native.helm("uninstall", "shop")
 
 	want := append(helms(), "DELETED migrate") // Helm leaves the objects of hooks behind

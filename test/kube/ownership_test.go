@@ -56,7 +56,7 @@ func TestRandomMoves(t *testing.T) {
 						t.Fatalf("round %d deleted the declared object %s:\n%s", round, name, out)
 					}
 					if exit == 0 {
-						r.contains(data, r.value(name, "x"))
+						r.contains("x: "+r.value(name, "x"), data)
 					}
 				}
 				if before = after; exit == 0 {
@@ -171,15 +171,14 @@ func TestRollbackOfFailedRelease(t *testing.T) {
 	r.runNode()
 	r.plain("web", configMap("conf-one", "")+web("one", "", ""), waitFor("deployment/web", "Available", 600))
 	r.converge(0)
-	good := strings.TrimSpace(gittest.Run(t, r.remote, "rev-parse", "gitopsctr/desired/dev"))
+	good := r.desiredRevision()
 
 	// The old pod keeps the Deployment Available.
 	r.plain("web", configMap("conf-two", "")+web("broken", "", ""), waitFor("deployments.apps/web", "Available", 2))
 	r.contains(r.converge(1), "not within 2s")
 	r.wantOnly(configMaps, "conf-one", "conf-two")
 
-	r.run(0, "rollback", "--environment", "dev", "--to-desired-revision", good, "--reason", "broken", "--yes")
-	r.run(0, "converge", "--environment", "dev", "--authored=false", "--yes")
+	r.rollBack(good)
 	r.contains(spec(r.get(deployments, "web")), "web:one")
 	r.wantOnly(configMaps, "conf-one")
 }

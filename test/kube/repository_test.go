@@ -79,6 +79,16 @@ func (r *repository) preview(want int, flags ...string) string {
 	return r.run(want, append([]string{"plan", "--environment", "dev", "--partition", "all", "--source-revision", "HEAD"}, flags...)...)
 }
 
+func (r *repository) desiredRevision() string {
+	return strings.TrimSpace(gittest.Run(r.t, r.remote, "rev-parse", "gitopsctr/desired/dev"))
+}
+
+func (r *repository) rollBack(revision string) {
+	r.t.Helper()
+	r.run(0, "rollback", "--environment", "dev", "--to-desired-revision", revision, "--reason", "broken", "--yes")
+	r.run(0, "converge", "--environment", "dev", "--authored=false", "--yes")
+}
+
 // run runs the program, checks its exit code and returns its output.
 func (r *repository) run(want int, args ...string) string {
 	r.t.Helper()

@@ -38,6 +38,7 @@ func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) err
 	if t.Unit.Spec.Get("materialization").IsNull() {
 		return nil
 	}
+	u.RolledBack = t.RolledBack
 	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
 	if t.Receipt != nil {
 		u.PreviousSpec = func(ctx context.Context) *document.Node {

@@ -32,6 +32,8 @@ type Task struct {
 	Recorded map[string]*document.Node
 	// Payload and Published are those of driver.Unit.
 	Payload, Published map[string][]byte
+	// RolledBack is passed to driver.Unit.
+	RolledBack bool
 	// Candidate is the state that a plan previews; nil means the published state.
 	Candidate *Candidate
 	// Earlier are the artifacts that the last Receipt describes, whatever document it is about.

@@ -16,6 +16,9 @@ func (p *planning) attachPayloads(t *runner.Task) (err error) {
 		return err
 	}
 	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
+	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
+		t.RolledBack = p.view.RolledBack(name)
+	}
 	if t.Receipt, err = p.next.Receipt(name); err != nil {
 		return err
 	}

@@ -181,7 +181,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, err
 	}
 	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Observed: view.Observed, Receipt: receipt,
-		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply,
+		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply, RolledBack: view.RolledBack(u.Name),
 		Rebuild: r.Rebuild, Replace: r.Replace, Accept: r.AcceptNewResult}
 	if len(kind.Artifacts) == 0 {
 		t.Accept = t.Accept || r.Reapply // consumers must read the current live values

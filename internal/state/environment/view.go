@@ -205,3 +205,8 @@ func (v *View) SelectDesired(ctx context.Context, revision string) error {
 	}
 	return v.SetDesired(chosen)
 }
+
+// RolledBack reports whether the hold of a rollback freezes a Unit.
+func (v *View) RolledBack(unit string) bool {
+	return v.Hold != nil && len(v.Hold.Keeps([]string{unit})) > 0
+}

@@ -23,7 +23,7 @@ type hookRun struct {
 	phase  manifest.Phase
 }
 
-// planReleaseHooks adds the install or upgrade hooks, unless this payload is already completely deployed.
+// planReleaseHooks adds the install, upgrade or rollback hooks, unless this payload is already completely deployed.
 func (d *Delivery) planReleaseHooks(set *changeSet) {
 	if len(d.hooks) == 0 || d.history.digest == d.settings.digest && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
 		return
@@ -32,6 +32,9 @@ func (d *Delivery) planReleaseHooks(set *changeSet) {
 	set.markers = append(set.markers, hooksStarted)
 	if d.history.digest != "" || d.history.markers[installed] || slices.ContainsFunc(set.writes, d.continuesRelease) {
 		pre, post = manifest.PreUpgrade, manifest.PostUpgrade
+		if d.unit.RolledBack {
+			pre, post = manifest.PreRollback, manifest.PostRollback
+		}
 		set.markers = append(set.markers, installed)
 	}
 	set.preHooks, set.postHooks = d.planHooks(pre), d.planHooks(post)

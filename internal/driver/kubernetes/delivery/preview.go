@@ -36,7 +36,7 @@ type write struct {
 func (d *Delivery) preview(ctx context.Context, w *write, p purpose) error {
 	o, body := w.object, w.object.Body()
 	absent := w.live == nil || terminating(w.live)
-	if absent && manifest.SelfDeleting(body) && d.history.digest == d.settings.digest {
+	if absent && manifest.SelfDeleting(body) && d.history.digest == d.settings.digest && d.history.owned[o.Key()].delivered {
 		w.ID = o.ID // the Job of this payload has already run
 		return nil
 	}

@@ -108,14 +108,20 @@ func (d *Delivery) remove(ctx context.Context, r *removal, others []*removal) er
 		if err != nil {
 			return err
 		}
-		if waiting := d.peers.unrendered(ctx); v.action == diff.Destroy && len(waiting) > 0 && len(d.declared) > 0 {
+		teardown := len(d.declared) == 0 // it has no later run, and was postponed as a whole instead
+		if waiting := d.peers.unrendered(ctx); v.action == diff.Destroy && len(waiting) > 0 && !teardown {
 			v = keep("Unit %s is not rendered yet and may declare it; it is pruned afterwards", abridge(namesOf(waiting))).deferTo(waiting)
 		}
 		r.decide(v)
 	}
 	switch {
 	case deletes(r):
-		if err := d.cluster.Delete(ctx, r.Before, metav1.DeletePropagationBackground); err != nil {
+		err := d.cluster.Delete(ctx, r.Before, metav1.DeletePropagationBackground)
+		if r.record.inherited && cluster.IsDenied(err) {
+			r.decide(keep("the Unit that created it must delete it"))
+			return nil
+		}
+		if err != nil {
 			return err
 		}
 		d.log("deleted %s", r.ID)

@@ -15,12 +15,14 @@ type Phase string
 
 // The phases that gitopsctr runs.
 const (
-	PreInstall  Phase = "pre-install"
-	PostInstall Phase = "post-install"
-	PreUpgrade  Phase = "pre-upgrade"
-	PostUpgrade Phase = "post-upgrade"
-	PreDelete   Phase = "pre-delete"
-	PostDelete  Phase = "post-delete"
+	PreInstall   Phase = "pre-install"
+	PostInstall  Phase = "post-install"
+	PreUpgrade   Phase = "pre-upgrade"
+	PostUpgrade  Phase = "post-upgrade"
+	PreRollback  Phase = "pre-rollback"
+	PostRollback Phase = "post-rollback"
+	PreDelete    Phase = "pre-delete"
+	PostDelete   Phase = "post-delete"
 )
 
 // A DeletePolicy says when a hook's object is deleted.
@@ -42,7 +44,7 @@ func (o Objects) SplitHooks() (regular, hooks Objects) {
 		switch {
 		case !object.IsHook():
 			regular = append(regular, object)
-		case object.RunsIn(PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreDelete, PostDelete):
+		case object.RunsIn(PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreRollback, PostRollback, PreDelete, PostDelete):
 			hooks = append(hooks, object)
 		}
 	}
