@@ -207,13 +207,20 @@ func TestHTTPRefusals(t *testing.T) {
 		token  string
 		want   transport.Kind
 	}{
-		"no permission":   {status(403, "Permission to acme/deploy.git denied to github-actions[bot]."), canary, transport.Denied},
-		"archived":        {status(403, "This repository was archived so it is read-only."), canary, transport.Denied},
-		"hidden":          {status(404, "Repository not found."), canary, transport.NotFound},
-		"too large":       {status(413, ""), canary, transport.Quota},
-		"unavailable":     {status(503, "try again"), canary, transport.Unavailable},
-		"too many":        {status(429, ""), canary, transport.Limited},
-		"wrong token":     {nil, canary + "x", transport.Auth},
+		"no permission": {status(403, "Permission to acme/deploy.git denied to github-actions[bot]."), canary, transport.Denied},
+		"archived":      {status(403, "This repository was archived so it is read-only."), canary, transport.Denied},
+		"hidden":        {status(404, "Repository not found."), canary, transport.NotFound},
+		"too large":     {status(413, ""), canary, transport.Quota},
+		"unavailable":   {status(503, "try again"), canary, transport.Unavailable},
+		"too many":      {status(429, ""), canary, transport.Limited},
+		"wrong token":   {nil, canary + "x", transport.Auth},
+		"upload forbidden": {func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if r.Method == http.MethodPost {
+				status(403, "Forbidden")(w, r, next)
+				return
+			}
+			next.ServeHTTP(w, r)
+		}, canary, transport.Denied},
 		"odd status code": {status(418, "teapot"), canary, transport.Other},
 	} {
 		t.Run(name, func(t *testing.T) {

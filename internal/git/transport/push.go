@@ -114,6 +114,9 @@ func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) er
 		if err == nil {
 			return errNoReport
 		}
+		if errors.Is(err, transport.ErrAuthorizationFailed) {
+			return err // a 403 is an answer, whatever its text
+		}
 		return fmt.Errorf("%w: %w", errNoReport, err)
 	}
 	if reported := report.Error(); reported != nil {
