@@ -18,6 +18,8 @@ jobs:
         include:
           - name: faults
             run: go test -tags faults -timeout 80m -v ./test/faults -soak 10m -chaos 20m
+          - name: model
+            run: go test -timeout 80m ./test/model -run TestModel -sequences 2000
           - name: fuzz
             run: bash hack/fuzz.sh 3m
           # Only root can start buildkitd.

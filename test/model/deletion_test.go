@@ -67,3 +67,16 @@ func TestCancelDeletionByOmission(t *testing.T) {
 		})
 	}
 }
+
+// A gated run deploys the accepted state before it proposes. A Unit that it has just deployed must be marked with its Stack.
+func TestOmittedStackIsDeletedWithAllItsUnits(t *testing.T) {
+	t.Parallel()
+	w, _ := deployed(t, settings{devGate: true}, "cron", "shop")
+	w.release("shop", "v2")
+	w.merge(w.must(w.deploy()))
+	w.release("shop", "")
+	w.settle(w.deploy())
+	if live := w.cloud.values(); len(live) != 1 {
+		t.Errorf("want only cron to remain, got %v", live)
+	}
+}

@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	sequences = flag.Uint64("sequences", 24, "number of sequences that TestModel runs")
+	sequences = flag.Uint64("sequences", 30, "number of sequences that TestModel runs")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
 	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
 )

@@ -29,6 +29,9 @@ func rebuild(ctx context.Context, in Input) *Candidate {
 	if !known || !alsoKnown || before.tangled || !before.sameRequest(&in) {
 		return nil
 	}
+	if len(before.pruned) > 0 {
+		return nil // only a whole build marks the Units of a Stack that left its partition
+	}
 	if before.links == nil {
 		before.links = linksOf(before.inputs)
 	}
