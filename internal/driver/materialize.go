@@ -22,8 +22,8 @@ type Rendering struct {
 	TempDir string
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
-	// Stranger says why the source is a stranger's, "" when it is not: then nothing is fetched for its sake.
-	Stranger string
+	// Untrusted is nil for trusted code.
+	Untrusted *Distrust
 }
 
 // A Payload are the files of one Unit below materialized/<qualified name>/, and what its document says of them beside their

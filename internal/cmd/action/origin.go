@@ -3,6 +3,8 @@ package action
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // An Origin says whose code an event is about. Code is vouched for when somebody who may write to the repository put its
@@ -10,8 +12,8 @@ import (
 // come with any checkout; and not that a pull request's head lies in the same repository, since Gitea and Forgejo keep the
 // heads of pull requests that readers make by pushing to refs/for/… there. What cannot be told is a stranger's.
 type Origin struct {
-	// Stranger says why nobody vouches for the code, "" when somebody does.
-	Stranger string
+	// Untrusted is nil for trusted code.
+	Untrusted *driver.Distrust
 	// Fork tells that it is known to be a stranger's, not only unknown.
 	Fork bool
 	// Commits are what is vouched for, with their histories. Empty: the event names none.
@@ -27,15 +29,15 @@ func (e Event) Origin() Origin {
 		return e.Run.origin(e)
 	case slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, e.Name):
 		if e.Ref != "" && !strings.HasPrefix(e.Ref, "refs/heads/") && !strings.HasPrefix(e.Ref, "refs/tags/") {
-			return Origin{Stranger: "the workflow runs on " + e.Ref + ", which is neither a branch nor a tag of this repository"}
+			return Origin{Untrusted: &driver.Distrust{Reason: "the workflow runs on " + e.Ref + ", which is neither a branch nor a tag of this repository"}}
 		}
 		return Origin{Commits: known(e.SHA)}
 	case e.Name == "":
-		return Origin{Stranger: "no event says whose commit this is (GITHUB_EVENT_NAME is not set)"}
+		return Origin{Untrusted: &driver.Distrust{Reason: "no event says whose commit this is (GITHUB_EVENT_NAME is not set)"}}
 	case e.Name == "merge_group":
-		return Origin{Stranger: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}
+		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}
 	}
-	return Origin{Stranger: "the event " + e.Name + " does not say whose commit is checked out"}
+	return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say whose commit is checked out"}}
 }
 
 // A Proposal is what a payload says of a pull request.
@@ -71,13 +73,13 @@ func (p Proposal) origin(e Event) Origin {
 	case p.Merged:
 		return Origin{Commits: known(e.SHA, p.Merge)}
 	case p.Head == "" && p.Base != "":
-		return Origin{Stranger: "the pull request's repository is gone", Fork: true}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's repository is gone"}, Fork: true}
 	case p.Head == "" || p.Base == "":
-		return Origin{Stranger: "the event " + e.Name + " does not say which repository the pull request comes from"}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say which repository the pull request comes from"}}
 	case !sameRepository(p.Head, p.Base) || e.Repository != "" && !sameRepository(p.Base, e.Repository):
-		return Origin{Stranger: "the pull request comes from another repository, " + p.Head, Fork: true}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, " + p.Head}, Fork: true}
 	case !isBranch(p.Ref):
-		return Origin{Stranger: "the pull request's head is no branch of this repository, so its author may not be allowed to write here", Fork: true}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is no branch of this repository, so its author may not be allowed to write here"}, Fork: true}
 	}
 	return Origin{Commits: known(e.SHA, p.SHA, p.Merge)}
 }
@@ -86,11 +88,11 @@ func (p Proposal) origin(e Event) Origin {
 func (r WorkflowRun) origin(e Event) Origin {
 	switch {
 	case r.HeadRepository == "" || r.Repository == "":
-		return Origin{Stranger: "the event workflow_run does not say which repository its run's commit comes from"}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the event workflow_run does not say which repository its run's commit comes from"}}
 	case !sameRepository(r.HeadRepository, r.Repository):
-		return Origin{Stranger: "the workflow run that this one follows was for another repository, " + r.HeadRepository, Fork: true}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for another repository, " + r.HeadRepository}, Fork: true}
 	case !slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, r.Event) || !isBranch(r.HeadBranch):
-		return Origin{Stranger: "the workflow run that this one follows was for the event " + r.Event + ", which does not say whose commit it ran on"}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not say whose commit it ran on"}}
 	}
 	return Origin{Commits: known(e.SHA, r.HeadSHA)}
 }

@@ -76,7 +76,7 @@ func TestOrigin(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := event.Origin()
-			if tt.stranger == "" && got.Stranger != "" || !strings.Contains(got.Stranger, tt.stranger) || got.Fork != tt.fork {
+			if (tt.stranger == "") != (got.Untrusted == nil) || got.Untrusted != nil && !strings.Contains(got.Untrusted.Reason, tt.stranger) || got.Fork != tt.fork {
 				t.Errorf("origin = %+v, want a stranger by %q, fork %v", got, tt.stranger, tt.fork)
 			}
 			if diff := cmp.Diff(tt.commits, got.Commits); diff != "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -108,13 +109,13 @@ func TestParse(t *testing.T) {
 			"foreign pull request plans without drivers",
 			map[string]string{"environment": "dev"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &Distrust{"the pull request comes from another repository, x/b"}}}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
 		},
 		{
 			"merge group plans without drivers, as it does not say whose code it is",
 			map[string]string{"environment": "dev"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &Distrust{"a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
+			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
 		},
 		{
 			"merge group that is allowed",

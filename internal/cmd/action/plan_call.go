@@ -42,11 +42,11 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 }
 
 func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
-	if c.Stranger == "" {
+	if c.Untrusted == nil {
 		return resultOf(e.Plan(ctx, c.PlanRequest))
 	}
 	c.Static = true
-	event := report.DriversDisabled{Reason: c.Stranger}
+	event := report.DriversDisabled{Reason: c.Untrusted.Reason}
 	sink.Event(event)
 	outcome, err := e.Plan(ctx, c.PlanRequest)
 	outcome.Run.Problems = append(outcome.Run.Problems, report.ProblemOf(report.Notice, event))

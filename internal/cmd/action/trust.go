@@ -5,32 +5,30 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 // Trust says whether the code of a request may run drivers and publish.
 type Trust struct {
 	// Untrusted is set if the event shows that it may not.
-	Untrusted *Distrust
+	Untrusted *driver.Distrust
 	// TrustedCommits limits trust to these commits, their history and the repository's branches. Empty means no limit.
 	TrustedCommits []string
 }
 
-// A Distrust explains why code is untrusted.
-type Distrust struct{ Reason string }
-
 // trust judges the event, and refuses operations that untrusted code could misuse.
 func (p *parser) trust(op Operation) Trust {
 	origin := p.event.Origin()
-	if origin.Stranger != "" {
+	if origin.Untrusted != nil {
 		p.admit(op, origin)
 	}
 	anySource := p.boolean("allow-unknown-source")
 	switch {
 	case slices.Contains([]Operation{Status, Get, Validate, CheckCandidate}, op): // they run no driver
 	case op == Plan && p.boolean("allow-fork-plans"):
-	case origin.Stranger != "" && (origin.Fork || !anySource):
-		return Trust{Untrusted: &Distrust{Reason: origin.Stranger}}
+	case origin.Untrusted != nil && (origin.Fork || !anySource):
+		return Trust{Untrusted: origin.Untrusted}
 	case !anySource:
 		return Trust{TrustedCommits: origin.Commits}
 	}
@@ -63,12 +61,12 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		if trusted || err != nil {
 			return err
 		}
-		req.Untrusted = &Distrust{Reason: reason}
+		req.Untrusted = &driver.Distrust{Reason: reason}
 	}
 	switch {
 	case req.Untrusted == nil:
 	case readOnly != nil:
-		readOnly.Stranger = req.Untrusted.Reason
+		readOnly.Untrusted = req.Untrusted
 	default:
 		return &InputError{Input: "operation",
 			Problem: fmt.Sprintf("is %s, which is not done with a stranger's code: %s", req.Operation, req.Untrusted.Reason),
@@ -89,5 +87,5 @@ func (p *parser) admit(op Operation, origin Origin) {
 		}
 		fix = "use plan; or if everybody who can start this workflow, and everybody whose commit it checks out, may deploy, set allow-unknown-source"
 	}
-	p.fail("operation", fmt.Sprintf("is %s, which is not done with a stranger's code: %s", op, origin.Stranger), fix)
+	p.fail("operation", fmt.Sprintf("is %s, which is not done with a stranger's code: %s", op, origin.Untrusted.Reason), fix)
 }

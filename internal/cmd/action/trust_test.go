@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -11,11 +12,11 @@ import (
 func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
 	t.Parallel()
 	enforce := func(c Call) error {
-		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &Distrust{Reason: "a fork"}}})
+		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a fork"}}})
 	}
 	plan, prepare, dry := &planCall{}, &prepareCall{}, &applyCall{Dry: true}
 	for c, r := range map[Call]*engine.ApplyRequest{plan: &plan.ApplyRequest, prepare: &prepare.ApplyRequest, dry: (*engine.ApplyRequest)(dry)} {
-		if err := enforce(c); err != nil || r.Stranger == "" {
+		if err := enforce(c); err != nil || r.Untrusted == nil {
 			t.Errorf("%T: want it restricted, got %+v, %v", c, r, err)
 		}
 	}

@@ -35,12 +35,12 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 	if err := g.identify(); err != nil {
 		return err
 	}
-	if in.Request.Stranger != "" && g.identity != "." {
+	if in.Request.Untrusted != nil && g.identity != "." {
 		if g.same {
 			takeAgain(t, current)
 			return nil
 		}
-		return g.fault("repository", "another repository is not read for a stranger's code: "+in.Request.Stranger,
+		return g.fault("repository", "another repository is not read for a stranger's code: "+in.Request.Untrusted.Reason,
 			"the plan of somebody who may push to this repository reads it")
 	}
 	commit, err := g.commit(ctx)

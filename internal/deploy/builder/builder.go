@@ -54,8 +54,8 @@ type Request struct {
 	GateCovers string
 	// Dry resolves with fallbacks and publishes nothing.
 	Dry bool
-	// Stranger says why the documents are a stranger's, "" when they are not: then no other repository is asked for their sake.
-	Stranger string
+	// Untrusted is nil for trusted code.
+	Untrusted *driver.Distrust
 }
 
 // WholeEnvironment reports whether a request is about all documents of its environment.

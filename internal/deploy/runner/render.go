@@ -20,7 +20,7 @@ import (
 type Renderer struct {
 	executor    *Executor
 	environment string
-	stranger    string
+	untrusted   *driver.Distrust
 	trees       func(ctx context.Context, revision string) (*source.Index, error)
 
 	mu        sync.Mutex
@@ -34,11 +34,11 @@ type rendered struct {
 	payload desired.Payload
 }
 
-// NewRenderer returns the renderer of one apply. stranger is why the sources are a stranger's, "" when they are not; trees are the
+// NewRenderer returns the renderer of one apply. untrusted is nil for trusted sources; trees are the
 // sources, by revision.
-func (e *Executor) NewRenderer(environment, stranger string,
+func (e *Executor) NewRenderer(environment string, untrusted *driver.Distrust,
 	trees func(ctx context.Context, revision string) (*source.Index, error)) *Renderer {
-	return &Renderer{executor: e, environment: environment, stranger: stranger, trees: trees, last: map[string]rendered{}}
+	return &Renderer{executor: e, environment: environment, untrusted: untrusted, trees: trees, last: map[string]rendered{}}
 }
 
 // Materializes implements desired.Materializer.
@@ -76,8 +76,8 @@ func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ drive
 	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: asked.Unit, Line: line}) }}
 	defer log.flush()
 	task := driver.Rendering{Environment: r.environment, QualifiedName: asked.Unit, Kind: asked.Kind, Spec: asked.Spec,
-		TempDir: temp, Log: e.Masker.Writer(log), Stranger: r.stranger}
-	if r.stranger == "" {
+		TempDir: temp, Log: e.Masker.Writer(log), Untrusted: r.untrusted}
+	if r.untrusted == nil {
 		// A job that only publishes need not have the secrets for delivery, so missing ones are left out.
 		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(asked.Spec), e.Env, e.Masker)
 	}

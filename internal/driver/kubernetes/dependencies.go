@@ -43,8 +43,8 @@ func (c fetchedChart) String() string {
 
 // fetchCharts fetches dependencies from where Chart.yaml says that they are.
 func (d *Driver) fetchCharts(ctx context.Context, r driver.Rendering, op string, wanted []chart.Dependency) ([]fetchedChart, error) {
-	if r.Stranger != "" {
-		return nil, &driver.Error{Op: op, Detail: (&chart.MissingError{Charts: wanted}).Error() + ", and no other place is asked for a stranger's code: " + r.Stranger,
+	if r.Untrusted != nil {
+		return nil, &driver.Error{Op: op, Detail: (&chart.MissingError{Charts: wanted}).Error() + ", and no other place is asked for a stranger's code: " + r.Untrusted.Reason,
 			Fix: "run helm dependency build and commit what it puts there, or let somebody plan this who may push to this repository"}
 	}
 	d.charts.mu.Lock() // Units of one template want the same ones
