@@ -24,6 +24,8 @@ type Changes struct {
 	// Forget counts resources that will not be managed any more, although they stay. Move and Import count those whose place
 	// in the state changes; they may be counted as updated or replaced as well.
 	Forget, Move, Import int
+	// Superseded is the part of Destroy that every release removes, such as the old assets of a frontend.
+	Superseded int
 	// Outputs counts changed outputs. OutputNames are their names, of very many the first.
 	Outputs     int
 	OutputNames []string

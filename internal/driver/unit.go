@@ -81,6 +81,11 @@ type Unit struct {
 	Tool func(name string)
 	// Journal records attempts to change the Unit; nil records nothing.
 	Journal Journal
+	// Reviewer is described at Proposer; nil if nothing records or checks plans.
+	Reviewer Reviewer
+	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
+	// should show everything that the real values could change.
+	Unknown []string
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
 }

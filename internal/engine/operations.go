@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -53,6 +54,9 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inspect: e.Inspect, Report: e.report}
 	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 }
+
+// Enforce sets the conditions for applying plans. Call it before an operation.
+func (e *Engine) Enforce(policy review.Policy) { e.runner.Review = policy }
 
 // Apply publishes desired state built from documents.
 func (e *Engine) Apply(ctx context.Context, r ApplyRequest) (Outcome, error) {

@@ -84,7 +84,7 @@ func (p planPage) render() string {
 	page := page{
 		head:  head + p.losses(results),
 		where: p.where(),
-		sections: []section{p.table(results), p.problems(), p.details(results), unauthored(results), nextSteps(p.run),
+		sections: []section{p.table(results), p.problems(), p.details(results), p.checks(results), unauthored(results), nextSteps(p.run),
 			p.idle(results), p.unchanged(results), summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()},
 	}
 	return page.render(p.limit)

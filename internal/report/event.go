@@ -184,6 +184,11 @@ type UnitResult struct {
 	Warnings []string
 	// Err is the whole error text of a failed Unit.
 	Err string
+	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code that lifted such a block.
+	Blocked  bool
+	Approval string
+	// CheckOutput is the output of the plan check.
+	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
 	LastFailure *Failure
 	// Receipt is the path of the Receipt on the observed ref, ReceiptRevision the commit that holds it; "" without.

@@ -85,7 +85,7 @@ func masked[E any](list []E, hide func(string) string, mask func(E, func(string)
 // keys of a for_each.
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
-	u.Details = maskedNotes(u.Details, hide)
+	u.Details, u.CheckOutput = maskedNotes(u.Details, hide), hide(u.CheckOutput)
 	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
 	u.Changes.OutputNames = slices.Clone(u.Changes.OutputNames)
 	for i, name := range u.Changes.OutputNames {

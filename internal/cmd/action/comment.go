@@ -22,6 +22,8 @@ const (
 // A comment is what a plan says on its pull request: first that it has begun, then what it found.
 type comment struct {
 	thread *comments.Thread
+	forge  Forge
+	record string // packed; "" for none
 	key    string
 	by     comments.Run
 	page   report.CommentOptions
@@ -46,6 +48,7 @@ func (s *step) openComment(ctx context.Context, p Process, req Request, event Ev
 		close(c.begun)
 		return c
 	}
+	c.forge = f
 	c.thread = &comments.Thread{Forge: f, Number: event.PullRequest, Recreate: req.CommentMode == commentRecreate, Pause: s.pause}
 	go func() {
 		defer close(c.begun)
@@ -67,14 +70,19 @@ func (s *step) closeComment(ctx context.Context, c *comment, run report.Run, env
 	if ctx.Err() != nil {
 		return ""
 	}
+	ctx, cancel := context.WithTimeout(ctx, forgeTimeout)
+	defer cancel()
+	if c.err == nil {
+		c.err = c.checkUnmerged(ctx)
+	}
 	if c.err != nil {
 		s.warn(fmt.Sprintf("the plan is not on pull request #%d: %s", number, c.err))
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, forgeTimeout)
-	defer cancel()
 	c.thread.Several = environments > 1
-	address, err := c.thread.Put(ctx, planText(c.key, c.by, run, c.page))
+	text := planText(c.key, c.by, run, c.page)
+	text.Record = c.record
+	address, err := c.thread.Put(ctx, text)
 	var outdated *comments.OutdatedError
 	switch {
 	case errors.As(err, &outdated):

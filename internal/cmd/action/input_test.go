@@ -65,8 +65,8 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 		{map[string]string{"operation": "apply", "environment": "dev", "files": "f", "authored": "true"}, `input "authored" cannot be used together with files`},
 		{map[string]string{"environment": "dev", "partition": "p"}, `input "authored" has to be set, as partition is, and files is not`},
 		{map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "source-revision": "r", "source-desired-revision": "r"}, `input "source-revision" is the same as source-desired-revision in a promotion`},
-		{map[string]string{"operation": "converge", "environment": "dev", "fail-on": "destroy"}, `input "fail-on" has the element "destroy", which the operation converge does not look at; it is for plan`},
-		{map[string]string{"environment": "dev", "fail-on": "destroy"}, `which the operation converge does not look at`},
+		{map[string]string{"operation": "verify", "environment": "dev", "fail-on": "destroy"}, `input "fail-on" has the element "destroy", which the operation verify does not look at; it is for plan`},
+		{map[string]string{"environment": "dev", "fail-on": "unplanned"}, `which the operation converge does not look at`},
 		{map[string]string{"operation": "converge", "environment": "dev", "source-revision": "r", "authored": "false"}, `input "source-revision" selects nothing`},
 		{map[string]string{"environment": "dev", "require-source-ref": "main"}, `this version does not look at it`},
 	} {

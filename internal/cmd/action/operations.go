@@ -32,6 +32,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if err := enforceTrust(ctx, e, req); err != nil {
 		return Result{}, err
 	}
+	e.Enforce(req.Review)
 	result, err = req.Call.run(ctx, e, sink)
 	result.Run, err = e.Redact(result.Run, err)
 	if req.Operation == Status && err == nil {

@@ -85,6 +85,9 @@ func (p *parser) request(op Operation, byEvent bool, dir string) Request {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)
 		c.ForcedBranch = p.forcedBranch(c.SourceRevision)
+		// An unplanned Unit might destroy anything. But a merge queue runs no drivers, and its pull requests were planned already.
+		queued := p.event.Name == "merge_group" && req.Untrusted != nil
+		req.FailOn.Unplanned = req.FailOn.Unplanned || req.FailOn.Destroy && !queued
 	case *prepareCall:
 		if c.Shards > 0 {
 			c.UnderReview = p.review(op, &c.ApplyRequest)

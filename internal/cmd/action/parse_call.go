@@ -184,16 +184,22 @@ func (in inputs) settings(dir string) Settings {
 	if !filepath.IsAbs(s.Directory) {
 		s.Directory = filepath.Join(dir, s.Directory)
 	}
+	s.Review, s.PlanAuthor = in.reviewPolicy(s.Directory), in.text("reviewed-plan-author")
 	return s
 }
 
 func (in inputs) reporting() Reporting {
 	r := Reporting{FailOn: in.failOn("fail-on", in.text("fail-on")), CommentMode: in.commentMode(in.text("comment-mode")),
-		ReportDir: in.text("report"), PlanJSON: in.text("plan-json"), DriftIssue: in.flag("drift-issue")}
-	for element, set := range map[string]bool{"destroy": r.FailOn.Destroy, "unplanned": r.FailOn.Unplanned} {
-		if set && in.op != Plan {
-			in.fail("fail-on", fmt.Sprintf("has the element %q, which the operation %s does not look at", element, in.op), "it is for plan")
-		}
+		ReportDir: in.text("report"), PlanOut: in.text("plan-out"), PlanJSON: in.text("plan-json"), DriftIssue: in.flag("drift-issue")}
+	unused := func(element, users string) {
+		in.fail("fail-on", fmt.Sprintf("has the element %q, which the operation %s does not look at", element, in.op), "it is for "+users)
+	}
+	scheduled := in.op == Verify && in.get("operation") == "" // it follows a converge
+	if r.FailOn.Destroy && !used("plan-check", []Operation{in.op}) && !scheduled {
+		unused("destroy", "plan and the operations that deploy")
+	}
+	if r.FailOn.Unplanned && in.op != Plan {
+		unused("unplanned", "plan")
 	}
 	return r
 }

@@ -16,10 +16,10 @@ func planForbidden(run report.Run, failOn FailOn) string {
 	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
 		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
 	}
-	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > 0 || u.Teardown() }); failOn.Destroy && len(units) > 0 {
+	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }); failOn.Destroy && len(units) > 0 {
 		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
 	}
-	if units := unitsThat(run, report.UnitResult.Unplanned); (failOn.Destroy || failOn.Unplanned) && len(units) > 0 {
+	if units := unitsThat(run, report.UnitResult.Unplanned); failOn.Unplanned && len(units) > 0 {
 		parts = append(parts, "changed units could not be planned: "+strings.Join(units, ", "))
 	}
 	if len(parts) == 0 {

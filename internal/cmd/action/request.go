@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -62,6 +63,9 @@ type Settings struct {
 	BuildImages bool
 	// SkipRefresh makes Terraform plans use the stored state.
 	SkipRefresh bool
+	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count.
+	Review     review.Policy
+	PlanAuthor string
 }
 
 // Reporting says what the step does with a result.
@@ -71,6 +75,8 @@ type Reporting struct {
 	CommentMode string
 	// ReportDir receives plan files. It is absolute or relative to Directory.
 	ReportDir string
+	// PlanOut is the file for the record of a plan.
+	PlanOut string
 	// PlanJSON is the file with the plan that Comment posts.
 	PlanJSON string
 	// DriftIssue maintains an issue about the drift that Verify finds.
@@ -79,7 +85,7 @@ type Reporting struct {
 
 // FailOn says which outcomes that are no failures fail the step nevertheless. Unpublished is about documents that were not
 // applied, Stuck about Units that wait for a person, Destroy about what a plan would destroy or replace, Unplanned about changed
-// Units that nothing could plan; Destroy includes that.
+// Units that nothing could plan.
 type FailOn struct{ Unpublished, Stuck, Waiting, Drift, Destroy, Unplanned bool }
 
 // A Secret is a string that does not show when it is printed or encoded.

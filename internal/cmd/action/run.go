@@ -123,7 +123,9 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 	}
 	comment := s.openComment(ctx, p, req, event)
 	stop := bus.Heartbeat(ctx, heartbeat)
+	req.Review.PullRequests = reviewedPlans(p, req, event)
 	done, err := ops.Run(ctx, req, bus)
+	err = errors.Join(err, keepRecord(p, req, comment, &done))
 	run, environments := done.Run, done.Environments
 	s.tally.changed = union(s.tally.changed, done.Publication.Units)
 	s.tally.reconciled = s.tally.reconciled || done.Reconciled != nil && *done.Reconciled

@@ -10,6 +10,7 @@ import (
 
 func newConverge(o *globalOptions) *cobra.Command {
 	var r engine.ConvergeRequest
+	var reviews reviewOptions
 	var yes, dependencies bool
 	c := &cobra.Command{
 		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U... | --partition P]",
@@ -42,6 +43,9 @@ another run, is listed and asked for when it comes up.`,
 			r.WithoutDependencies = !dependencies
 			r.Units = unitNames(r.Units)
 			return o.run(c, o.consent(yes, errNobody), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+				if err := reviews.enforce(e, r.Environment); err != nil {
+					return engine.Outcome{}, err
+				}
 				if own {
 					r.Authored = e.Checkout.HasDocuments(r.Environment)
 				}
@@ -64,6 +68,7 @@ another run, is listed and asked for when it comes up.`,
 	f.StringVar(&r.GateCovers, "gate-covers", "step", "")
 	yesFlag(c, &yes)
 	c.MarkFlagsMutuallyExclusive("unit", "partition")
+	reviews.applyFlags(c)
 	o.driverFlags(c)
 	return c
 }

@@ -16,6 +16,7 @@ import (
 func newPlan(o *globalOptions) *cobra.Command {
 	var r engine.PlanRequest
 	var markdown string
+	var reviews reviewOptions
 	var dependencies, exitCode, worktree bool
 	c := &cobra.Command{
 		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
@@ -52,6 +53,9 @@ merge and the converge after it would change.`,
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+				if err := reviews.enforce(e, r.Environment); err != nil {
+					return engine.Outcome{}, err
+				}
 				if r.Candidate == "" {
 					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
@@ -60,6 +64,7 @@ merge and the converge after it would change.`,
 					plan = e.PlanWorktree
 				}
 				outcome, err := plan(ctx, r)
+				err = errors.Join(err, reviews.write(e, r.Environment, outcome))
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" && outcome.Run.Operation != "" {
 					run, _ := e.Redact(outcome.Run, nil) // also adds the warnings of the log
@@ -95,6 +100,7 @@ merge and the converge after it would change.`,
 	for _, name := range []string{"file", "authored", "source-revision", "partition"} {
 		c.MarkFlagsMutuallyExclusive("candidate", name)
 	}
+	reviews.planFlags(c)
 	o.driverFlags(c)
 	return c
 }

@@ -12,6 +12,7 @@ import (
 
 func newReconcile(o *globalOptions) *cobra.Command {
 	var r engine.ReconcileRequest
+	var reviews reviewOptions
 	var yes bool
 	c := &cobra.Command{
 		Use:   "reconcile --environment E --unit U",
@@ -39,8 +40,12 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
 			if r.AcceptNewResult && (!r.Reapply || r.Plan) {
 				return usageError(c, "--accept-new-result belongs to --reapply without --plan: nothing else records another result of the same document")
 			}
-			return o.run(c, o.consent(yes, nil),
-				func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return e.Reconcile(ctx, r) })
+			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+				if err := reviews.enforce(e, r.Environment); err != nil {
+					return engine.Outcome{}, err
+				}
+				return e.Reconcile(ctx, r)
+			})
 		},
 	}
 	targetFlags(c, &r.Target, false)
@@ -57,6 +62,7 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
 	f.BoolVar(&r.Rebuild, "rebuild", false, "build an image or a bundle anew although it is published, without caches and with the newest bases, and record the new digest")
 	yesFlag(c, &yes)
 	f.StringVar(&r.ReportDir, "report", "", "directory for plan.txt and plan.tfplan (they may hold values in clear)")
+	reviews.applyFlags(c)
 	o.driverFlags(c)
 	return c
 }

@@ -43,6 +43,8 @@ var Operations = []Operation{Prepare, Apply, Converge, Reconcile, Promote, Rollb
 var (
 	authoring  = []Operation{Apply, Converge, Promote, Plan}
 	driving    = []Operation{Converge, Reconcile, Rollback, Plan, Verify, Delete}
+	deploying  = []Operation{Converge, Reconcile, Rollback, Delete}
+	reviewing  = []Operation{Converge, Reconcile, Rollback, Plan, Delete}
 	selecting  = []Operation{Converge, Reconcile, Rollback, Plan, Verify, Recover, Status}
 	targeting  = []Operation{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, LiftHold, Delete, Recover, Status, Get}
 	ending     = []Operation{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}

@@ -28,7 +28,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 			return account{}, failure
 		}
 		evidence, failure = reconciler.Reconcile(ctx, u)
-		return account{evidence.Changes, evidence.Text, evidence.Warnings}, failure
+		return account{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
 	})
 	if result.Outcome == "" {
 		result.Outcome = report.Applied
@@ -58,6 +58,7 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 	result, evidence, effect := w.reconcile(driver.WithHeld(ctx, held.file), t)
 	t.driverEnded()
 	cause := effect
+	t.approval = result.Approval
 	if result.Outcome == report.Applied {
 		rec, err := e.publishReceipt(ctx, w.scope, t, evidence)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -18,12 +19,13 @@ type account struct {
 	changes  driver.Changes
 	text     string
 	warnings []string
+	// checkOutput and approval come from the review.
+	checkOutput, approval string
 }
 
 // reportCall prepares the Unit's directories, calls the driver through call, and removes the directories again. It is the one way
 // by which what a driver says comes in: no text of it passes without the Masker.
-func (w *Session) reportCall(ctx context.Context, t Task, action report.Action,
-	call func(context.Context, driver.Driver, driver.Unit) (account, error)) report.UnitResult {
+func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
 	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: action, Reason: t.Reason,
@@ -33,12 +35,13 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action,
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
-			said, err = call(ctx, d, u)
+			said, err = w.reviewed(t, action, call)(ctx, d, u)
 			return err
 		})
 	})
 	result.Duration = e.Now().Sub(start)
 	result.Changes, result.PlanText, result.Warnings = said.changes, said.text, said.warnings
+	result.CheckOutput, result.Approval, result.Blocked = said.checkOutput, said.approval, errors.Is(err, review.ErrBlocked)
 	if err != nil {
 		result.Outcome, result.Err = report.Failed, err.Error()
 	}

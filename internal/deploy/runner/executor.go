@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -48,6 +49,8 @@ type Config struct {
 	StateDir string
 	// WorkflowRun asks the forge whether an attempt of a workflow run is over; nil when there is none to ask.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
+	// Review holds the conditions for applying a plan.
+	Review review.Policy
 	// Now is the clock.
 	Now func() time.Time
 }

@@ -28,6 +28,9 @@ func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResu
 	if failed := (*driver.Error)(nil); errors.As(cause, &failed) && failed.Op != "" {
 		j.step = j.recordable(failed.Op)
 	}
+	if result.Blocked {
+		j.step = "plan review"
+	}
 	outcome := outcomeOf(ctx, cause)
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()

@@ -24,7 +24,7 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 				plan.Warnings = append(plan.Warnings, missing.Error())
 			}
 		}
-		return account{plan.Changes, plan.Text, plan.Warnings}, err
+		return account{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	})
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
@@ -44,7 +44,7 @@ func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
 		if errors.Is(err, driver.ErrUnsupported) {
 			return account{}, nil
 		}
-		return account{plan.Changes, plan.Text, plan.Warnings}, err
+		return account{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
 	result := w.reportCall(ctx, t, report.Plan, call)
 	if result.Outcome == report.Failed {

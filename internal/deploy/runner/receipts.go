@@ -52,7 +52,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			var revision string
 			out = publishedReceipt{path: resource.ReceiptPath(t.Unit.Name, s.Project.WriteFormat)}
 			revision, out.moved = revisionHolding(heads[s.Refs.Desired], t)
-			receipt, err := resource.NewReceipt(t.Unit.Unit, t.Unit.Name, t.Unit.Blob, revision, controller.Node(),
+			receipt, err := resource.NewReceipt(t.Unit.Unit, t.Unit.Name, t.Unit.Blob, revision, e.withApproval(controller.Node(), t.approval),
 				evidence.Result, artifacts)
 			if err != nil {
 				return nil, fmt.Errorf("Unit %s: the driver's result is not valid: %w", t.Unit.Name, err)

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,6 +16,7 @@ type Session struct {
 	scope       *environment.Scope
 	checkouts   *source.Checkouts
 	claims      ClaimChecker
+	reviewer    *review.Reviewer
 	inventories inventories
 }
 
@@ -29,7 +31,7 @@ func (e *Executor) NewSession(s *environment.Scope, claims ClaimChecker) (*Sessi
 	if err != nil {
 		return nil, err
 	}
-	w := &Session{executor: e, scope: s, claims: claims}
+	w := &Session{executor: e, scope: s, claims: claims, reviewer: review.New(e.Review, s, e.store, e.Masker.String)}
 	w.checkouts = source.NewCheckouts(dir, func(ctx context.Context, revision string) (*source.Index, error) {
 		snapshot, err := e.store.SourceSnapshot(ctx, revision)
 		if err != nil {

@@ -32,7 +32,7 @@ type Task struct {
 	Recorded map[string]*document.Node
 	// Payload and Published are those of driver.Unit.
 	Payload, Published map[string][]byte
-	// RolledBack is passed to driver.Unit.
+	// RolledBack is passed to driver.Unit, and exempts an apply from the review policy.
 	RolledBack bool
 	// Candidate is the state that a plan previews; nil means the published state.
 	Candidate *Candidate
@@ -44,6 +44,14 @@ type Task struct {
 	Evidence *resource.TeardownEvidence
 	// Observed is the head of the observed branch when the task was made. Apply needs it.
 	Observed *gitstate.Snapshot
+	// Unknown lists the places in the spec of a planned Unit that hold placeholders.
+	Unknown []string
+	// SourceRevision is the commit that the run deploys, "" if it applies no documents.
+	SourceRevision string
+	// Repair marks a drift repair, which needs no reviewed plan, but may not destroy or replace.
+	Repair bool
+	// approval is the code of the manual approval that let the driver run.
+	approval string
 	// journal is set while the task may change the Unit.
 	journal *journal
 }

@@ -61,7 +61,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 			} else {
 				t.journal.fail(ctx, effect, &result)
 			}
-			if result.Outcome == report.Failed && ctx.Err() == nil {
+			if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
 				result.Err += "\n" + e.teardownRemedies(s, t)
 			}
 			e.unlockAfter(ctx, s, held, t, effect, &result)
@@ -71,7 +71,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 	t.driverEnded()
 	free, cancel := pause.AfterEffect(ctx)
 	defer cancel()
-	if err := e.FinishTeardown(free, s, t, details); err != nil {
+	if err := e.FinishTeardown(free, s, t, e.withApproval(details, result.Approval)); err != nil {
 		result.Outcome = report.Failed
 		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
 	} else {

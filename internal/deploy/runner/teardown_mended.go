@@ -31,7 +31,7 @@ func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitR
 // withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
 // the reason is added to result.
 func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
-	if t.Mended == nil || ctx.Err() != nil || effectUnknown(failure) {
+	if t.Mended == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
 		return t, false
 	}
 	newer, err := w.sourceID(ctx, t.Mended.Unit)

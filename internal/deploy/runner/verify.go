@@ -19,7 +19,7 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 			return account{}, fmt.Errorf("verify: %w", driver.ErrUnsupported)
 		}
 		drift, err = verifier.Verify(ctx, u)
-		return account{drift.Changes, drift.Text, drift.Warnings}, err
+		return account{changes: drift.Changes, text: drift.Text, warnings: drift.Warnings}, err
 	})
 	changed, text := otherOutputs(t.Receipt, drift.Outputs)
 	switch {

@@ -22,6 +22,9 @@ var (
 // AnnouncesChanges implements driver.ChangeAnnouncer.
 func (*Driver) AnnouncesChanges() {}
 
+// ProposesChanges implements driver.Proposer. With external delivery the driver changes nothing.
+func (*Driver) ProposesChanges() {}
+
 // Reconcile delivers the payload, or waits until Argo CD has done so.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	if external(u) {

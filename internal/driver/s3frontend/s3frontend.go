@@ -87,7 +87,11 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 				address, d.options.Mask.String(err.Error()))),
 		}, nil
 	}
-	return driver.Plan{Changes: diff.changes(spec.Bucket), Text: s.transcribe(diff.text(spec))}, nil
+	changes := diff.changes(spec.Bucket)
+	if u.Previous.Path("published", "url").Str() == spec.URL { // a first release removes files that were not its own
+		changes.Superseded = changes.Destroy
+	}
+	return driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))}, nil
 }
 
 // Verify compares the bucket with the bundle.

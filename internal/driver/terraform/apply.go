@@ -14,6 +14,9 @@ func (s *session) execute(ctx context.Context, p *plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
 	}
+	if err := s.review(ctx, p); err != nil {
+		return err
+	}
 	operation := "apply"
 	if p.destroy {
 		operation = "destroy"

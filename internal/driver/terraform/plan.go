@@ -10,6 +10,7 @@ import (
 
 	tfjson "github.com/hashicorp/terraform-json"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -28,6 +29,9 @@ type plan struct {
 	// found reports that resources exist already, in the state or as imports.
 	found bool
 
+	// resources holds every change with its values, if detailed is set.
+	resources []changeset.Resource
+	detailed  bool
 	// listed holds the changed resources by action.
 	listed map[string][]driver.ResourceChange
 	// outputs holds the output changes without their values, and values the planned values with exact numbers.
@@ -167,7 +171,7 @@ func (s *session) inspect(ctx context.Context, mode planMode, output *planOutput
 		p = states.refreshed.emptyPlan()
 		s.driver.options.Mask.Add(p.secrets.values...)
 	default:
-		p, err = s.readPlan(ctx)
+		p, err = s.readPlan(ctx, io.Discard)
 	}
 	if err != nil {
 		return nil, err

@@ -5,20 +5,23 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	tfjson "github.com/hashicorp/terraform-json"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// readPlan reads the plan file in its structured form.
-func (s *session) readPlan(ctx context.Context) (*plan, error) {
+// readPlan reads the plan file in its structured form, and copies that to w.
+func (s *session) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
 	p := newPlan()
+	p.detailed = s.unit.Reviewer != nil
 	args := slices.Concat([]string{"-no-color", "-json"}, s.variableFlags("show"), []string{s.planFile})
-	err := s.ask(ctx, step{name: "show", args: args}, p.read)
+	err := s.ask(ctx, step{name: "show", args: args, stdout: w}, p.read)
 	s.driver.options.Mask.Add(p.secrets.values...)
 	if err != nil {
 		var failed *driver.Error
@@ -58,13 +61,10 @@ func (p *plan) read(a *answer) error {
 		case "resource_changes":
 			return a.array(key, func() error {
 				a.allow("the change of a resource")
-				var r tfjson.ResourceChange
-				if err := a.Decode(&r); err != nil {
-					return err
-				}
-				p.add(&r)
-				return nil
+				return p.readChange(a)
 			})
+		case "action_invocations":
+			return a.array(key, func() error { return p.readAction(a) })
 		case "resource_drift":
 			return a.array(key, func() error { return p.readDrift(a) })
 		case "output_changes":
@@ -79,6 +79,38 @@ func (p *plan) read(a *answer) error {
 		}
 		return a.skip(key, nil)
 	})
+}
+
+// readChange reads one planned change. Its errors are not wrapped, because they may quote a value.
+func (p *plan) readChange(a *answer) error {
+	var raw json.RawMessage
+	if err := a.Decode(&raw); err != nil {
+		return err
+	}
+	var r tfjson.ResourceChange
+	if err := json.Unmarshal(raw, &r); err != nil {
+		return errors.New("resource_changes has an invalid entry")
+	}
+	p.add(&r)
+	if !p.detailed || r.Change == nil {
+		return nil
+	}
+	doc, err := document.DecodeLenient("plan.json", raw)
+	if err != nil {
+		return fmt.Errorf("the change of %s is too large or too deeply nested to review", r.Address)
+	}
+	p.resources = append(p.resources, resourcesOf(&r, doc.Get("change"))...)
+	return nil
+}
+
+// readAction reads one invocation of an action block.
+func (p *plan) readAction(a *answer) error {
+	var invocation struct {
+		Address string `json:"address"`
+	}
+	err := a.Decode(&invocation)
+	p.resources = append(p.resources, changeset.Resource{Address: invocation.Address, Action: changeset.Run})
+	return err
 }
 
 // readDrift reads one change that the refresh detected.

@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -162,7 +163,7 @@ func (s *session) ask(ctx context.Context, st step, read func(*answer) error) er
 		}
 		finished <- err
 	}()
-	st.stdout, st.quiet = to, true
+	st.stdout, st.quiet = io.MultiWriter(cmp.Or(st.stdout, io.Discard), to), true
 	_, err := s.run(ctx, st)
 	_ = to.CloseWithError(err) // the end of the stream when there is no error
 	if readErr := <-finished; err == nil || readErr != nil && !errors.Is(readErr, err) {

@@ -59,6 +59,7 @@ var (
 	_ driver.Verifier       = (*Driver)(nil)
 	_ driver.Destroyer      = (*Driver)(nil)
 	_ driver.DestroyPlanner = (*Driver)(nil)
+	_ driver.Proposer       = (*Driver)(nil)
 	_ driver.SecretLister   = (*Driver)(nil)
 )
 
@@ -86,7 +87,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	defer s.close()
-	p, err := s.preview(ctx, planMode{})
+	p, err := s.previewUnknown(ctx)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -98,7 +99,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	s.addUnchangedOutputs(ctx, p)
 	known := s.warnOfSecrets(p.knownOutputs(s.spec.Observe))
-	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned.list(), Outputs: known}, nil
+	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned.list(), Outputs: known}, s.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.
@@ -115,7 +116,7 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list()}, nil
+	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list()}, s.review(ctx, p)
 }
 
 // checkPlan refuses a plan that contradicts the Unit or the operator's request.

@@ -110,6 +110,8 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change is held back: "+lock.Reason, lock.Stuck
 	case marked(u):
 		r.Reason = deletion.Pending(u.Metadata, deletion.Blockers(res.view.State, r.Unit))
+	case res.ledger.records[failedProducer] != nil && res.ledger.records[failedProducer].result.Blocked:
+		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+failedProducer+" is blocked"
 	case failedProducer != "":
 		r.Outcome, r.Reason = report.Skipped, "its producer "+failedProducer+" failed"
 	case lockedProducer != "":

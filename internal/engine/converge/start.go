@@ -94,7 +94,7 @@ func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, e
 	l.svc.Drivers.Runner.HideRecorded(ctx, l.view.State, name)
 	receipt, err := l.view.State.Receipt(name)
 	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Observed: l.view.Observed,
-		Receipt: receipt, Reason: reason, RolledBack: l.view.RolledBack(name)}, err
+		Receipt: receipt, Reason: reason, RolledBack: l.view.RolledBack(name), SourceRevision: l.source.units(l.view.State).Documents.Revision}, err
 }
 
 func (l *loop) startApply(ctx context.Context, name, reason string) error {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
@@ -39,6 +40,8 @@ type Outcome struct {
 	Promotion *Promotion
 	// Revision is the resolved desired revision of prepare.
 	Revision string
+	// Record is set by a plan that is recorded for review.
+	Record *changeset.Record
 	// Environments is how many the Project has, where a plan could read it.
 	Environments int
 }

@@ -296,5 +296,5 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run}, operation.DriversFailed(run.Units)
+	return operation.Outcome{Run: run, Record: p.work.Record()}, operation.DriversFailed(run.Units)
 }

@@ -68,6 +68,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 		r.Reason = p.teardownReason(r.Unit, d)
 		if told, ok := p.teardowns[r.Unit]; ok {
 			r.Changes, r.PlanText, r.Warnings, r.Tool = told.Changes, told.PlanText, told.Warnings, told.Tool
+			r.CheckOutput, r.Blocked = told.CheckOutput, told.Blocked
 			if told.Outcome == report.Failed {
 				r.Outcome, r.Action, r.Err = told.Outcome, told.Action, told.Err
 			}
@@ -106,7 +107,7 @@ func (p *planning) completeApproximate(r *report.UnitResult) {
 	f := r.Foresight
 	switch {
 	case f.Certainty == report.DocumentOnly:
-	case r.Outcome == report.Failed:
+	case r.Outcome == report.Failed && !r.Blocked:
 		r.Outcome, f.Certainty = report.Waiting, report.Deferred
 		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with the last values"
 	default:

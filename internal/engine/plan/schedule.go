@@ -73,7 +73,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
-		Images: p.next.ImagePins(name)}
+		Images: p.next.ImagePins(name), Unknown: p.unknownValues(name)}
 	if err := p.attachPayloads(&t); err != nil {
 		return err
 	}

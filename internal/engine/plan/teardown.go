@@ -20,10 +20,11 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	var names []string
 	for _, name := range p.units().Covered() {
 		u := p.next.Unit(name)
-		if u == nil || u.Metadata.Deletion == nil || u.Source() == nil {
+		if u == nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		if _, ok := p.svc.Drivers.Runner.Drivers[u.Kind].(driver.DestroyPlanner); ok {
+		_, plans := p.svc.Drivers.Runner.Drivers[u.Kind].(driver.DestroyPlanner)
+		if plans && u.Source() != nil || p.svc.Drivers.Runner.Review.Active() { // other kinds are reviewed as a whole
 			names = append(names, name)
 		}
 	}
@@ -39,7 +40,11 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if dir := p.request.ReportDir; dir != "" {
 			t.ReportDir = unitDirectory(dir, name)
 		}
-		if err := p.attachPayloads(&t); err != nil {
+		var err error
+		if t.Receipt, err = p.next.Receipt(name); err == nil {
+			err = p.attachPayloads(&t)
+		}
+		if err != nil {
 			results[i] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
 			continue
 		}

@@ -51,6 +51,8 @@ type Text struct {
 	Line string
 	// Body makes the text in at most limit bytes.
 	Body func(limit int) string
+	// Record is hidden data without white space, or ""; see Thread.Record.
+	Record string
 }
 
 // An OutdatedError tells that a newer run has reported already.
@@ -143,7 +145,7 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 			if begin != nil {
 				own = noteFor(text, begin(*standing, limit))
 			} else {
-				own = noteFor(text, Inert(text.Body(limit)))
+				own = noteFor(text, text.render(t.Number, limit))
 			}
 		}
 		var late []note // comments of this job's that a newer run has overtaken

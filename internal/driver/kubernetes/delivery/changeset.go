@@ -47,6 +47,9 @@ func (s *changeSet) changes() []diff.Change {
 // run can prune them even if this one is killed.
 func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error {
 	changes := set.changes()
+	if err := d.review(ctx, changes); err != nil {
+		return err
+	}
 	if len(changes) == 0 && !slices.ContainsFunc(set.writes, func(w *write) bool { return w.needed }) {
 		return nil
 	}

@@ -85,7 +85,8 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	set, err := d.planRelease(ctx, forPlan)
 	switch {
 	case err == nil:
-		return d.report(set.changes()), nil
+		d.markUnknown(set)
+		return d.propose(ctx, set.changes())
 	case d.unit.Published == nil || ctx.Err() != nil || errors.As(err, new(*rejectedError)):
 		return driver.Plan{}, err
 	}

@@ -25,7 +25,8 @@ type hookRun struct {
 
 // planReleaseHooks adds the install, upgrade or rollback hooks, unless this payload is already completely deployed.
 func (d *Delivery) planReleaseHooks(set *changeSet) {
-	if len(d.hooks) == 0 || d.history.digest == d.settings.digest && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
+	samePayload := d.history.digest == d.settings.digest && len(d.unit.Unknown) == 0
+	if len(d.hooks) == 0 || samePayload && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
 		return
 	}
 	pre, post := manifest.PreInstall, manifest.PostInstall

@@ -54,7 +54,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 			changes[i] = r.Change
 		}
 	}
-	return d.report(changes), nil
+	return d.propose(ctx, changes)
 }
 
 // deployable returns the objects and hooks that a release of a payload creates.

@@ -45,7 +45,7 @@ func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
 		for i := range changes {
 			changes[i].Action, changes[i].Notes = diff.Forget, []string{"it stays, since delivery.deletionPolicy is " + string(policy)}
 		}
-		return d.report(changes), nil
+		return d.propose(ctx, changes)
 	}
 	if !d.settings.external {
 		if d.settings.deletion.Or(d.options.DeleteByDefault) != resource.DeleteResources {
@@ -53,7 +53,7 @@ func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
 		}
 		set, err := d.planTeardown(ctx)
 		if err == nil {
-			return d.report(set.changes()), nil
+			return d.propose(ctx, set.changes())
 		}
 		if ctx.Err() != nil || errors.As(err, new(*rejectedError)) {
 			return driver.Plan{}, err

@@ -34,6 +34,8 @@ type Change struct {
 	Before, After *unstructured.Unstructured
 	// Notes explain the action.
 	Notes []string
+	// unknown lists the JSON Pointers in After that MarkUnknown has replaced.
+	unknown []string
 }
 
 // Between returns the change from one state of an object to another. before is nil for a new object.

@@ -1,0 +1,101 @@
+package changeset
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// digestSize is short because a record has to fit into a comment.
+const digestSize = 9
+
+// A Pattern is the stored form of a Value. Exactly one field is set; the zero Pattern matches nothing.
+type Pattern struct {
+	// Any stands for an unknown or sensitive value.
+	Any bool `json:"any,omitempty"`
+	// Digest identifies a value without such parts.
+	Digest string `json:"digest,omitempty"`
+	// Fields and Items describe an object or list that has such parts.
+	Fields map[string]Pattern `json:"fields,omitempty"`
+	Items  []Pattern          `json:"items,omitempty"`
+}
+
+func patternOf(v Value, redact Redactor) Pattern {
+	open := func(part Value) bool { return part.unknown || part.secret(redact) }
+	var p Pattern
+	switch {
+	case open(v):
+		p.Any = true
+	case !v.contains(open):
+		p.Digest = digestOf(v)
+	case v.fields != nil:
+		p.Fields = map[string]Pattern{}
+		for key, field := range v.fields {
+			p.Fields[key] = patternOf(field, redact)
+		}
+	default:
+		for _, item := range v.items {
+			p.Items = append(p.Items, patternOf(item, redact))
+		}
+	}
+	return p
+}
+
+func digestOf(v Value) string {
+	sum := sha256.Sum256(document.CanonicalJSON(v.node()))
+	return base64.RawURLEncoding.EncodeToString(sum[:digestSize])
+}
+
+func (p Pattern) matches(v Value) bool {
+	switch {
+	case p.Any:
+		return true
+	case p.Fields != nil:
+		return v.objectOrNull() && p.matchesFields(v.fields)
+	case p.Items != nil:
+		return len(p.Items) == len(v.items) && p.matchesItems(v.items)
+	}
+	return v.Known() && p.Digest == digestOf(v)
+}
+
+func (p Pattern) matchesFields(fields map[string]Value) bool {
+	for key := range fields {
+		if _, expected := p.Fields[key]; !expected {
+			return false
+		}
+	}
+	for key, field := range p.Fields {
+		if !field.matches(fields[key]) {
+			return false
+		}
+	}
+	return true
+}
+
+// matchesItems pairs each item with a pattern of its own, by augmenting paths. Order is ignored because Terraform prints sets
+// as lists and sorts them again once their values are known.
+func (p Pattern) matchesItems(items []Value) bool {
+	paired := map[int]int{} // pattern to item
+	var pair func(item int, tried map[int]bool) bool
+	pair = func(item int, tried map[int]bool) bool {
+		for offset := range p.Items {
+			i := (item + offset) % len(p.Items) // most items keep their place
+			if tried[i] || !p.Items[i].matches(items[item]) {
+				continue
+			}
+			tried[i] = true
+			if other, taken := paired[i]; !taken || pair(other, tried) {
+				paired[i] = item
+				return true
+			}
+		}
+		return false
+	}
+	for item := range items {
+		if !pair(item, map[int]bool{}) {
+			return false
+		}
+	}
+	return true
+}

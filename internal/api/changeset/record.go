@@ -1,0 +1,118 @@
+package changeset
+
+import (
+	"bytes"
+	"compress/zlib"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+const (
+	format        = "gitopsctr-reviewed-plan/1"
+	maxRecordSize = 64 << 20
+)
+
+// A Record is the stored plan of one environment.
+type Record struct {
+	Format      string          `json:"format"`
+	Environment string          `json:"environment"`
+	Units       map[string]Unit `json:"units"`
+}
+
+// A Unit is the stored plan of one Unit.
+type Unit struct {
+	// Deployed is the desired document of the Unit's Receipt when it was planned, as a blob ID; "" without a Receipt.
+	Deployed string   `json:"deployed,omitempty"`
+	Changes  []Change `json:"changes"`
+}
+
+// A Change is the stored form of a Resource.
+type Change struct {
+	Address    string             `json:"address"`
+	Action     Action             `json:"action"`
+	Attributes map[string]Pattern `json:"attributes,omitempty"`
+}
+
+// NewRecord returns a record that allows nothing.
+func NewRecord(environment string) *Record {
+	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}}
+}
+
+// Change returns the stored form of the resource.
+func (r Resource) Change(redact Redactor) Change {
+	c := Change{Address: redact(r.Address), Action: r.Action, Attributes: map[string]Pattern{}}
+	for path, value := range r.attributes() {
+		redacted := redactPath(path, redact)
+		if redacted != path { // several attributes may now share this path
+			value = value.Sensitive()
+		}
+		c.Attributes[redacted] = patternOf(value, redact)
+	}
+	return c
+}
+
+// redactPath redacts the unescaped keys of a JSON Pointer.
+func redactPath(path string, redact Redactor) string {
+	keys, _ := document.ParsePointer(path) // diff builds valid pointers
+	var b strings.Builder
+	for _, key := range keys {
+		b.WriteString("/" + document.PointerToken(redact(key)))
+	}
+	return b.String()
+}
+
+// Encode returns the record as a JSON file.
+func (r *Record) Encode() ([]byte, error) {
+	data, err := json.MarshalIndent(r, "", "  ")
+	return append(data, '\n'), err
+}
+
+// Decode reads the output of Encode.
+func Decode(from io.Reader) (*Record, error) {
+	var r Record
+	if err := json.NewDecoder(io.LimitReader(from, maxRecordSize)).Decode(&r); err != nil {
+		return nil, fmt.Errorf("not a plan record: %w", err)
+	}
+	if r.Format != format {
+		return nil, fmt.Errorf("not a plan record: the field \"format\" must be %q", format)
+	}
+	return &r, nil
+}
+
+// Pack compresses the record into at most limit bytes of base64. If necessary it omits the Units with the most changes.
+func (r *Record) Pack(limit int) (packed string, omitted []string, err error) {
+	rest := *r
+	rest.Units = maps.Clone(r.Units)
+	names := slices.Sorted(maps.Keys(r.Units))
+	slices.SortStableFunc(names, func(a, b string) int { return len(r.Units[b].Changes) - len(r.Units[a].Changes) })
+	for n := 0; ; {
+		var b bytes.Buffer
+		w := zlib.NewWriter(&b)
+		if err := errors.Join(json.NewEncoder(w).Encode(rest), w.Close()); err != nil {
+			return "", nil, err
+		}
+		if packed = base64.StdEncoding.EncodeToString(b.Bytes()); len(packed) <= limit || n == len(names) {
+			return packed, names[:n], nil
+		}
+		for end := min(len(names), n+1+n/8); n < end; n++ { // growing steps keep thousands of Units fast
+			delete(rest.Units, names[n])
+		}
+	}
+}
+
+// Unpack reads the output of Pack.
+func Unpack(packed string) (*Record, error) {
+	r, err := zlib.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
+	if err != nil {
+		return nil, fmt.Errorf("not a plan record: %w", err)
+	}
+	return Decode(r)
+}

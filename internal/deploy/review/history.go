@@ -1,0 +1,145 @@
+package review
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// maxCommits bounds the search for pull requests. Each commit costs up to three requests.
+const maxCommits = 100
+
+// A reviewedPlan is the part of one record that concerns one Unit.
+type reviewedPlan struct {
+	source  string
+	changes []changeset.Change
+}
+
+type lookup struct {
+	PullRequest
+	err error
+}
+
+// reviewedPlans yields the plans that a Unit has not used yet, and the reasons why others do not count.
+func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[reviewedPlan, error] {
+	return func(yield func(reviewedPlan, error) bool) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if first, seen := r.receipts[s.Unit.Name]; seen {
+			s.Receipt = first
+		}
+		r.receipts[s.Unit.Name] = s.Receipt
+		if len(r.policy.Files) > 0 || r.policy.PullRequests == nil {
+			r.fromFiles(s, yield)
+		} else if err := r.fromPullRequests(ctx, s, yield); err != nil {
+			yield(reviewedPlan{}, fmt.Errorf("the search for reviewed plans stopped: %w", err))
+		}
+	}
+}
+
+func (r *Reviewer) fromFiles(s Subject, yield func(reviewedPlan, error) bool) {
+	for _, record := range r.policy.Files {
+		unit, planned := record.Units[s.Unit.Name]
+		var problem error
+		if unit.Deployed != s.deployed() {
+			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
+		}
+		if planned && !yield(reviewedPlan{"the plan file", unit.Changes}, problem) {
+			return
+		}
+	}
+}
+
+// fromPullRequests follows first parents, which covers merge commits, squashes, rebases and merge queues alike.
+func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(reviewedPlan, error) bool) error {
+	branch, revision, deployed, err := r.undeployedRange(ctx, s)
+	if err != nil {
+		return err
+	}
+	seen := map[int]bool{0: true}
+	for range maxCommits {
+		if deployed != nil && revision == deployed.Revision() {
+			return nil
+		}
+		commit, err := r.commit(ctx, revision)
+		// After a force push the deployed commit is no longer an ancestor, so its date ends the search.
+		if err != nil || deployed != nil && commit.Time().Before(deployed.Time()) {
+			return err
+		}
+		pull, cached := r.merges[revision]
+		if !cached {
+			pull.PullRequest, pull.err = r.policy.PullRequests.Merged(ctx, revision, branch)
+			r.merges[revision] = pull
+		}
+		if pull.err != nil {
+			return pull.err
+		}
+		if !seen[pull.Number] && !pull.offer(s.Unit.Name, yield) || len(commit.Parents()) == 0 {
+			return nil
+		}
+		seen[pull.Number], revision = true, commit.Parents()[0]
+	}
+	return fmt.Errorf("only the last %d commits of %s are searched", maxCommits, branch)
+}
+
+// offer yields the pull request's plan for a Unit, if it has one, and reports whether to continue.
+func (p PullRequest) offer(name string, yield func(reviewedPlan, error) bool) bool {
+	source := fmt.Sprintf("pull request #%d", p.Number)
+	if p.Record == nil {
+		return yield(reviewedPlan{}, fmt.Errorf("%s does not count: %w", source, p.Problem))
+	}
+	unit, planned := p.Record.Units[name]
+	return !planned || yield(reviewedPlan{source, unit.Changes}, nil)
+}
+
+// undeployedRange returns the reviewed branch, its commit that is being deployed, and the one that the Unit was last deployed
+// from, which is nil for a new Unit.
+func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head string, deployed *gitstate.Snapshot, err error) {
+	branch, head = r.policy.SourceBranch, s.SourceRevision
+	if r.scope.Gated() {
+		branch, head = r.scope.Refs.Desired, s.DesiredRevision
+	} else if head == "" {
+		head, err = r.sourceOf(ctx, s.DesiredRevision, "")
+	}
+	if err != nil || s.Receipt == nil {
+		return branch, head, nil, err
+	}
+	last := s.Receipt.DesiredRevision
+	if !r.scope.Gated() {
+		last, err = r.sourceOf(ctx, last, s.Receipt.Controller.Get("revision").Str())
+	}
+	if err == nil {
+		deployed, err = r.store.SourceSnapshot(ctx, last)
+	}
+	return branch, head, deployed, err
+}
+
+// sourceOf returns the source commit that was last applied at a desired commit. Older releases did not record it.
+func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
+	revision := fallback
+	err := r.store.Messages(ctx, desired, maxCommits, func(message string) bool {
+		source := publish.Parse(message).Source
+		if source != "" {
+			revision = source
+		}
+		return source == ""
+	})
+	if err == nil && revision == "" {
+		err = fmt.Errorf("the source commit of desired revision %.12s is not recorded", desired)
+	}
+	return revision, err
+}
+
+// commit reads a commit through History, which fetches its ancestors in the same round trip.
+func (r *Reviewer) commit(ctx context.Context, revision string) (commit *gitstate.Snapshot, err error) {
+	err = r.store.History(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
+		commit = s
+		return false, nil
+	})
+	return commit, err
+}

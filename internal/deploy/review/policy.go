@@ -1,0 +1,116 @@
+// Package review decides whether a plan may be applied: it must stay within the reviewed plans, destroy nothing if that is
+// forbidden, and pass the user's plan check.
+//
+// No verdict is stored. Every run compares a Unit's current plan with the plans reviewed since its last Receipt, so a blocked
+// change stays blocked and a deployed plan allows nothing a second time. Anything that cannot be compared is not reviewed.
+package review
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+)
+
+// A Mode says what happens to a change that was not reviewed.
+type Mode int
+
+// The modes. Plans are recorded in all but Off.
+const (
+	Off Mode = iota
+	Warn
+	Require
+)
+
+// A Policy holds the conditions for applying a plan. The zero Policy has none.
+type Policy struct {
+	Mode Mode
+	// Files are the reviewed plans. Without any, they come from the PullRequests merged into SourceBranch, or into the desired
+	// branch behind a change gate.
+	Files        []*changeset.Record
+	PullRequests PullRequests
+	SourceBranch string
+	// ForbidDestroy blocks plans that destroy or replace a resource.
+	ForbidDestroy bool
+	// Approvals are the codes of blocked plans that an operator has approved.
+	Approvals []string
+	// Check is a shell command that must accept each plan, or "".
+	Check string
+}
+
+// Active reports whether the policy needs to see plans.
+func (p Policy) Active() bool { return p.Mode != Off || p.ForbidDestroy || p.Check != "" }
+
+// PullRequests finds reviewed plans on a forge. It is not called concurrently.
+type PullRequests interface {
+	// Merged returns the pull request that brought a commit into a branch, or the zero value.
+	Merged(ctx context.Context, commit, branch string) (PullRequest, error)
+}
+
+// A PullRequest is a merged pull request with the plan that it showed.
+type PullRequest struct {
+	Number int
+	// Record is nil if there is no valid one. Problem then says why.
+	Record  *changeset.Record
+	Problem error
+}
+
+var approvalCode = regexp.MustCompile(`^\S+:[0-9a-f]{16}$`)
+
+// CheckApprovals refuses malformed approval codes.
+func CheckApprovals(codes []string) error {
+	for _, code := range codes {
+		if !approvalCode.MatchString(code) {
+			return fmt.Errorf("%q is not an approval code; copy UNIT:CODE from the report of the blocked run", code)
+		}
+	}
+	return nil
+}
+
+// ReadFiles reads plan records. Relative names start at dir.
+func ReadFiles(dir string, names []string, environment string) ([]*changeset.Record, error) {
+	var records []*changeset.Record
+	for _, name := range names {
+		file, err := os.Open(absolute(dir, name))
+		if err != nil {
+			return nil, err
+		}
+		record, err := changeset.Decode(file)
+		_ = file.Close() // it was only read
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w; create it with plan --out", name, err)
+		}
+		if record.Environment != environment {
+			return nil, fmt.Errorf("%s is a plan of environment %q, not %q", name, record.Environment, environment)
+		}
+		records = append(records, record)
+	}
+	return records, nil
+}
+
+// WriteFile writes a plan record without following links in the workspace. A nil record, from a plan that failed, replaces
+// an older file with one that allows nothing.
+func WriteFile(dir, name, workspace, environment string, record *changeset.Record) error {
+	if record == nil {
+		record = changeset.NewRecord(environment)
+	}
+	data, err := record.Encode()
+	if err == nil {
+		err = outfile.Write(absolute(dir, name), data, 0o644, workspace)
+	}
+	if err != nil {
+		return fmt.Errorf("write the plan record: %w", err)
+	}
+	return nil
+}
+
+func absolute(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(dir, name)
+}

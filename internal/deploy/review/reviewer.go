@@ -1,0 +1,218 @@
+package review
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// ErrBlocked marks the error of a Unit whose plan was refused.
+var ErrBlocked = errors.New("blocked")
+
+// A Reviewer applies a Policy during one operation in one environment. It is safe for concurrent use.
+type Reviewer struct {
+	policy Policy
+	scope  *environment.Scope
+	store  *gitstate.Store
+	redact changeset.Redactor
+
+	mu       sync.Mutex
+	planned  map[string]plannedUnit
+	receipts map[string]*observed.Receipt // from before the operation, in which a Unit may run twice
+	merges   map[string]lookup            // by commit
+}
+
+type plannedUnit struct {
+	deployed  string
+	resources []changeset.Resource
+}
+
+// New returns a Reviewer.
+func New(policy Policy, scope *environment.Scope, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
+	return &Reviewer{policy: policy, scope: scope, store: store, redact: redact,
+		planned: map[string]plannedUnit{}, receipts: map[string]*observed.Receipt{}, merges: map[string]lookup{}}
+}
+
+// A Subject is the Unit that a plan belongs to.
+type Subject struct {
+	Unit    *observed.Unit
+	Receipt *observed.Receipt // nil for none
+	// DesiredRevision holds the Unit. SourceRevision is the commit that the run deploys, "" if it applies no documents.
+	DesiredRevision, SourceRevision string
+	// Repair marks a drift repair, which needs no review and must not destroy anything.
+	Repair bool
+}
+
+func (s Subject) deployed() string {
+	if s.Receipt == nil {
+		return ""
+	}
+	return s.Receipt.UnitBlob
+}
+
+// Add includes a Unit's plan in the Record.
+func (r *Reviewer) Add(s Subject, p driver.Proposal) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.policy.Mode != Off && p.Incomparable == "" && len(p.Resources) > 0 {
+		r.planned[s.Unit.Name] = plannedUnit{s.deployed(), p.Resources}
+	}
+}
+
+// Record returns the added plans, or nil if the mode is Off. Call it last: one Unit's plan can reveal that a value in another
+// is secret.
+func (r *Reviewer) Record() *changeset.Record {
+	if r.policy.Mode == Off {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	record := changeset.NewRecord(r.scope.Environment)
+	for name, planned := range r.planned {
+		unit := changeset.Unit{Deployed: planned.deployed}
+		for _, resource := range planned.resources {
+			unit.Changes = append(unit.Changes, resource.Change(r.redact))
+		}
+		record.Units[name] = unit
+	}
+	return record
+}
+
+// A Verdict describes a plan that may be applied.
+type Verdict struct {
+	// Sources name the reviewed plans that cover it.
+	Sources []string
+	// Warning describes its unreviewed changes in mode Warn.
+	Warning string
+	// Approval is the code that allowed it, if it needed one.
+	Approval string
+}
+
+// An objection is one reason to block a plan.
+type objection struct {
+	summary string
+	lines   []string
+	// changes are the exact changes that an approval would allow.
+	changes []changeset.Change
+}
+
+func (o objection) String() string {
+	return o.summary + "\n  " + strings.Join(o.lines, "\n  ")
+}
+
+// Admit returns an error that wraps ErrBlocked if a plan must not be applied.
+func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
+	var verdict Verdict
+	var objections []objection
+	if r.policy.Mode != Off && !s.Repair {
+		switch sources, o := r.compare(ctx, s, p); {
+		case o == nil:
+			verdict.Sources = sources
+		case r.policy.Mode == Warn:
+			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
+		default:
+			objections = append(objections, *o)
+		}
+	}
+	if o := r.destructive(p); o != nil && s.Repair {
+		return verdict, fmt.Errorf("%w: drift is not repaired because %s", ErrBlocked, o)
+	} else if o != nil && r.policy.ForbidDestroy {
+		o.summary += " (fail-on: destroy)"
+		objections = append(objections, *o)
+	}
+	if len(objections) == 0 || ctx.Err() != nil {
+		return verdict, ctx.Err()
+	}
+	var err error
+	verdict.Approval, err = r.approval(s, objections)
+	return verdict, err
+}
+
+// compare reads reviewed plans, newest first, until they cover the proposal. The objection is nil if they do.
+func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (sources []string, o *objection) {
+	o = &objection{summary: "the plan has changes that were not reviewed"}
+	differences := changeset.Compare(p.Resources, nil, r.redact)
+	var notes []string
+	switch {
+	case p.Incomparable != "":
+		o.summary = "the plan cannot be compared with a reviewed plan: " + p.Incomparable
+	case len(differences) == 0:
+		return nil, nil
+	default:
+		var reviewed []changeset.Change
+		for plan, problem := range r.reviewedPlans(ctx, s) {
+			if problem != nil {
+				notes = append(notes, problem.Error())
+				continue
+			}
+			sources, reviewed = append(sources, plan.source), append(reviewed, plan.changes...)
+			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
+				return sources, nil
+			}
+		}
+	}
+	for _, d := range differences {
+		o.lines, o.changes = append(o.lines, d.String()), append(o.changes, d.Change)
+	}
+	if len(sources) > 0 {
+		o.lines = append(o.lines, "Compared with "+strings.Join(sources, ", ")+".")
+	} else if p.Incomparable == "" {
+		o.lines = append(o.lines, "No plan reviewed since the Unit's last deployment shows changes to it.")
+	}
+	const maxNotes = 5
+	o.lines = append(o.lines, notes[:min(len(notes), maxNotes)]...)
+	return nil, o
+}
+
+// destructive returns an objection if the plan destroys or replaces resources.
+func (r *Reviewer) destructive(p driver.Proposal) *objection {
+	o := &objection{summary: "the plan destroys or replaces resources"}
+	for _, resource := range p.Resources {
+		if resource.Action.Destructive() {
+			c := resource.Change(r.redact)
+			o.lines, o.changes = append(o.lines, string(c.Action)+" "+c.Address), append(o.changes, c)
+		}
+	}
+	if len(o.lines) == 0 && (p.Incomparable == "" || p.Changes.Destroy+p.Changes.Replace == 0) {
+		return nil
+	}
+	return o
+}
+
+// approval returns the code of the objections if the operator gave it, and otherwise the error that asks for it. The code
+// covers the desired and the deployed document too, so it cannot be used for a later deployment.
+func (r *Reviewer) approval(s Subject, objections []objection) (string, error) {
+	var texts, changes []string
+	for _, o := range objections {
+		texts = append(texts, o.String())
+		for _, c := range o.changes {
+			data, err := json.Marshal(c)
+			if err != nil {
+				return "", err
+			}
+			changes = append(changes, string(data))
+		}
+	}
+	slices.Sort(changes)
+	identity := append([]string{r.scope.Environment, s.Unit.Blob, s.deployed()}, slices.Compact(changes)...)
+	code := s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16]
+	if slices.Contains(r.policy.Approvals, code) {
+		return code, nil
+	}
+	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
+		texts = append(texts, "The given approval is for a different plan.")
+	}
+	return "", fmt.Errorf("%w: %s\nTo apply exactly these changes, start a manual run with the input approve (or --approve) set to %s",
+		ErrBlocked, strings.Join(texts, "\n"), code)
+}

@@ -1,0 +1,135 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A driverCall asks a driver for one operation.
+type driverCall func(context.Context, driver.Driver, driver.Unit) (account, error)
+
+// Record returns the plans of this session for a later converge, or nil if plans are not recorded.
+func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
+
+// reviewed subjects a driver call to the review policy.
+func (w *Session) reviewed(t Task, action report.Action, call driverCall) driverCall {
+	policy := w.executor.Review
+	if action == report.Verify || !policy.Active() && !t.Repair {
+		return call
+	}
+	return func(ctx context.Context, d driver.Driver, u driver.Unit) (said account, err error) {
+		if policy.Mode != review.Off {
+			u.Unknown = t.Unknown
+		}
+		r := &unitReview{session: w, task: t, unit: u, preview: action == report.Plan}
+		if _, proposes := d.(driver.Proposer); proposes {
+			u.Reviewer = r
+		} else {
+			err = r.Review(ctx, wholeUnit(u))
+		}
+		if err == nil {
+			said, err = call(ctx, d, u)
+		}
+		switch {
+		case errors.Is(err, review.ErrBlocked):
+			said.changes, said.text = r.proposal.Changes, r.proposal.Text
+		case err == nil && r.preview:
+			if err = r.failedCheck; err == nil {
+				w.reviewer.Add(t.subject(), r.proposal)
+			}
+		}
+		said.warnings, said.checkOutput, said.approval = append(said.warnings, r.warnings...), r.checkOutput, r.approval
+		return said, err
+	}
+}
+
+func (t Task) subject() review.Subject {
+	return review.Subject{Unit: t.Unit, Receipt: t.Receipt, DesiredRevision: t.DesiredRevision, SourceRevision: t.SourceRevision,
+		Repair: t.Repair}
+}
+
+// wholeUnit is the proposal for a driver that makes none. It omits the source, so that two reviewed changes to the files of
+// one image can be delivered together.
+func wholeUnit(u driver.Unit) driver.Proposal {
+	change := driver.JSONChange{Address: u.Kind + " " + u.QualifiedName, Type: u.Kind, Action: changeset.Destroy}
+	if u.DeletionGeneration == 0 {
+		change.Action, change.After = changeset.Update, u.Spec.Without("source").Without("resolvedInputs")
+	}
+	return driver.Proposal{JSON: driver.PlanJSON(change), Resources: []changeset.Resource{
+		{Address: change.Address, Action: change.Action, After: changeset.ValueOf(change.After, u.Unknown...)}}}
+}
+
+// A unitReview is the driver.Reviewer of one call.
+type unitReview struct {
+	session *Session
+	task    Task
+	unit    driver.Unit
+	preview bool
+
+	proposal              driver.Proposal
+	failedCheck           error
+	checkOutput, approval string
+	warnings              []string
+}
+
+// Review implements driver.Reviewer.
+func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
+	e := r.session.executor
+	r.proposal = p
+	r.checkOutput, r.failedCheck = e.checkPlan(ctx, r.unit, p)
+	switch {
+	case r.preview: // the driver finishes its plan, which is shown beside a failed check
+		if p.Incomparable != "" && e.Review.Mode != review.Off {
+			r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
+		}
+		return nil
+	case r.task.RolledBack && !r.task.Repair && r.unit.DeletionGeneration == 0: // a rollback deletes no Units
+		if r.failedCheck != nil {
+			r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+r.failedCheck.Error())
+		}
+		r.log("a rollback needs no review")
+		return nil
+	case r.failedCheck != nil:
+		return r.failedCheck
+	}
+	verdict, err := r.session.reviewer.Admit(ctx, r.task.subject(), p)
+	if verdict.Warning != "" {
+		r.warnings = append(r.warnings, verdict.Warning)
+	}
+	if len(verdict.Sources) > 0 {
+		r.log("the plan matches " + strings.Join(verdict.Sources, ", "))
+	}
+	if r.approval = verdict.Approval; r.approval != "" {
+		r.log(r.approval + " approved by " + e.approver())
+	}
+	return err
+}
+
+func (r *unitReview) log(text string) { _, _ = fmt.Fprintln(r.unit.Log, "REVIEW  "+text) }
+
+func (e *Executor) approver() string {
+	if e.Controller.By == "" {
+		return "an unknown user"
+	}
+	return e.Controller.By
+}
+
+// withApproval adds a manual approval, if there was one, to a mapping in a Receipt or in teardown evidence.
+func (e *Executor) withApproval(n *document.Node, code string) *document.Node {
+	if code == "" {
+		return n
+	}
+	if n == nil {
+		n = document.NewMap()
+	}
+	return n.With("approval", document.NewMap(
+		document.NewField("code", document.NewString(code)), document.NewField("by", document.NewString(e.approver()))))
+}

@@ -1,0 +1,59 @@
+package delivery
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+)
+
+// review passes changes to the Unit's reviewer.
+func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
+	if d.unit.Reviewer == nil {
+		return nil
+	}
+	proposal, err := diff.Proposal(changes)
+	if err != nil {
+		return err
+	}
+	return d.unit.Reviewer.Review(ctx, proposal)
+}
+
+// propose reports the changes of a plan and has them recorded.
+func (d *Delivery) propose(ctx context.Context, changes []diff.Change) (driver.Plan, error) {
+	return d.report(changes), d.review(ctx, changes)
+}
+
+// markUnknown adds to a planned release the changes that the Unit's unknown values can cause.
+func (d *Delivery) markUnknown(set *changeSet) {
+	var placeholders []string
+	for _, pointer := range d.unit.Unknown {
+		if value, err := d.unit.Spec.At(pointer); err == nil {
+			placeholders = appendScalars(placeholders, value)
+		}
+	}
+	var changes []*diff.Change
+	for _, w := range set.writes {
+		changes = append(changes, &w.Change)
+	}
+	for _, hooks := range [][]hookRun{set.preHooks, set.postHooks} {
+		for i := range hooks {
+			changes = append(changes, &hooks[i].Change)
+		}
+	}
+	diff.MarkUnknown(changes, placeholders)
+}
+
+func appendScalars(texts []string, n *document.Node) []string {
+	if n.Text != "" {
+		texts = append(texts, n.Text)
+	}
+	for _, item := range n.Items() {
+		texts = appendScalars(texts, item)
+	}
+	for _, f := range n.Fields() {
+		texts = appendScalars(texts, f.Value)
+	}
+	return texts
+}

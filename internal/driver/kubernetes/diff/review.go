@@ -1,0 +1,129 @@
+package diff
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+const (
+	unknownText = "(known after apply)"
+	// minEmbedded is the length from which a placeholder is also recognized inside a longer string.
+	minEmbedded = 8
+)
+
+// Proposal describes changes for a review.
+func Proposal(changes []Change) (driver.Proposal, error) {
+	plan := Plan(changes)
+	p := driver.Proposal{Changes: plan.Changes, Text: plan.Text}
+	var listed []driver.JSONChange
+	for _, c := range changes {
+		before, _, err := c.normalize(c.Before, nil)
+		if err != nil {
+			return p, err
+		}
+		after, public, err := c.normalize(c.After, c.unknown)
+		if err != nil {
+			return p, err
+		}
+		action := changeset.Action(c.Action)
+		p.Resources = append(p.Resources, changeset.Resource{Address: c.String(), Action: action, Before: before, After: after})
+		listed = append(listed, driver.JSONChange{Address: c.String(), Type: c.Kind, Action: action, After: public})
+	}
+	p.JSON = driver.PlanJSON(listed...)
+	return p, nil
+}
+
+// normalize returns an object as a value to compare, and as a document without the data of a Secret.
+func (c Change) normalize(o *unstructured.Unstructured, unknown []string) (changeset.Value, *document.Node, error) {
+	if o == nil {
+		return changeset.Value{}, nil, nil
+	}
+	var n *document.Node
+	data, err := json.Marshal(authored(o))
+	if err == nil {
+		n, err = document.DecodeLenient("object.json", data)
+	}
+	if err != nil { // not wrapped: it may quote a value
+		return changeset.Value{}, nil, fmt.Errorf("%s is too large or too deeply nested to review", c)
+	}
+	value := changeset.ValueOf(n, unknown...)
+	for _, part := range []string{"data", "stringData"} {
+		if strings.EqualFold(c.Kind, "Secret") && !n.Get(part).IsNull() {
+			secrets := map[string]changeset.Value{}
+			for _, f := range n.Get(part).Fields() {
+				secrets[f.Key] = changeset.ValueOf(f.Value).Sensitive()
+			}
+			value, n = value.With(part, changeset.Object(secrets)), n.Without(part)
+		}
+	}
+	return value, n, nil
+}
+
+// MarkUnknown shows the fields that contain one of the placeholders as known after apply, which makes an unchanged object an
+// update. If that affects a ConfigMap or Secret, so are the checksum annotations by which charts restart their Pods.
+func MarkUnknown(changes []*Change, placeholders []string) {
+	if len(placeholders) == 0 {
+		return
+	}
+	holds := func(text string) bool {
+		return slices.ContainsFunc(placeholders, func(p string) bool { return text == p || len(p) >= minEmbedded && strings.Contains(text, p) })
+	}
+	configuration := false
+	for _, c := range changes {
+		c.mark(func(_, text string) bool {
+			decoded, err := base64.StdEncoding.DecodeString(text)
+			return holds(text) || c.IsSecret() && err == nil && holds(string(decoded))
+		})
+		configuration = configuration || len(c.unknown) > 0 && c.Is("", "ConfigMap", "Secret")
+	}
+	if configuration {
+		for _, c := range changes {
+			c.mark(func(pointer, _ string) bool { return strings.Contains(pointer, "/metadata/annotations/checksum") })
+		}
+	}
+}
+
+// mark replaces the matching strings of After, except those that identify the object.
+func (c *Change) mark(matches func(pointer, text string) bool) {
+	if c.After == nil {
+		return
+	}
+	identity := []string{"/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"}
+	var visit func(pointer string, value any) any
+	visit = func(pointer string, value any) any {
+		switch v := value.(type) {
+		case map[string]any:
+			for key := range v {
+				v[key] = visit(pointer+"/"+document.PointerToken(key), v[key])
+			}
+		case []any:
+			for i := range v {
+				v[i] = visit(pointer+"/"+strconv.Itoa(i), v[i])
+			}
+		case string:
+			if !slices.Contains(identity, pointer) && matches(pointer, v) {
+				c.unknown = append(c.unknown, pointer)
+				return unknownText
+			}
+		}
+		return value
+	}
+	after := authored(c.After)
+	if visit("", after); len(c.unknown) == 0 {
+		return
+	}
+	c.After = &unstructured.Unstructured{Object: after}
+	if c.Action == None {
+		c.Action = Update
+	}
+}

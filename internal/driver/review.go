@@ -1,0 +1,71 @@
+package driver
+
+import (
+	"context"
+	"io"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// A Reviewer receives a driver's plan. It records the plan of a preview, and decides whether any other plan may be applied.
+// After an error the driver must change nothing and return an error that wraps it.
+type Reviewer interface {
+	Review(ctx context.Context, p Proposal) error
+}
+
+// A Proposer promises to call Unit.Reviewer, if that is set, in Plan and PlanTeardown, and before the first side effect of
+// Reconcile and Destroy. The Units of other drivers are reviewed as a whole, by their spec.
+type Proposer interface {
+	ProposesChanges()
+}
+
+// A Proposal is a complete plan. Resources and JSON contain sensitive values.
+type Proposal struct {
+	Resources []changeset.Resource
+	// Incomparable says why the apply might do more than Resources lists, or is "".
+	Incomparable string
+	// Changes and Text are reported if the plan is blocked.
+	Changes Changes
+	Text    string
+	// JSON writes the plan for a plan check.
+	JSON func(ctx context.Context, w io.Writer) error
+}
+
+// A JSONChange is one resource in the plan JSON of a driver whose tool has no such format.
+type JSONChange struct {
+	Address, Type string
+	Action        changeset.Action
+	// After is the resource after the change, or nil.
+	After *document.Node
+}
+
+// PlanJSON returns a Proposal.JSON in the shape of Terraform's resource_changes, so that one policy can cover all kinds.
+func PlanJSON(changes ...JSONChange) func(context.Context, io.Writer) error {
+	return func(_ context.Context, w io.Writer) error {
+		list := document.NewList()
+		for _, c := range changes {
+			list.Append(c.node())
+		}
+		_, err := w.Write(document.EncodeJSON(document.NewMap(document.NewField("resource_changes", list))))
+		return err
+	}
+}
+
+func (c JSONChange) node() *document.Node {
+	actions := []string{string(c.Action)}
+	switch c.Action {
+	case changeset.Destroy:
+		actions = []string{"delete"}
+	case changeset.Replace:
+		actions = []string{"delete", "create"}
+	}
+	if c.After == nil {
+		c.After = document.NewNull()
+	}
+	return document.NewMap(
+		document.NewField("address", document.NewString(c.Address)),
+		document.NewField("type", document.NewString(c.Type)),
+		document.NewField("change", document.NewMap(
+			document.NewField("actions", document.NewStrings(actions)), document.NewField("after", c.After))))
+}

@@ -1,0 +1,67 @@
+package comments
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+)
+
+// RecordLimit is the share of a comment that Text.Record may take, in bytes.
+const RecordLimit = 28_000
+
+const recordMark = "\n" + markPrefix + "record "
+
+// ErrNoRecord marks the reasons why a pull request has no valid record.
+var ErrNoRecord = errors.New("no valid plan record")
+
+// jobAuthors are the accounts that a job's own token writes as. Other bots may repeat text from anyone.
+var jobAuthors = []string{"github-actions[bot]", "gitea-actions", "forgejo-actions"}
+
+// render returns the text in at most limit bytes, followed by its record.
+func (t Text) render(number, limit int) string {
+	if t.Record == "" {
+		return Inert(t.Body(limit))
+	}
+	line := func(body string) string {
+		return recordMark + strings.Join([]string{t.By.SHA, checksum(number, t.Key, t.By.SHA, body, t.Record), t.Record}, " ") + markSuffix
+	}
+	body := Inert(t.Body(limit - len(line(""))))
+	return body + line(body)
+}
+
+// checksum ties a record to the visible plan and to its place. It ignores white space, which forges change.
+func checksum(number int, key, head, body, record string) string {
+	visible := strings.Join(strings.Fields(string([]rune(body))), " ") // invalid UTF-8 is replaced as in a JSON request
+	return digest(fmt.Sprintf("%d\n%s\n%s\n%s\n%s", number, key, head, record, visible))
+}
+
+// Record returns the record of the newest plan under a key. The comment must be by a job's own token or one of the authors,
+// for the given head commit, and unchanged.
+func (t *Thread) Record(ctx context.Context, key, head string, authors ...string) (string, error) {
+	all, err := t.Forge.Comments(ctx, t.Number)
+	if err != nil {
+		return "", err
+	}
+	notes := pageOf(all).keep(func(c forge.Comment) bool {
+		return c.Author != "" && (slices.Contains(jobAuthors, c.Author) || slices.Contains(authors, c.Author))
+	}).of(key)
+	if len(notes) == 0 {
+		return "", fmt.Errorf("%w: it has no plan comment by a trusted author", ErrNoRecord)
+	}
+	body, rest, found := strings.Cut(notes[0].earlier(), recordMark)
+	line, _, _ := strings.Cut(rest, markSuffix)
+	switch fields := strings.Fields(line); {
+	case !found:
+		return "", fmt.Errorf("%w: its plan failed, is missing or ran without reviewed-plan", ErrNoRecord)
+	case len(fields) != 3 || fields[1] != checksum(t.Number, key, fields[0], body, fields[2]):
+		return "", fmt.Errorf("%w: its plan comment was edited", ErrNoRecord)
+	case fields[0] != head:
+		return "", fmt.Errorf("%w: its plan is for commit %.12s, but %.12s was merged", ErrNoRecord, fields[0], head)
+	default:
+		return fields[2], nil
+	}
+}
