@@ -105,20 +105,7 @@ func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err
 	select {
 	case err = <-ended:
 	case <-ctx.Done():
-		platform.InterruptGroup(group)
-		grace := c.Grace
-		if grace <= 0 {
-			grace = DefaultGrace
-		}
-		timer := time.NewTimer(grace)
-		defer timer.Stop()
-		select {
-		case err = <-ended:
-		case <-timer.C:
-			killed = true
-			platform.KillGroup(group)
-			err = <-ended
-		}
+		killed, err = c.stop(ctx, group, ended)
 	}
 	platform.KillGroup(group)
 	return killed, err

@@ -1,8 +1,7 @@
-// Package outfile writes the files that a run leaves for people and for later steps: reports, plans, outputs, summaries.
+// Package outfile writes the files that a run leaves for users and later steps: reports, plans, outputs and summaries.
 //
-// Its central idea: what lies below a checkout is a stranger's. A link there, at any level, may lead anywhere, so nothing is
-// written through one: neither a file nor a directory. Paths outside of every checkout are the caller's own business and are
-// used as they are. It refuses to know what it writes.
+// A checkout is untrusted, so nothing is written through a symbolic link below one. Other paths are used as given. When the
+// process is root, new files belong to the owner of the directory that they are created in.
 package outfile
 
 import (
@@ -157,6 +156,10 @@ func in(path string, trees []string, do place) (err error) {
 	if err != nil {
 		return err
 	}
+	return inheritOwner(path, func() error { return do.at(path, trees) })
+}
+
+func (do place) at(path string, trees []string) (err error) {
 	base := checkoutOf(path, trees)
 	if base == "" {
 		return do.free(path)

@@ -87,3 +87,11 @@ func Duplicate(fd uintptr) (uintptr, error) {
 	}
 	return uintptr(end), err
 }
+
+// Owner returns the user and group of a file.
+func Owner(info fs.FileInfo) (uid, gid int) {
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
+		return int(stat.Uid), int(stat.Gid)
+	}
+	return -1, -1
+}

@@ -90,3 +90,6 @@ func KillGroup(leader int) {
 
 // Duplicate is for files that a tool inherits, see Inherits.
 func Duplicate(uintptr) (uintptr, error) { return 0, errors.ErrUnsupported }
+
+// Owner returns -1 for both: Windows has no numeric owners.
+func Owner(fs.FileInfo) (uid, gid int) { return -1, -1 }

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/action"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
@@ -20,6 +21,9 @@ func runAction(ctx context.Context, s *cli.IO) int {
 	if workspace := s.Getenv("GITHUB_WORKSPACE"); workspace != "" {
 		dir = workspace
 	}
+	ctx, stop := abortBeforeKill(ctx, s)
+	defer stop()
+	defer restoreMountOwners(s, time.Now())
 	return action.Run(ctx, action.Process{Getenv: s.Getenv, Environ: s.Environ, Dir: dir, Stdout: s.Out,
 		Forge: openForge(s)}, action.Engine{Open: openFor(s)})
 }

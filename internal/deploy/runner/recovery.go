@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -51,7 +52,7 @@ func (e *Executor) holdForRecovery(ctx context.Context, s *environment.Scope, h 
 	}
 	text += "\nThen release the Unit: " + confirmCommand(s.Environment, t.Unit.Name)
 	if e.Controller.WorkflowURL != "" {
-		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure()`, see docs/failures.md. It holds values in clear."
+		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/failures.md. It holds values in clear."
 	}
 	if h.lease != nil {
 		host, err := os.Hostname()
@@ -103,10 +104,10 @@ func (e *Executor) writeLocalHold(s *environment.Scope, unit, uid string, left *
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := outfile.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(path, append(data, '\n'), 0o600)
+	return outfile.Write(path, append(data, '\n'), 0o600)
 }
 
 // readLocalHold reads why this machine holds a Unit, nil when it does not.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -98,7 +99,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 	if n.Hold != "" {
 		data, err := json.MarshalIndent(localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}, "", "  ")
 		if err == nil {
-			err = errors.Join(os.MkdirAll(filepath.Dir(n.Hold), 0o700), os.WriteFile(n.Hold, append(data, '\n'), 0o600))
+			err = errors.Join(outfile.MkdirAll(filepath.Dir(n.Hold), 0o700), outfile.Write(n.Hold, append(data, '\n'), 0o600))
 		}
 		if err != nil {
 			return report.Problem{}, err
@@ -113,7 +114,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 
 // copyPrivate copies a file to a new one that only its owner can read.
 func copyPrivate(from, to string) error {
-	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+	if err := outfile.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
 	in, err := os.Open(from)
@@ -121,7 +122,7 @@ func copyPrivate(from, to string) error {
 		return err
 	}
 	defer func() { _ = in.Close() }()
-	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	out, err := outfile.CreateNew(to, 0o600)
 	if err != nil {
 		return err
 	}
