@@ -41,6 +41,9 @@ func (s *session) build(ctx context.Context) (*image, error) {
 			s.say("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}
+	if s.settings.lacksCacheToken(s.env()) {
+		s.say("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
+	}
 	b := s.builder(ctx, file)
 	s.say("BUILD   %s for %s with %s", s.spec.Dockerfile, s.spec.Platform, b.name)
 	i, err := b.build(ctx)

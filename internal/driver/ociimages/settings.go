@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -190,4 +191,16 @@ func (s *session) hideSecrets(given settings) error {
 		s.driver.options.Mask.Add(value)
 	}
 	return nil
+}
+
+// cacheVariables configure buildx's type=gha cache. They are withheld by default, because the token can also write the job's
+// artifacts and other caches.
+const cacheVariables = "ACTIONS_RUNTIME_TOKEN, ACTIONS_RESULTS_URL, ACTIONS_CACHE_URL, ACTIONS_CACHE_SERVICE_V2"
+
+// lacksCacheToken reports whether a type=gha cache has no token, in which case buildx silently ignores it.
+func (s settings) lacksCacheToken(env []string) bool {
+	token, _ := driver.Lookup(env, "ACTIONS_RUNTIME_TOKEN")
+	return token == "" && slices.ContainsFunc(slices.Concat(s.CacheFrom, s.CacheTo), func(cache string) bool {
+		return slices.Contains(strings.Split(cache, ","), "type=gha")
+	})
 }

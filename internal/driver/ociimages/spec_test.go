@@ -66,7 +66,8 @@ func TestECRRegistriesAreThoseOfTheReference(t *testing.T) {
 	}
 	for _, row := range rows {
 		region, ok := registry.ECRRegion(*row[0])
-		if want := row[1] == nil; ok != want {
+		dualStack := strings.HasSuffix(*row[0], ".on.aws") // only the Python implementation refuses these
+		if want := row[1] == nil || dualStack; ok != want {
 			t.Errorf("%s: want accepted %t, got %t", *row[0], want, ok)
 		}
 		if row[2] != nil && region != *row[2] {

@@ -3,6 +3,7 @@ package s3frontend
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -19,18 +20,25 @@ const (
 	maxPage = 16 << 20
 )
 
-// checkSite sees that the site serves the index of the bundle, and that its runtime configuration can be read.
+var errUnauthorized = errors.New("it requires authentication")
+
+// checkSite verifies that the site serves the index of the bundle, and that its runtime configuration can be read.
 func (s *session) checkSite(ctx context.Context) error {
 	want, err := s.files.ReadFile(indexName)
 	if err != nil {
 		return &driver.Error{Op: "read " + indexName, Detail: err.Error(), Err: err}
 	}
-	for address, want := range map[string][]byte{s.spec.URL: want, s.spec.URL + "/" + runtimeName: nil} {
-		if err := s.checkPage(ctx, address, want); err != nil {
-			return err
-		}
+	if err = s.checkPage(ctx, s.spec.URL, want); err == nil {
+		err = s.checkPage(ctx, s.spec.URL+"/"+runtimeName, nil)
 	}
-	s.say("SERVED  %s", s.spec.URL)
+	switch {
+	case errors.Is(err, errUnauthorized):
+		s.say("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.URL)
+	case err != nil:
+		return err
+	default:
+		s.say("SERVED  %s", s.spec.URL)
+	}
 	return nil
 }
 
@@ -41,6 +49,9 @@ func (s *session) checkPage(ctx context.Context, address string, want []byte) er
 	}}
 	err := policy.Do(ctx, func() error {
 		got, err := s.get(ctx, address)
+		if errors.Is(err, errUnauthorized) {
+			return err
+		}
 		if err == nil && want != nil && !bytes.Equal(lines(got), lines(want)) {
 			err = fmt.Errorf("it serves another text than the %s of the bundle", indexName)
 		}
@@ -48,8 +59,10 @@ func (s *session) checkPage(ctx context.Context, address string, want []byte) er
 	})
 	if err != nil {
 		return &driver.Error{
-			Op: "check " + address, Detail: s.access.Hide(err.Error()), Err: err,
-			Fix: "see that the url belongs to the distribution, and that its origin is the bucket; what was published before is still in the bucket",
+			Op: "check " + address, Err: err,
+			Detail: s.access.Hide(err.Error()) + "; the new files, including " + indexName + " and " + runtimeName +
+				", are already live in the bucket, and obsolete files were not removed",
+			Fix: "check that the url belongs to the distribution and that its origin is the bucket, or roll back to restore the previous files",
 		}
 	}
 	return nil
@@ -66,6 +79,9 @@ func (s *session) get(ctx context.Context, address string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == http.StatusUnauthorized {
+		return nil, errUnauthorized
+	}
 	if response.StatusCode >= http.StatusBadRequest {
 		return nil, fmt.Errorf("it answers %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	}

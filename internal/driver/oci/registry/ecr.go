@@ -17,18 +17,25 @@ import (
 
 // An ecrHost is what the name of an ECR registry says (chapter G 3).
 type ecrHost struct {
-	region string
-	fips   bool
+	region    string
+	fips      bool
+	dualStack bool
 }
 
-var ecrPattern = regexp.MustCompile(`^[0-9]{12}\.dkr\.ecr(-fips)?\.([a-z]{2}(?:-gov)?-[a-z]+-[0-9])\.amazonaws\.com(?:\.cn)?$`)
+const ecrEndpoint = `ecr(-fips)?\.([a-z]{2}(?:-gov)?-[a-z]+-[0-9])`
+
+var (
+	ecrIPv4      = regexp.MustCompile(`^[0-9]{12}\.dkr\.` + ecrEndpoint + `\.amazonaws\.com(?:\.cn)?$`)
+	ecrDualStack = regexp.MustCompile(`^[0-9]{12}\.dkr-` + ecrEndpoint + `\.on\.(?:aws|amazonwebservices\.com\.cn)$`)
+)
 
 func parseECRHost(host string) (ecrHost, bool) {
-	m := ecrPattern.FindStringSubmatch(host)
-	if m == nil {
-		return ecrHost{}, false
+	for _, pattern := range []*regexp.Regexp{ecrIPv4, ecrDualStack} {
+		if m := pattern.FindStringSubmatch(host); m != nil {
+			return ecrHost{region: m[2], fips: m[1] != "", dualStack: pattern == ecrDualStack}, true
+		}
 	}
-	return ecrHost{region: m[2], fips: m[1] != ""}, true
+	return ecrHost{}, false
 }
 
 // ECRRegion returns the AWS region of an ECR registry, false when the host is none.
@@ -56,6 +63,9 @@ func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 		return fail(err.Error(), err)
 	}
 	client := ecr.NewFromConfig(cfg, func(o *ecr.Options) {
+		if h.dualStack && o.BaseEndpoint == nil { // the runner may have IPv6 only
+			o.EndpointOptions.UseDualStackEndpoint = aws.DualStackEndpointStateEnabled
+		}
 		if h.fips {
 			o.EndpointOptions.UseFIPSEndpoint = aws.FIPSEndpointStateEnabled
 		}
