@@ -436,3 +436,4 @@ outputs:
 runs:
   using: docker
   image: Dockerfile
+  entrypoint: /entrypoint.sh

@@ -2,6 +2,7 @@ package action
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -58,7 +59,10 @@ func TestActionFileDeclaresWhatTheCodeKnows(t *testing.T) {
 	if diff := cmp.Diff(outputNames(), names, cmpopts.SortSlices(func(a, b string) bool { return a < b })); diff != "" {
 		t.Errorf("outputs (-code +file):\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]string{"using": "docker", "image": "Dockerfile"}, file.Runs); diff != "" {
+	if strings.Contains(file.Runs["image"], "@sha256:") { // a release commit
+		file.Runs["image"] = "Dockerfile"
+	}
+	if diff := cmp.Diff(map[string]string{"using": "docker", "image": "Dockerfile", "entrypoint": "/entrypoint.sh"}, file.Runs); diff != "" {
 		t.Errorf("runs (-want +got):\n%s", diff)
 	}
 }

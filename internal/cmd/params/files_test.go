@@ -15,12 +15,14 @@ import (
 
 var update = flag.Bool("update", false, "write action.yml and docs/action.md anew from the table")
 
-// TestFilesAreCurrent compares action.yml and docs/action.md with the table.
+// TestFilesAreCurrent compares the action.yml of both variants and docs/action.md with the table.
 //
 //	go test ./internal/cmd/params -run TestFilesAreCurrent -update
 func TestFilesAreCurrent(t *testing.T) {
 	t.Parallel()
-	for path, made := range map[string]func(old string) string{"../../../action.yml": actionFile, "../../../docs/action.md": page} {
+	for path, made := range map[string]func(old string) string{
+		"../../../action.yml": actionFile, "../../../host/action.yml": actionFile, "../../../docs/action.md": page,
+	} {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
