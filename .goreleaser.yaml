@@ -42,9 +42,11 @@ signs:
     signature: "${artifact}.sigstore.json"
     args: [hack/sign.sh, "${artifact}", "${signature}"]
 
-changelog:
-  use: github-native
+snapshot:
+  version_template: 0.0.0
 
+# The release workflow publishes, after it has committed the checksums.
+changelog:
+  disable: true
 release:
-  draft: false
-  prerelease: auto
+  disable: true

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds a release without publishing it, and checks what came of it: archives, checksums, SBOMs and their signature.
+# Builds a release without publishing it, and checks its archives, checksums, SBOMs, signature and tags.
 #   hack/release.sh                  all platforms
 #   hack/release.sh linux/amd64      some of them
 set -euo pipefail
@@ -9,6 +9,7 @@ cd "$(dirname "$0")/.."
 need_conda release "$GORELEASER_VERSION" "goreleaser=$GORELEASER_VERSION"
 need_attesters
 need unzip unzip
+need_terraform
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -39,6 +40,13 @@ for archive in *.tar.gz *.zip; do
     done
     echo "$archive: $(wc -l <"$work/files") files, complete"
 done
-if [ -e gitopsctr_linux_amd64_v1/gitopsctr ] && [ "$(uname -m)" = x86_64 ]; then
-    gitopsctr_linux_amd64_v1/gitopsctr version
+
+git clone --quiet --no-tags .. "$work/clone"
+cp checksums.txt "$work"
+(cd "$work/clone" && bash hack/tag-release.sh v0.0.0 "example.test/gitopsctr@sha256:$(printf '%064d' 0)" "$work/checksums.txt")
+
+native=gitopsctr_0.0.0_$(go env GOHOSTOS)_$(go env GOHOSTARCH).tar.gz
+if [ -e "$native" ]; then
+    tar -xzf "$native" -C "$work" gitopsctr
+    (cd "$work" && ./gitopsctr version && ./gitopsctr demo --dir demo)
 fi

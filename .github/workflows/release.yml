@@ -1,15 +1,21 @@
-# A tag v1.2.3 becomes a release:
+# Run this workflow on main to make a release. It creates the tags last, because they pin what it builds:
 #   image     linux/amd64 and linux/arm64, with SBOM and provenance, attested
-#   binaries  the CLI for those who want no container: archives with SBOM and checksums, attested
-#   action    v1 and v1.2 move to a commit whose action.yml names the image by digest, so that no job builds it
+#   binaries  archives with SBOM and signed checksums, attested
+#   publish   v1.2.3, v1.2 and v1 at a commit that names the image by digest and the archives by checksum
 #
 # Repository variables: IMAGE_REGISTRY (host of the registry), IMAGE_NAME (owner/name there).
 # Repository secrets, unless the registry takes the job's token: IMAGE_USERNAME, IMAGE_PASSWORD.
 name: Release
 
 on:
-  push:
-    tags: ["v[0-9]+.[0-9]+.[0-9]+"]
+  workflow_dispatch:
+    inputs:
+      version:
+        description: Version to release, such as v1.2.3
+        required: true
+
+env:
+  VERSION: ${{ inputs.version }}
 
 permissions: {}
 
@@ -18,8 +24,26 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+          fetch-depth: 0
+      - name: Require a new version on main
+        run: |
+          if [[ $GITHUB_REF != refs/heads/main || ! $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+$ || -n $(git tag --list "$VERSION") ]]; then
+            echo "::error::run this workflow on main, with a version such as v1.2.3 that has no tag yet"
+            exit 1
+          fi
+
   # Each platform is built on its own kind of machine: emulation would take hours for OpenTofu.
   platform:
+    needs: check
     strategy:
       matrix:
         include:
@@ -46,11 +70,11 @@ jobs:
           context: .
           target: full
           platforms: linux/${{ matrix.arch }}
-          build-args: VERSION=${{ github.ref_name }}
+          build-args: VERSION=${{ inputs.version }}
           labels: |
             org.opencontainers.image.source=${{ github.server_url }}/${{ github.repository }}
             org.opencontainers.image.revision=${{ github.sha }}
-            org.opencontainers.image.version=${{ github.ref_name }}
+            org.opencontainers.image.version=${{ inputs.version }}
             org.opencontainers.image.licenses=Apache-2.0
           sbom: true
           provenance: mode=max
@@ -63,7 +87,7 @@ jobs:
           context: .
           target: slim
           platforms: linux/${{ matrix.arch }}
-          build-args: VERSION=${{ github.ref_name }}
+          build-args: VERSION=${{ inputs.version }}
           sbom: true
           provenance: mode=max
           outputs: type=image,name=${{ vars.IMAGE_REGISTRY }}/${{ vars.IMAGE_NAME }},push-by-digest=true,name-canonical=true,push=true
@@ -107,7 +131,6 @@ jobs:
         id: join
         env:
           IMAGE: ${{ vars.IMAGE_REGISTRY }}/${{ vars.IMAGE_NAME }}
-          VERSION: ${{ github.ref_name }}
         run: |
           join() { # TAG DIRECTORY
             sources=()
@@ -127,18 +150,19 @@ jobs:
           push-to-registry: true
 
   binaries:
+    needs: check
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     permissions:
-      # For creating the release.
-      contents: write
+      contents: read
       id-token: write
       attestations: write
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # the notes tell what came since the last release
+      - name: Give GoReleaser the version as a local tag
+        run: git tag "$VERSION"
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
@@ -149,30 +173,40 @@ jobs:
       - uses: goreleaser/goreleaser-action@v6
         with:
           version: "~> v2"
-          args: release --clean
-        env:
-          GITHUB_TOKEN: ${{ github.token }}
+          args: release --clean --skip=publish
       - uses: actions/attest@v4
         with:
           subject-checksums: dist/checksums.txt
+      - uses: actions/upload-artifact@v7
+        with:
+          name: archives
+          path: |
+            dist/*.tar.gz*
+            dist/*.zip*
+            dist/checksums.txt*
+          if-no-files-found: error
 
-  action:
+  publish:
     needs: [image, binaries]
     runs-on: ubuntu-latest
-    timeout-minutes: 10
+    timeout-minutes: 15
     permissions:
       contents: write
     steps:
       - uses: actions/checkout@v7
-      - name: Point v1 and v1.2 at the image
+      - uses: actions/download-artifact@v8
+        with:
+          name: archives
+          path: dist
+      - name: Tag and publish
         env:
-          IMAGE: docker://${{ vars.IMAGE_REGISTRY }}/${{ vars.IMAGE_NAME }}@${{ needs.image.outputs.digest }}
-          VERSION: ${{ github.ref_name }}
+          IMAGE: ${{ vars.IMAGE_REGISTRY }}/${{ vars.IMAGE_NAME }}@${{ needs.image.outputs.digest }}
+          GH_TOKEN: ${{ github.token }}
         run: |
-          sed -i -E "s|^( +image:).*|\1 $IMAGE|" action.yml
-          git diff --exit-code --quiet && { echo "action.yml has no image line"; exit 1; }
-          git config user.name "gitopsctr release"
-          git config user.email "41898282+github-actions[bot]@users.noreply.github.com"
-          git commit --quiet --message "Release $VERSION with its image" action.yml
-          minor=${VERSION%.*}
-          git push --force origin "HEAD:refs/tags/$minor" "HEAD:refs/tags/${minor%.*}"
+          # With fixed dates, a rerun of this job makes the same commit.
+          date=$(git log -1 --format=%cI)
+          GIT_AUTHOR_DATE=$date GIT_COMMITTER_DATE=$date bash hack/tag-release.sh "$VERSION" "$IMAGE" dist/checksums.txt
+          git push origin "refs/tags/$VERSION"
+          gh release view "$VERSION" >/dev/null 2>&1 || gh release create "$VERSION" --verify-tag --generate-notes dist/*
+          # The moving tags follow only when the archives can be downloaded.
+          git push --atomic --force origin "refs/tags/${VERSION%.*}" "refs/tags/${VERSION%%.*}"
