@@ -1,7 +1,6 @@
-# A required check on the desired branches: what is about to be merged must be exactly one reviewed candidate, also in a
-# merge queue. GitHub takes a pull request's workflow from the branch that it goes into, so this file is to be committed to
-# each desired branch by hand, as .github/workflows/check-candidate.yml; gitopsctr leaves it there. Then require the check
-# "candidate" for gitopsctr/desired/**.
+# Checks that a pull request or merge group into a desired branch is exactly one reviewed candidate. GitHub reads the
+# workflow from the base branch, so commit this file to .github/workflows/ on each desired branch; gitopsctr keeps it.
+# Then require the check "candidate" for those branches.
 name: Check candidate
 
 on:

@@ -1,5 +1,4 @@
-# By hand: converge an environment now, run one Unit again, bring the desired state of an earlier commit back, promote to the next,
-# delete a Unit, or release Units that a killed run still holds.
+# Manual operations: converge, reapply a Unit, roll back, promote, delete a Unit, or release the leases of a killed run.
 name: Operate
 
 on:
@@ -19,7 +18,7 @@ on:
         description: "reapply, delete, recover: qualified name of the Unit; for recover, empty is all"
         type: string
       uid:
-        description: "delete: UID of the Unit; the plan that says that it is not authored any more has it"
+        description: "delete: UID of the Unit, as shown by the plan"
         type: string
       rollback-revision:
         description: "rollback: commit of the desired ref to go back to"
@@ -31,11 +30,13 @@ on:
 # pull-requests: a change to an environment behind a gate is offered as a pull request.
 permissions:
   contents: write
-  actions: read # tells whether a run that still holds a Unit is over
+  actions: read # checks whether the run that holds a lease has ended
   pull-requests: write
 
+# GitHub cancels a queued run when another joins its group. That is harmless for converge, but a push must not cancel a
+# rollback, so the other operations get a group of their own. Effect leases keep them from changing a Unit that is running.
 concurrency:
-  group: gitopsctr-${{ inputs.environment }}
+  group: gitopsctr-${{ inputs.operation == 'converge' && inputs.environment || github.run_id }}
   cancel-in-progress: false
 
 jobs:
@@ -58,7 +59,7 @@ jobs:
           operation: converge
           environment: ${{ inputs.environment }}
 
-      # What somebody changed past gitopsctr is put right, although nothing that is desired changed.
+      # Repairs drift.
       - name: Run one Unit again
         if: inputs.operation == 'reapply'
         uses: gitopsctr/gitopsctr@v1
@@ -69,7 +70,7 @@ jobs:
           reapply: true
           accept-new-result: true
 
-      - name: Delete a Unit and what it made
+      - name: Delete a Unit and its resources
         if: inputs.operation == 'delete'
         uses: gitopsctr/gitopsctr@v1
         with:
@@ -78,7 +79,7 @@ jobs:
           name: ${{ inputs.unit }}
           uid: ${{ inputs.uid }}
 
-      - name: Release Units of runs that are over
+      - name: Release the leases of ended runs
         if: inputs.operation == 'recover'
         uses: gitopsctr/gitopsctr@v1
         with:
@@ -86,7 +87,7 @@ jobs:
           environment: ${{ inputs.environment }}
           unit: ${{ inputs.unit }}
 
-      - name: Tell the state
+      - name: Show the status
         if: inputs.operation == 'status'
         uses: gitopsctr/gitopsctr@v1
         with:
@@ -110,3 +111,14 @@ jobs:
           from-environment: dev
           to-environment: ${{ inputs.environment }}
           files: deployment/environments/${{ inputs.environment }}/units
+
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-${{ inputs.environment }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

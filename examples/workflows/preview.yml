@@ -1,39 +1,41 @@
-# A preview for each pull request that has the label "preview": a Stack of its own in the environment preview, which follows the
-# pull request's pushes, and is torn down when the pull request is closed or loses the label.
-#
-# What a preview is made of lies in deployment/preview: a Stack and its StackTemplate, in which PREVIEW stands for the name, pr-123.
+# Each pull request labelled "preview" gets a Stack in the environment preview, until it is closed or loses the label.
+# deployment/preview holds the Stack and its StackTemplate, in which PREVIEW is replaced by a name such as pr-123.
 name: Preview
 
 on:
   pull_request:
-    types: [opened, reopened, synchronize, labeled, unlabeled, closed]
+    types: [opened, reopened, synchronize, labeled]
+  # pull_request does not fire while there is a merge conflict. These runs only tear down, and check out the base branch.
+  pull_request_target:
+    types: [unlabeled, closed]
 
 permissions:
   contents: write
   actions: read
 
-# A preview that is being changed is never stopped in the middle. Previews of other pull requests go on beside it.
-concurrency:
-  group: gitopsctr-preview-${{ github.event.number }}
-  cancel-in-progress: false
-
 jobs:
   preview:
-    # A preview runs the code of the pull request, so those of forks get none.
-    if: github.event.pull_request.head.repo.full_name == github.repository
+    # A preview runs the code of the pull request, so forks get none. Dependabot's pushes have no secrets.
+    if: >-
+      github.event.pull_request.head.repo.full_name == github.repository
+      && (github.event.action != 'unlabeled' || github.event.label.name == 'preview')
+      && (github.event_name != 'pull_request' || github.actor != 'dependabot[bot]')
+    # On the job, so that a skipped run does not replace a queued one.
+    concurrency:
+      group: gitopsctr-preview-${{ github.event.number }}
+      cancel-in-progress: false
     runs-on: ubuntu-latest
     timeout-minutes: 60
     env:
       NAME: pr-${{ github.event.number }}
-      WANTED: ${{ github.event.pull_request.state == 'open' && contains(github.event.pull_request.labels.*.name, 'preview') }}
+      WANTED: ${{ github.event_name == 'pull_request' && github.event.pull_request.state == 'open' && contains(github.event.pull_request.labels.*.name, 'preview') }}
     steps:
       - uses: actions/checkout@v7
         with:
-          ref: ${{ github.event.pull_request.state == 'open' && github.event.pull_request.head.sha || github.event.pull_request.base.ref }}
+          ref: ${{ env.WANTED == 'true' && github.event.pull_request.head.sha || github.event.pull_request.base.ref }}
           persist-credentials: false
 
-      # The documents get the name of the pull request, in a commit that stays here: the same one for the same state of the pull
-      # request. Without documents the preview goes.
+      # The commit is local and reproducible. Without documents, the preview is torn down.
       - name: Write the preview's documents
         run: |
           mkdir -p preview
@@ -57,10 +59,21 @@ jobs:
           operation: converge
           environment: preview
           files: preview
-          # The partition is what belongs to this pull request; what is not among the documents is torn down.
+          # Resources of this partition that are missing from the documents are torn down.
           partition: ${{ env.NAME }}
           allow-empty: true
           # The commit from above is on no branch. gitopsctr keeps it while the preview needs it.
           source-revision: HEAD
           allow-unpushed: true
           allow-unknown-source: true
+
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-preview
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

@@ -1,5 +1,4 @@
-# From main to dev to staging: every push converges dev, compares it with the world, and when all of it is clean offers the
-# same state to staging as a pull request. Merging that pull request deploys staging.
+# Every push deploys and verifies dev, then opens a pull request that promotes it to staging. Merging that deploys staging.
 name: Promote
 
 on:
@@ -10,13 +9,13 @@ on:
   pull_request_target:
     types: [closed]
     branches: ["gitopsctr/desired/staging"]
-  # The event of a merge can get lost; nothing is lost by running again.
+  # Catches up if a merge event was missed.
   schedule:
     - cron: "23 */6 * * *"
 
 permissions:
   contents: write
-  actions: read # tells whether a run that still holds a Unit is over
+  actions: read # checks whether the run that holds a lease has ended
   pull-requests: write
 
 jobs:
@@ -50,7 +49,18 @@ jobs:
           environment: dev
           fail-on: failed,unpublished,stuck,drift
 
-  # A promotion runs no driver, so this job needs no cloud. The same promotion again finds its pull request.
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-dev
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
+
+  # A promotion runs no driver and needs no cloud login. Repeating it reuses the open pull request.
   offer:
     needs: dev
     if: needs.dev.outputs.result == 'clean'
@@ -72,7 +82,7 @@ jobs:
           to-environment: staging
           files: deployment/environments/staging/units
           specification-revision: ${{ github.sha }}
-          gate-covers: chain # the merge approves what waits for other Units, too
+          gate-covers: chain # the merge also approves Units that wait for outputs
 
   staging:
     if: github.event_name == 'schedule' || github.event.pull_request.merged
@@ -94,6 +104,17 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           operation: converge
-          authored: "false" # what was merged, and no more
-          gate-covers: chain # with what its merge approved
+          authored: "false" # deploy only the merged candidate
+          gate-covers: chain
           environment: staging
+
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-staging
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

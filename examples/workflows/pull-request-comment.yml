@@ -1,11 +1,10 @@
-# Comment on the pull requests of forks, whose own runs may not. This workflow always runs as it is on the default branch,
-# with a token that can comment. It takes the plan that the fork's run left as data: it checks out nothing and runs nothing
-# of it, escapes every text, and asks the forge which pull request it is for.
+# Post the plans of forks, whose own token cannot comment. This workflow runs from the default branch and treats the plan as
+# untrusted data: it checks out nothing, escapes all text and looks the pull request up through the API.
 name: Comment on plans of forks
 
 on:
   workflow_run:
-    workflows: [Plan]
+    workflows: [Plan, gitopsctr] # pull-request.yml, or the workflow that init writes
     types: [completed]
 
 permissions:

@@ -1,5 +1,4 @@
-# Show what a pull request into a desired branch would change, as promotions and changes of gated environments open them. The plan is
-# of the desired state that it proposes, with the drivers' plans. Nothing is published and no driver changes anything.
+# Plan the candidates that promotions and gated environments propose. Nothing is published or applied.
 name: Plan candidate
 
 # With pull_request_target this file is taken from the default branch: desired branches hold none.

@@ -1,47 +1,46 @@
-# Show what a pull request would change. Nothing is published and no driver changes anything.
+# Comment on each pull request with its plan. Nothing is published or applied.
 name: Plan
 
 on:
   pull_request:
     branches: [main]
 
-# Reading is enough to plan; the comment on the pull request needs to write there. Runs for forks get a read-only
-# token whatever is said here, and gitopsctr starts no driver for them: their Terraform code is not to be trusted.
-permissions:
-  contents: read
-  pull-requests: write
-
-# Only the newest commit of a pull request is worth a plan, and a plan may be stopped at any time.
-concurrency:
-  group: gitopsctr-plan-${{ github.event.pull_request.number }}
-  cancel-in-progress: true
-
 jobs:
-  dev:
+  plan:
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [dev]
+    permissions:
+      contents: read
+      pull-requests: write # posts the plan
+    concurrency:
+      group: gitopsctr-plan-${{ matrix.environment }}-${{ github.event.pull_request.number }}
+      cancel-in-progress: true
     steps:
       - uses: actions/checkout@v7
         with:
-          persist-credentials: false
+          persist-credentials: false # gitopsctr has its own copy of the token, and tools need none
 
-      # Log in to your cloud here, with a role that can only read.
+      # Log in to your cloud here, with a read-only role. Forks and Dependabot get no secrets, so give that step
+      #   if: github.secret_source == 'Actions'
 
-      - name: Plan dev
+      - name: Plan
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
         with:
-          environment: dev
+          environment: ${{ matrix.environment }}
           report: plans
-          # Have a person look at plans that destroy something: a failed check blocks the merge if it is required.
-          # fail-on: destroy
+          # Without credentials, list the affected Units and run no driver. Forks are always planned this way.
+          documents-only: ${{ github.actor == 'dependabot[bot]' }}
 
-      # A fork's run may not comment. It leaves the plan as data for pull-request-comment.yml. Only the plan's JSON is
-      # uploaded: the other files of the report directory may hold values in clear.
-      - name: Leave the plan for the comment
+      # A fork's token cannot comment, so a workflow_run workflow posts this file. The other report files are not redacted.
+      - name: Upload the plan of a fork
         if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name != github.repository && steps.gitopsctr.outputs.plan-json != '' }}
         uses: actions/upload-artifact@v7
         with:
-          name: gitopsctr-plan-dev
+          name: gitopsctr-plan-${{ matrix.environment }}
           path: ${{ steps.gitopsctr.outputs.plan-json }}
           retention-days: 1

@@ -1,59 +1,46 @@
-# Deliver on every push to main: resolve the authored Units of the environment into its desired ref, run the drivers
-# of those that differ from their last Receipt, and record the outcome on its observed ref.
+# Deploy the changed Units on every push to main.
 name: Deliver
 
 on:
   push:
     branches: [main]
 
-# The state refs are branches of this repository, so the job's token must be able to push.
-permissions:
-  contents: write
-  pull-requests: write # says on the merged pull request what became of its plan
-  actions: read # tells whether a run that still holds a Unit is over
-
-# One run at a time for each environment, and never cancel the one that runs: it may be in the middle of an apply.
-# A run that is replaced while it waits loses nothing: the next one does all the work that is still owed.
-concurrency:
-  group: gitopsctr-dev
-  cancel-in-progress: false
-
 jobs:
-  dev:
+  deliver:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [dev]
+    permissions:
+      contents: write # the desired and observed state are branches
+      pull-requests: write # reports the result on the merged pull request
+      actions: read # checks whether the run that holds a lease has ended
+    # Never cancel a running apply. A newer run may replace a queued one, because it does all outstanding work.
+    concurrency:
+      group: gitopsctr-${{ matrix.environment }}
+      cancel-in-progress: false
     steps:
       - uses: actions/checkout@v7
         with:
-          # gitopsctr is given its token by itself; Terraform modules of this repository need not see one.
-          persist-credentials: false
+          persist-credentials: false # gitopsctr has its own copy of the token, and tools need none
 
-      # Log in to your cloud here. The variables that such a step exports reach Terraform.
+      # Log in to your cloud here. For logins that write files, such as az login, use gitopsctr/gitopsctr/host below.
 
-      - name: Converge dev
+      - name: Converge
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
         with:
-          environment: dev
+          environment: ${{ matrix.environment }}
 
-      # A state that Terraform could not store is kept below the user's state directory, which goes away with the job. It holds
-      # values in clear: whoever can read the repository's artifacts can read it.
-      - name: Keep what tools left behind
-        if: failure()
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
         uses: actions/upload-artifact@v7
         with:
-          name: gitopsctr-recovery
+          name: gitopsctr-recovery-${{ matrix.environment }}
           path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
           include-hidden-files: true
           if-no-files-found: ignore
-
-      - name: Show the outcome
-        if: always()
-        env:
-          RESULT: ${{ steps.gitopsctr.outputs.result }}
-          WAITING: ${{ steps.gitopsctr.outputs.waiting-units }}
-          FAILED: ${{ steps.gitopsctr.outputs.failed-units }}
-        run: |
-          echo "result: $RESULT"
-          echo "waiting: $WAITING"
-          echo "failed: $FAILED"

@@ -1,5 +1,4 @@
-# Twice a day: finish what earlier runs could not (a failed driver, a pending deletion), then compare every Unit with
-# the world. Drift is reported, fails the job and is kept in one issue until it is gone; it is not repaired.
+# Twice a day, retry unfinished work and check for drift. Drift fails the job and is tracked in an issue; it is not repaired.
 name: Reconcile on schedule
 
 on:
@@ -9,7 +8,7 @@ on:
 
 permissions:
   contents: write
-  actions: read # tells whether a run that still holds a Unit is over
+  actions: read # checks whether the run that holds a lease has ended
   issues: write # for drift-issue
 
 # The same group as the push workflow: both write the state of dev.
@@ -32,5 +31,16 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           environment: dev
-          fail-on: drift
+          fail-on: failed,unpublished,stuck,drift # the list replaces the default
           drift-issue: "true"
+
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-dev
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

@@ -1,5 +1,4 @@
-# Deliver a large environment with several runners. The Units are split into groups that share no dependency, so that no
-# job waits for another; all publish to the same refs, and no Receipt is lost by that.
+# Deploy a large environment on several runners. The Units are split into groups that share no dependency.
 name: Deliver in shards
 
 on:
@@ -8,7 +7,7 @@ on:
 
 permissions:
   contents: write
-  actions: read # tells whether a run that still holds a Unit is over
+  actions: read # checks whether the run that holds a lease has ended
 
 concurrency:
   group: gitopsctr-prod
@@ -56,3 +55,14 @@ jobs:
         with:
           environment: prod
           units: ${{ matrix.units }}
+
+      # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
+      # repository can download it. In a public repository, add a step that copies it to private storage.
+      - name: Upload recovery files
+        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-${{ matrix.shard }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
