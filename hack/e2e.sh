@@ -7,6 +7,9 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 need git git
+need curl curl
+need_node
+need_terraform
 need_go act github.com/nektos/act "$ACT_VERSION"
 
 bash hack/with-docker.sh bash -c '

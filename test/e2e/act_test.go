@@ -44,7 +44,7 @@ type runnerEvent struct {
 	KvPairs map[string]string `json:"kvPairs"`
 }
 
-// runWorkflow runs one workflow of a repository for an event, on a fresh copy of its files. The job has the token as
+// runWorkflow runs one workflow of a repository for an event, on a copy owned by the runner's user. The job has the token as
 // a secret, and the state store's credentials as variables of the environment, as a login step would set them.
 func runWorkflow(t *testing.T, repo *gitDir, r *remote, event, workflow string, extra ...string) job {
 	t.Helper()
@@ -58,9 +58,13 @@ func runWorkflow(t *testing.T, repo *gitDir, r *remote, event, workflow string, 
 		t.Fatal(err)
 	}
 
+	m := newMachine(t, checkout(t, repo))
 	args := append([]string{event,
 		"--json",
-		"--directory", repo.path,
+		"--directory", m.workspace,
+		"--bind",
+		"--container-options", "--volume " + m.temp + ":/tmp --volume " + m.home() + ":/github/home", // act's runner.temp is /tmp
+		"--env", "HOME=/github/home",
 		"--workflows", filepath.Join(".github", "workflows", workflow),
 		"--platform", "ubuntu-latest=" + base,
 		"--pull=false",
@@ -77,7 +81,7 @@ func runWorkflow(t *testing.T, repo *gitDir, r *remote, event, workflow string, 
 		"--secret", "GITHUB_TOKEN",
 	}, extra...)
 	cmd := exec.CommandContext(t.Context(), "act", args...)
-	cmd.Dir = repo.path
+	cmd.Dir = m.workspace
 	cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+config, "XDG_CACHE_HOME="+config, "GITHUB_TOKEN="+jobToken)
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
@@ -86,6 +90,7 @@ func runWorkflow(t *testing.T, repo *gitDir, r *remote, event, workflow string, 
 	if err != nil && !errors.As(err, &exit) {
 		t.Fatalf("act: %v", err)
 	}
+	m.checkOwners(t)
 	result := readJob(output.String())
 	result.succeeded = err == nil
 	t.Logf("%s for %s: succeeded %v\noutputs: %q\nannotations: %+v\nsummary:\n%s\nlog:\n%s",

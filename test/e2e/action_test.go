@@ -11,7 +11,6 @@ package e2e
 
 import (
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -31,6 +30,8 @@ func TestPushDelivers(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
 	repo := newRepository(t, r, image, "push.yml")
+	repo.rewrite(t, ".github/workflows", func(workflow string) string { return workflow + showOutputs })
+	repo.commit(t, r, "Show the outputs")
 
 	first := runWorkflow(t, repo, r, "push", "push.yml")
 	if !first.succeeded {
@@ -89,12 +90,19 @@ func TestPushDelivers(t *testing.T) {
 	if !strings.Contains(third.log, "failed: [\"app\"]") {
 		t.Errorf("a later step did not see the failed Unit:\n%s", third.log)
 	}
-	if got, want := r.git(t, "rev-parse", observedRef), refs[observedRef]; got != want {
-		t.Errorf("the failed run published %s on the observed ref, want no Receipt after %s", got, want)
+	if changed := r.git(t, "diff", "--name-only", refs[observedRef], observedRef, "--", "units"); changed != "" {
+		t.Errorf("the failed run changed Receipts: %s", changed)
 	}
 
 	checkSecrets(t, r, first, second, third)
 }
+
+const showOutputs = `
+      - if: always()
+        run: |
+          echo 'result: ${{ steps.gitopsctr.outputs.result }}'
+          echo 'failed: ${{ steps.gitopsctr.outputs.failed-units }}'
+`
 
 // failingCheck is Terraform code that fails when it is planned.
 const failingCheck = `
@@ -114,13 +122,11 @@ func TestPullRequestPlans(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
 	repo := newRepository(t, r, image, "pull-request.yml")
-	repo.write(t, ".github/event.json", `{"number": 1, "pull_request": {"number": 1,
-		"base": {"ref": "main", "repo": {"full_name": "acme/shop"}},
-		"head": {"ref": "topic", "sha": "`+repo.git(t, "rev-parse", "HEAD")+`", "repo": {"full_name": "acme/shop", "fork": false}}}}`)
+	event := pullRequestEvent(t, repo)
 	before := r.refs(t)
 
 	for range 2 {
-		run := runWorkflow(t, repo, r, "pull_request", "pull-request.yml", "--eventpath", path.Join(repo.path, ".github/event.json"))
+		run := runWorkflow(t, repo, r, "pull_request", "pull-request.yml", "--eventpath", event)
 		if !run.succeeded {
 			t.Errorf("the plan failed")
 		}

@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +19,8 @@ func TestImageHasItsTools(t *testing.T) {
 	if want := "OpenTofu " + dockerfileArg(t, "TOFU_VERSION") + "\n"; !strings.HasPrefix(tofu, want) {
 		t.Errorf("tofu version says %q, want %q first", tofu, want)
 	}
+	// Actions Runner Controller runs these in the container.
+	runCommand(t, "", "docker", "run", "--rm", "--entrypoint", "bash", image, "-c", "hash sh env tail stat find cp mkdir tar")
 	if image != builtImage {
 		t.Logf("%s was not built here; its version is not checked", image)
 		return
@@ -43,7 +44,6 @@ func TestInterrupt(t *testing.T) {
 			repo.write(t, "app/slow.tf", slowApply)
 			repo.commit(t, r, "Make the app slow")
 			slow := r.git(t, "rev-parse", "main")
-			repo.giveToRunner(t)
 
 			run := startAction(t, repo, r, image)
 			run.waitForFile(t, filepath.Join(repo.path, "started"))
@@ -59,7 +59,7 @@ func TestInterrupt(t *testing.T) {
 			if !strings.Contains(log, "app") {
 				t.Errorf("the log does not name the interrupted Unit")
 			}
-			if files := r.git(t, "ls-tree", "-r", "--name-only", observedRef); !strings.Contains(files, "units/infrastructure.yaml") ||
+			if files := r.git(t, "ls-tree", "-r", "--name-only", observedRef, "units"); !strings.Contains(files, "units/infrastructure.yaml") ||
 				strings.Contains(files, "units/app.yaml") {
 				t.Errorf("after the interruption the observed ref holds\n%s\nwant a Receipt of infrastructure and none of app", files)
 			}
@@ -91,26 +91,7 @@ type container struct{ id string }
 func startAction(t *testing.T, repo *gitDir, r *remote, image string, extra ...string) container {
 	t.Helper()
 	c := container{}
-	args := []string{"run", "--detach", "--network", "host",
-		"--volume", repo.path + ":/github/workspace", "--workdir", "/github/workspace",
-		"--tmpfs", "/github/home"}
-	for name, value := range map[string]string{
-		"HOME":               "/github/home",
-		"CI":                 "true",
-		"GITHUB_ACTIONS":     "true",
-		"GITHUB_WORKSPACE":   "/github/workspace",
-		"GITHUB_EVENT_NAME":  "push",
-		"GITHUB_REPOSITORY":  "acme/shop",
-		"GITHUB_SERVER_URL":  r.url,
-		"GITHUB_REF":         "refs/heads/main",
-		"GITHUB_SHA":         repo.git(t, "rev-parse", "HEAD"),
-		"INPUT_ENVIRONMENT":  "dev",
-		"INPUT_GITHUB-TOKEN": jobToken,
-		"TF_HTTP_USERNAME":   stateUser,
-		"TF_HTTP_PASSWORD":   statePassword,
-	} {
-		args = append(args, "--env", name+"="+value)
-	}
+	args := append([]string{"run", "--detach"}, newMachine(t, repo).dockerOptions(stepEnv(t, repo, r))...)
 	c.id = strings.TrimSpace(c.docker(t, append(append(args, extra...), image)...))
 	t.Cleanup(func() {
 		if err := exec.Command("docker", "rm", "--force", "--volumes", c.id).Run(); err != nil {
@@ -152,22 +133,4 @@ func (c container) waitForFile(t *testing.T, path string) {
 	}
 	_, log := c.wait(t)
 	t.Fatalf("%s did not appear:\n%s", path, log)
-}
-
-// giveToRunner makes the files belong to another user than the container's, as they do on GitHub's machines.
-func (g *gitDir) giveToRunner(t *testing.T) {
-	t.Helper()
-	if os.Getuid() != 0 {
-		return
-	}
-	const runner = 1001
-	err := filepath.WalkDir(g.path, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		return os.Lchown(path, runner, runner)
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
 }

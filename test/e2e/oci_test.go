@@ -39,7 +39,6 @@ spec:
       main: {type: registry, repository: "`+repository+`"}
 `)
 	repo.commit(t, r, "Add an image")
-	repo.giveToRunner(t)
 
 	socket := []string{"--volume", "/var/run/docker.sock:/var/run/docker.sock"}
 	code, out := startAction(t, repo, r, image, socket...).wait(t)
@@ -63,7 +62,7 @@ spec:
 	if code != "0" || !strings.Contains(out, "nothing to do") {
 		t.Errorf("the second run ended with %s, want 0 and nothing to do:\n%s", code, out)
 	}
-	if after := r.refs(t); after["refs/heads/"+observedRef] != before["refs/heads/"+observedRef] || len(after) != len(before) {
+	if after := r.refs(t); after[observedRef] != before[observedRef] || len(after) != len(before) {
 		t.Errorf("the second run moved the observed ref")
 	}
 }

@@ -51,14 +51,15 @@ func TestPreviewOfPullRequest(t *testing.T) {
 	repo.git(t, "checkout", "--quiet", "-b", "topic")
 
 	var runs []job
-	event := func(action, state, labels string) job {
+	event := func(trigger, action, state, labels string) job {
 		t.Helper()
 		file := filepath.Join(t.TempDir(), "event.json")
-		(&gitDir{}).write(t, file, fmt.Sprintf(`{"action": %q, "number": 7, "repository": {"full_name": "acme/shop"}, "pull_request": {"number": 7, "state": %q, "labels": [%s],
+		(&gitDir{}).write(t, file, fmt.Sprintf(`{"action": %q, "number": 7, "label": {"name": "preview"}, "repository": {"full_name": "acme/shop"}, "pull_request": {"number": 7, "state": %q, "labels": [%s],
 			"base": {"ref": "main", "repo": {"full_name": "acme/shop"}},
 			"head": {"ref": "topic", "sha": %q, "repo": {"full_name": "acme/shop", "fork": false}}}}`, action, state, labels, repo.git(t, "rev-parse", "topic")))
 		// The steps need Git, which GitHub's machines have, and so does the Action's image.
-		run := runWorkflow(t, repo, r, "pull_request", "preview.yml", "--eventpath", file, "--platform", "ubuntu-latest="+image)
+		// They would commit as root, so they get act's own copy of the workspace.
+		run := runWorkflow(t, repo, r, trigger, "preview.yml", "--bind=false", "--eventpath", file, "--platform", "ubuntu-latest="+image)
 		if !run.succeeded {
 			t.Fatalf("the run for %s failed", action)
 		}
@@ -68,12 +69,12 @@ func TestPreviewOfPullRequest(t *testing.T) {
 	const label = `{"name": "preview"}`
 	const receiptFile = "refs/heads/gitopsctr/observed/preview:units/pr-7/app.yaml"
 
-	event("opened", "open", "")
+	event("pull_request", "opened", "open", "")
 	if got := r.states.writeCount(); got != 0 {
 		t.Errorf("without the label %d states were written, want 0", got)
 	}
 
-	event("labeled", "open", label)
+	event("pull_request", "labeled", "open", label)
 	if got := r.git(t, "show", receiptFile); !strings.Contains(got, "seen: https://pr-7.example.test") {
 		t.Errorf("the preview's Receipt does not tell its own host:\n%s", got)
 	}
@@ -82,12 +83,12 @@ func TestPreviewOfPullRequest(t *testing.T) {
 	repo.write(t, "app/more.tf", "resource \"terraform_data\" \"more\" {}\n")
 	repo.git(t, "add", "app")
 	repo.git(t, "-c", "user.name=e2e", "-c", "user.email=e2e@example.test", "commit", "--quiet", "--message=More")
-	event("synchronize", "open", label)
+	event("pull_request", "synchronize", "open", label)
 	if r.states.writeCount() == writes {
 		t.Error("a push to the pull request did not reach its preview")
 	}
 
-	event("closed", "closed", label)
+	event("pull_request_target", "closed", "closed", label)
 	if got := r.git(t, "ls-tree", "-r", "--name-only", "refs/heads/gitopsctr/desired/preview", "units", "stacks", "stack-templates"); got != "" {
 		t.Errorf("the preview is still desired:\n%s", got)
 	}

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -130,6 +131,8 @@ type stateStore struct {
 	mu     sync.Mutex
 	states map[string][]byte
 	writes map[string]int
+	// readOnly rejects writes.
+	readOnly atomic.Bool
 }
 
 func (s *stateStore) ServeHTTP(w http.ResponseWriter, req *http.Request) {
@@ -145,6 +148,10 @@ func (s *stateStore) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		}
 		_, _ = w.Write(state)
 	case http.MethodPost:
+		if s.readOnly.Load() {
+			http.Error(w, "read-only", http.StatusForbidden)
+			return
+		}
 		body, err := io.ReadAll(req.Body)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)

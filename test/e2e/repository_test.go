@@ -73,9 +73,16 @@ func (g *gitDir) rewrite(t *testing.T, folder string, change func(string) string
 	}
 }
 
-// uploadStandIn takes the place of actions/upload-artifact, which act cannot fetch offline. Its steps run only after a failure and for pull
-// requests of forks; act loads every action of a job before it starts.
-const uploadStandIn = "runs:\n  using: composite\n  steps:\n    - run: exit 1\n      shell: bash\n"
+// uploadStandIn replaces actions/upload-artifact, which act cannot fetch offline. It lists the files.
+const uploadStandIn = `
+inputs:
+  path: {description: directory}
+runs:
+  using: composite
+  steps:
+    - run: test ! -e '${{ inputs.path }}' || find '${{ inputs.path }}' -type f -size +0 -printf 'uploaded %f\n'
+      shell: bash
+`
 
 // useLocalAction makes an example workflow use the Action of the test repository in place of the released one.
 func useLocalAction(t *testing.T, name, workflow string) string {
@@ -105,4 +112,13 @@ func readFile(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(data)
+}
+
+func absoluteRoot(t *testing.T) string {
+	t.Helper()
+	root, err := filepath.Abs(projectRoot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root
 }

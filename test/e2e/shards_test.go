@@ -31,7 +31,6 @@ func TestShardsDeliver(t *testing.T) {
 	repo := newRepository(t, r, image)
 	producers := writeShardUnits(t, repo, r)
 	repo.commit(t, r, "Describe forty Units")
-	repo.giveToRunner(t)
 
 	groups := prepareShards(t, repo, r, image)
 	checkShards(t, groups, producers)
@@ -107,8 +106,8 @@ func writeShardUnits(t *testing.T, repo *gitDir, r *remote) map[string]string {
 func prepareShards(t *testing.T, repo *gitDir, r *remote, image string) [][]string {
 	t.Helper()
 	commands := t.TempDir()
-	code, log := startAction(t, checkout(t, repo), r, image, "--volume", commands+":/github/file_commands",
-		"--env", "GITHUB_OUTPUT=/github/file_commands/output",
+	code, log := startAction(t, checkout(t, repo), r, image, "--volume", commands+":/outputs",
+		"--env", "GITHUB_OUTPUT=/outputs/output",
 		"--env", "INPUT_OPERATION=prepare", "--env", fmt.Sprintf("INPUT_SHARDS=%d", shards)).wait(t)
 	if code != "0" {
 		t.Fatalf("prepare ended with %s:\n%s", code, log)
@@ -223,6 +222,5 @@ func checkout(t *testing.T, repo *gitDir) *gitDir {
 	if err := os.CopyFS(own.path, os.DirFS(repo.path)); err != nil {
 		t.Fatal(err)
 	}
-	own.giveToRunner(t)
 	return own
 }
