@@ -76,7 +76,11 @@ func (c Changes) String() string {
 }
 
 // A ResourceChange is one changed resource of a plan. Action is one of Actions.
-type ResourceChange struct{ Address, Action string }
+type ResourceChange struct {
+	Address, Action string
+	// ForcedBy names the attributes that force a replacement, if the driver knows them.
+	ForcedBy string
+}
 
 // Actions are what can happen to a resource, what is lost first.
 func Actions() []string {

@@ -124,3 +124,8 @@ func (co *Checkout) fromRoot(file string) string {
 func (co *Checkout) KnownNames() (branches, tags []string) {
 	return co.store.KnownNames(co.environments.Remote)
 }
+
+// FirstParents returns up to limit commits of a revision's first-parent history, newest first.
+func (co *Checkout) FirstParents(ctx context.Context, revision string, limit int) ([]string, error) {
+	return co.store.FirstParents(ctx, revision, limit)
+}

@@ -27,6 +27,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -120,6 +121,7 @@ type Engine struct {
 	converge  *converge.Service
 	reconcile *reconcile.Service
 	remove    *remove.Service
+	repair    *repair.Service
 	restore   *restore.Service
 	recovery  *recovery.Service
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -42,12 +43,13 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
 	e.gate = &gate.Service{Environments: e.environments, Apply: e.apply, Promote: e.promote, Rollbacks: rollbacks,
 		Report: e.report}
-	e.plan = &plan.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
+	e.plan = &plan.Service{Environments: e.environments, Apply: e.apply, Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
 		Report: e.report}
 	e.converge = &converge.Service{Environments: e.environments, Apply: e.apply, Gate: e.gate, Drivers: drivers,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
 	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
+	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Surveys: e.surveys,
 		Confirm: confirm, Report: e.report}
 	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
@@ -65,6 +67,9 @@ func (e *Engine) Apply(ctx context.Context, r ApplyRequest) (Outcome, error) {
 
 // Converge runs drivers until nothing is left to do.
 func (e *Engine) Converge(ctx context.Context, r ConvergeRequest) (Outcome, error) {
+	if r.RepairDrift {
+		return e.repair.Repair(ctx, r)
+	}
 	return e.converge.Converge(ctx, r)
 }
 

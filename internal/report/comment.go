@@ -2,20 +2,18 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 )
 
-// CommentLimit is the size that a forge accepts of a comment, in characters that it counts as UTF-16 code units. A text of
-// at most this many bytes of UTF-8 never has more.
+// CommentLimit is the maximum size of a comment. Forges count UTF-16 code units, of which there are never more than UTF-8 bytes.
 const CommentLimit = 65_536
 
 // CommentOptions are what the page of a plan needs besides the Run.
 type CommentOptions struct {
 	// ServerURL and Repository ("owner/name") make links; without them there are none.
 	ServerURL, Repository string
-	// Untrusted says on the page that a stranger's code made the plan.
+	// Untrusted marks a plan that untrusted code produced.
 	Untrusted bool
 	// FullText is the address of a page with the whole plan, that of the workflow's run; "" for none.
 	FullText string
@@ -27,10 +25,8 @@ type CommentOptions struct {
 	Limit int
 }
 
-// Comment renders a plan as the Markdown of a pull-request comment: a headline, a table of the Units, and for each changed
-// Unit its folded plan. What destroys or replaces comes first and is marked, what stays as it is is folded into one line.
-// Foreign text can neither break out of its place nor notify anybody. The text never exceeds the limit; what is left out
-// is said, and the headline always tells how much is destroyed.
+// Comment renders a plan as a pull request comment, with destructive changes first. External text is escaped and cannot mention
+// users. The result fits the limit, lists the omitted parts and always counts the destroyed resources.
 func Comment(run Run, o CommentOptions) string {
 	return planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText,
 		site: newSite(o.ServerURL, o.Repository), untrusted: o.Untrusted, reviewed: o.Head, baseRef: o.BaseRef, base: o.Base}.render()
@@ -69,7 +65,7 @@ type planPage struct {
 	graphSize int
 	// untrusted plans were made by code of another repository.
 	untrusted bool
-	reviewed  string // the commit that people look at
+	reviewed  string // the head of the pull request
 	// baseRef and base are what it is merged into.
 	baseRef, base string
 }
@@ -79,7 +75,7 @@ func (p planPage) render() string {
 	slices.SortStableFunc(results, func(a, b UnitResult) int { return cmp.Compare(planRank(a), planRank(b)) })
 	head := "### " + title(p.run.Operation) + " " + codeSpan(shorten(p.run.Environment, 100)) + "\n\n" + PlanHeadline(p.run) + "\n"
 	if p.untrusted {
-		head += "\n_Made by a run of another repository's code, which may have written anything here._\n"
+		head += "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
 	}
 	page := page{
 		head:  head + p.losses(results),
@@ -90,77 +86,15 @@ func (p planPage) render() string {
 	return page.render(p.limit)
 }
 
-// where says where the left-out parts are.
+// where points to the omitted parts.
 func (p planPage) where() string {
 	if p.fullText != "" {
-		return "The [full plan](" + p.fullText + ") has everything."
+		return "See the [full report](" + p.fullText + ")."
 	}
-	return "The job's log has everything."
+	return "See the job log."
 }
 
-// losses names every Unit that loses something, as far as a tenth of the page goes, and says how many more there are. It
-// is part of the head, which is always kept: no table row that is cut can hide it.
-func (p planPage) losses(results []UnitResult) string {
-	var b strings.Builder
-	left := 0
-	for _, u := range results {
-		if !u.loses() {
-			continue
-		}
-		text := "> - " + codeSpan(shorten(u.Unit, 200)) + ": " + lossesOf(u) + "\n"
-		if left > 0 || b.Len()+len(text) > p.limit/10 {
-			left++
-			continue
-		}
-		b.WriteString(text)
-	}
-	if b.Len()+left == 0 {
-		return ""
-	}
-	if left > 0 {
-		fmt.Fprintf(&b, "> - and %s more\n", units(left))
-	}
-	what := "no longer managed"
-	if CountPlan(p.run).Destructive() {
-		what = "destroyed or replaced"
-		if CountPlan(p.run).Forgets() > 0 {
-			what = "destroyed, replaced or no longer managed"
-		}
-	}
-	return "\n> [!CAUTION]\n> Resources are " + what + " in:\n" + b.String()
-}
-
-// lossesOf words what one Unit loses.
-func lossesOf(u UnitResult) string {
-	switch {
-	case u.Teardown():
-		what := "everything"
-		if n := u.Changes.Destroy; n > 0 {
-			what = plural(n, "resource", "resources")
-		}
-		if u.Foresight.Remade {
-			return what + ", the unit is deleted and made anew"
-		}
-		return what + ", the unit is deleted"
-	}
-	var parts []string
-	if n := u.Changes.Destroy; n > 0 {
-		parts = append(parts, fmt.Sprintf("%d to destroy", n))
-	}
-	if n := u.Changes.Replace; n > 0 {
-		parts = append(parts, fmt.Sprintf("%d to replace", n))
-	}
-	if n := u.Changes.Forget; n > 0 {
-		parts = append(parts, fmt.Sprintf("%d to forget", n))
-	}
-	text := strings.Join(parts, ", ")
-	if u.Approximate() {
-		text += " (approximate)"
-	}
-	return text
-}
-
-// planRank orders Units for readers: what failed, what loses something, what changes, what waits.
+// planRank orders Units: failed, destructive, changed, waiting, unchanged.
 func planRank(u UnitResult) int {
 	switch {
 	case u.Outcome == Failed || u.Outcome == Skipped:
@@ -177,7 +111,7 @@ func planRank(u UnitResult) int {
 	return rankUnchanged
 }
 
-// idles tells whether the Unit runs, and its plan changes nothing.
+// idles reports whether the Unit runs without changing anything.
 func (u UnitResult) idles() bool {
 	return u.Outcome == Planned && !u.Changes.Any() && !u.Approximate() && !u.Unplanned() && !u.Teardown() && u.Err == "" &&
 		!u.Changes.Unrefreshed
@@ -199,7 +133,7 @@ func planRow(u UnitResult) string {
 	case u.Outcome == Failed, u.Outcome == Skipped:
 		changes = "**" + string(u.Outcome) + "**"
 	case u.Teardown() && u.Foresight.Remade:
-		changes = "❗ deleted and made anew"
+		changes = "❗ deleted and recreated"
 	case u.Teardown():
 		changes = "❗ deleted"
 		if u.Changes.Any() {
@@ -208,7 +142,7 @@ func planRow(u UnitResult) string {
 	case u.Unplanned():
 		changes = "**not planned**"
 	case u.Outcome == Waiting:
-		changes = "waits"
+		changes = "waiting"
 	case u.Outcome == Planned && u.Approximate() && !u.Changes.Any():
 		changes = "may change"
 	case u.loses():
@@ -229,9 +163,9 @@ func (p planPage) problems() section {
 	return s
 }
 
-// unauthored lists the Units that stay although nobody authors them any more, with what deletes them.
+// unauthored lists deployed Units whose documents were removed, with the command that deletes each.
 func unauthored(results []UnitResult) section {
-	s := section{name: "unit that stays", open: "\n**Not authored any more**, and stays until it is deleted:\n\n"}
+	s := section{name: "removed unit", open: "\n**Removed from the source but still deployed.** To delete:\n\n"}
 	for _, u := range results {
 		if u.DeleteWith != "" {
 			s.parts = append(s.parts, part{"- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith,
@@ -267,7 +201,7 @@ func foldedNames(results []UnitResult, what string, are func(UnitResult) bool) s
 	return s
 }
 
-// refs tells in one line what the plan was made from.
+// refs returns the footer with the revisions and tools of the run.
 func (p planPage) refs() section {
 	var texts []string
 	add := func(plane, ref, rev string) {
@@ -289,7 +223,7 @@ func (p planPage) refs() section {
 	} else {
 		add("Commit", "", p.run.SourceRevision)
 	}
-	if p.base != p.run.DesiredRevision { // of a candidate it is what is desired
+	if p.base != p.run.DesiredRevision { // they are equal for a candidate
 		add("Base", p.baseRef, p.base)
 	}
 	add("Desired", p.run.DesiredRef, p.run.DesiredRevision)

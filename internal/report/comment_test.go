@@ -37,7 +37,7 @@ func TestCommentOfALargePlan(t *testing.T) {
 	run := planRun(plannedUnit("app", driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "disk.data", Action: "destroy"}}}, strings.Repeat("  + x 😀\n", 200_000)), plannedUnit("b", driver.Changes{Create: 1}, "+ b"))
 	got := Comment(run, CommentOptions{})
 	checkPage(t, run, got, CommentLimit)
-	for _, want := range []string{"❗ destroy `disk.data`", "… 198", " lines left out …\n+   x", "_This is shortened from 2200 KB. ", "+ b"} {
+	for _, want := range []string{"❗ destroy `disk.data`", "… 198", " lines left out …\n+   x", "_Truncated from 2200 KB. ", "+ b"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the page does not contain %q", want)
 		}
@@ -253,7 +253,7 @@ func TestDriftIssue(t *testing.T) {
 	}}
 	now := time.Date(2026, 5, 9, 12, 0, 0, 0, time.UTC)
 	got := DriftIssue(run, CommentOptions{}, DriftFacts{Since: map[string]time.Time{"app": now.Add(-75 * time.Hour)}, Now: now, Workflow: "Operate", WorkflowURL: "https://forge.test/o"})
-	for _, want := range []string{"1 unit of `dev` differs from the world.", "| `app` |", "!   x\n", "- `app` since 2026-05-06 09:00 UTC (3 days)\n",
+	for _, want := range []string{"1 unit has drifted in `dev`.", "| `app` |", "!   x\n", "- `app` since 2026-05-06 09:00 UTC (3 days)\n",
 		"run the workflow [Operate](https://forge.test/o) with the operation `reapply`", "- `gitopsctr reconcile --environment dev --unit app --reapply`\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in:\n%s", want, got)
@@ -262,7 +262,7 @@ func TestDriftIssue(t *testing.T) {
 	if strings.Contains(got, "`net`") {
 		t.Errorf("a unit without drift shows:\n%s", got)
 	}
-	if got := DriftIssue(Run{Environment: "dev"}, CommentOptions{}, DriftFacts{}); got != "Every unit of `dev` is as its desired document says.\n" {
+	if got := DriftIssue(Run{Environment: "dev"}, CommentOptions{}, DriftFacts{}); got != "The last check found no drift in `dev`.\n" {
 		t.Errorf("without drift: got %q", got)
 	}
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,38 +11,69 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// DriftFacts are what an issue about drift tells beside the verify itself.
+// DriftFacts is the context of a drift check that its issue shows.
 type DriftFacts struct {
-	// Since is when a Unit was first found to differ, by its name.
+	// Since maps each Unit with unresolved drift to its first detection. It includes Units that this run could not check.
 	Since map[string]time.Time
 	Now   time.Time
-	// Workflow is the name of a workflow that reapplies a Unit when it is started by hand, WorkflowURL its page; "" for none.
+	// Workflow and WorkflowURL identify a manual workflow that reapplies a Unit, if there is one.
 	Workflow, WorkflowURL string
+	// Applied are the Units that a drift repair changed, including consumers.
+	Applied []UnitResult
 }
 
-// DriftIssue renders a verify as the text of an issue: which Units differ from the world, how and since when, and what puts them right.
-// It never exceeds the limit of a comment. For a run without drift it says that everything is as desired.
+// DriftIssue renders a drift check as the body of an issue, within the size limit of a comment.
 func DriftIssue(run Run, o CommentOptions, facts DriftFacts) string {
 	p := planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText, site: newSite(o.ServerURL, o.Repository)}
-	drifted := named(run.Units, Drifted)
-	if len(drifted) == 0 {
-		return "Every unit of " + codeSpan(run.Environment) + " is as its desired document says.\n"
-	}
 	results := slices.DeleteFunc(slices.Clone(run.Units), func(u UnitResult) bool { return u.Outcome != Drifted })
 	slices.SortStableFunc(results, func(a, b UnitResult) int { return cmp.Compare(planRank(a), planRank(b)) })
-	verb := " differ"
-	if len(drifted) == 1 {
-		verb = " differs"
+	head := "The last check found no drift in " + codeSpan(run.Environment) + ".\n"
+	if len(results) > 0 {
+		head = "**" + plural(len(results), "unit has", "units have") + " drifted in " + codeSpan(run.Environment) + ".** " +
+			"Reapply to restore the desired state, or update the source to keep the change.\n" + p.losses(results)
 	}
-	head := units(len(drifted)) + " of " + codeSpan(run.Environment) + verb + " from the world. " +
-		"A converge does not repair this by itself: reapply the unit, or change its source to what the world is now.\n" + p.losses(results)
-	page := page{head: head, where: p.where(),
-		sections: []section{p.table(results), driftAges(results, facts), facts.remedies(run.Environment, results),
-			p.details(results), p.refs()}}
-	return page.render(p.limit)
+	return page{head: head, where: p.where(), sections: []section{
+		p.table(results), driftAges(results, facts), facts.remedies(run.Environment, results), facts.repairs(), facts.unchecked(run),
+		p.details(results), p.refs(),
+	}}.render(p.limit)
 }
 
-// driftAges tell since when each Unit differs.
+// repairs lists the changes of a drift repair.
+func (f DriftFacts) repairs() section {
+	s := section{name: "repair", open: "\n#### Repaired and updated\n\n"}
+	for _, u := range f.Applied {
+		text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + done.Replace(u.Changes.String()) + " (" + why(u) + ")\n"
+		for line := range strings.Lines(strings.TrimSuffix(changedResources(u, 1000), "\n")) {
+			text += "  " + line
+		}
+		s.parts = append(s.parts, part{text, rankAttention})
+	}
+	return s
+}
+
+// unchecked lists the Units whose live state is unknown.
+func (f DriftFacts) unchecked(run Run) section {
+	reasons := map[string]string{}
+	for name := range f.Since {
+		reasons[name] = "not selected"
+	}
+	for _, u := range run.Units {
+		if reasons[u.Unit] = why(u); u.Outcome == Drifted || u.Outcome == Verified {
+			delete(reasons, u.Unit)
+		}
+	}
+	s := section{name: "unchecked unit", open: "\n#### Not checked\n\n"}
+	for _, name := range slices.Sorted(maps.Keys(reasons)) {
+		text := "- " + codeSpan(shorten(name, 300))
+		if _, drifted := f.Since[name]; drifted {
+			text += " (drifted at its last check)"
+		}
+		s.parts = append(s.parts, part{text + ": " + reasons[name] + "\n", rankWaiting})
+	}
+	return s
+}
+
+// driftAges lists when the drift of each Unit was first detected.
 func driftAges(results []UnitResult, facts DriftFacts) section {
 	s := section{name: "age", open: "\n"}
 	for _, u := range results {
@@ -64,7 +96,7 @@ func driftAge(d time.Duration) string {
 	}
 }
 
-// remedies are how each Unit is reapplied: by a workflow of the repository, if it has one, and by hand.
+// remedies lists the workflow and the commands that reapply the Units.
 func (f DriftFacts) remedies(environment string, results []UnitResult) section {
 	s := section{name: "command", open: "\n**To reapply**"}
 	if f.WorkflowURL != "" {

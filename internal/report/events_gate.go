@@ -132,3 +132,11 @@ func (e CandidatePublished) note() Note {
 	}
 	return notef("CANDIDATE", "%s is at %s: %s", e.Ref, Abbreviate(e.Revision), e.Subject)
 }
+
+// ChainNotPlanned reports a candidate whose later levels are missing from its plan.
+type ChainNotPlanned struct{ Cause error }
+
+func (ChainNotPlanned) event() {}
+func (e ChainNotPlanned) note() Note {
+	return notef("CHAIN", "the later levels of this change are not planned, because its approval record cannot be verified: %s", e.Cause)
+}

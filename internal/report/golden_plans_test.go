@@ -47,7 +47,7 @@ Plan: 0 to add, 1 to change, 0 to destroy.
 
 func losingPlan() Run {
 	database := plannedUnit("database", driver.Changes{Replace: 1, Destroy: 2, Resources: []driver.ResourceChange{
-		{Address: `aws_ebs_volume.data["a"]`, Action: "destroy"}, {Address: "aws_ebs_volume.log", Action: "destroy"}, {Address: "aws_db_instance.main", Action: "replace"},
+		{Address: `aws_ebs_volume.data["a"]`, Action: "destroy"}, {Address: "aws_ebs_volume.log", Action: "destroy"}, {Address: "aws_db_instance.main", Action: "replace", ForcedBy: "engine"},
 	}}, planIntro+`  - destroy
 -/+ destroy and then create replacement
 

@@ -130,8 +130,9 @@ type jsonChanges struct {
 }
 
 type jsonResource struct {
-	Address string `json:"address"`
-	Action  string `json:"action"`
+	Address  string `json:"address"`
+	Action   string `json:"action"`
+	ForcedBy string `json:"forcedBy,omitempty"`
 }
 
 type jsonReceipt struct {

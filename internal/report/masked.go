@@ -93,7 +93,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	}
 	u.Changes.Resources = slices.Clone(u.Changes.Resources)
 	for i, r := range u.Changes.Resources {
-		u.Changes.Resources[i] = driver.ResourceChange{Address: hide(r.Address), Action: r.Action}
+		u.Changes.Resources[i] = driver.ResourceChange{Address: hide(r.Address), Action: r.Action, ForcedBy: hide(r.ForcedBy)}
 	}
 	u.Changes.External = slices.Clone(u.Changes.External)
 	for i, r := range u.Changes.External {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// OutcomeHeadline is what became of a converge in one line of Markdown.
+// OutcomeHeadline summarizes a converge in one line of Markdown.
 func OutcomeHeadline(run Run) string {
 	mark := "✅ "
 	switch {
@@ -25,24 +25,20 @@ func OutcomeHeadline(run Run) string {
 	return mark + "**" + codeSpan(shorten(run.Environment, 100)) + ": " + text + "**"
 }
 
-// OutcomePage renders what became of a converge for the pull request that it followed: what was applied, what failed and why, and
-// what a person has to do. It never exceeds the limit.
+// OutcomePage renders the result of a converge for a merged pull request, within the limit.
 func OutcomePage(run Run, o CommentOptions) string {
 	p := planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText,
 		site: newSite(o.ServerURL, o.Repository), reviewed: o.Head}
 	results := slices.Clone(run.Units)
 	slices.SortStableFunc(results, func(a, b UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
-	head := "### Merged and converged " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
-	if run.Result == RunProposed {
-		head = strings.Replace(head, "Merged and converged", "Merged, proposed for", 1)
-	}
-	// Why something was applied the plan has said; a table of what was needs no wide column, which phones cut off.
+	head := "### Deployment to " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
+	// The plan has the reasons of applied Units. Without that column the table fits a phone.
 	reasons := slices.ContainsFunc(results, func(u UnitResult) bool { return !u.stands() && (!u.made() || u.State == Wait) })
 	rows := section{name: "row", open: "\n| Unit | Outcome | Changes |\n| --- | --- | --- |\n"}
 	if reasons {
 		rows.open = "\n| Unit | Outcome | Changes | Why |\n| --- | --- | --- | --- |\n"
 	}
-	failures := section{name: "failure text", open: "\n"}
+	failures := section{name: "error", open: "\n#### Errors\n\n"}
 	for _, u := range results {
 		if !u.stands() {
 			rows.parts = append(rows.parts, part{outcomeRow(u, reasons), rowRank(u)})
@@ -55,17 +51,17 @@ func OutcomePage(run Run, o CommentOptions) string {
 	}
 	return page{head: head, where: p.where(), sections: []section{
 		rows, p.problems(), failures, unauthored(results), outcomeSteps(run),
-		foldedNames(results, "re-stamped: the values are the same", func(u UnitResult) bool { return u.shown() == sameAgain }),
+		foldedNames(results, "re-stamped (inputs unchanged)", func(u UnitResult) bool { return u.shown() == sameAgain }),
 		foldedNames(results, "unchanged", func(u UnitResult) bool { return u.shown() == Unchanged && u.DeleteWith == "" }), p.refs(),
 	}}.render(p.limit)
 }
 
-// done words counts of changes that were made.
+// done puts change counts into the past tense.
 var done = strings.NewReplacer(" to create", " created", " to update", " updated", " to replace", " replaced", " to destroy",
 	" destroyed", " to forget", " forgotten",
 	" to move", " moved", " to import", " imported", " outputs to change", " outputs changed", " output to change", " output changed")
 
-// made tells whether the run did what was to be done of the Unit.
+// made reports whether the run applied or destroyed the Unit.
 func (u UnitResult) made() bool { return u.Outcome == Applied || u.Outcome == Destroyed }
 
 func outcomeRow(u UnitResult, reasons bool) string {
@@ -114,9 +110,9 @@ func changedOutputs(c driver.Changes) string {
 	return text + ": " + strings.Join(names, ", ")
 }
 
-// outcomeSteps say what a person can do about what did not work.
+// outcomeSteps lists the remedies for an incomplete deployment.
 func outcomeSteps(run Run) section {
-	s := section{name: "next step", open: "\n**Next**\n\n"}
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
 	stuck := 0
 	for _, u := range run.Units {
@@ -126,18 +122,18 @@ func outcomeSteps(run Run) section {
 	}
 	switch run.Result {
 	case RunFailed:
-		add("Correct what failed in a new pull request. If its cause has passed by itself, run the job again: what succeeded is not repeated.")
+		add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
 	case RunHeld:
-		add("A rollback holds what this changes. When the rollback is no longer needed, lift the hold.")
+		add("The changed units are frozen after a rollback. Run `gitopsctr lift-hold` to resume deployments.")
 	case RunProposed:
 		add("The environment has a change gate: review and merge the pull request of the candidate.")
 	case RunStale:
-		add("Something newer was applied already; there is nothing to do.")
+		add("A newer commit is already deployed. No action is needed.")
 	}
 	if stuck > 0 {
-		add(fmt.Sprintf("%s a person, see the reason above.", plural(stuck, "unit needs", "units need")))
+		add(fmt.Sprintf("%s manual action; see the table.", plural(stuck, "unit needs", "units need")))
 	} else if run.Result == RunWaiting {
-		add("What waits goes on with the next run.")
+		add("The next run retries the waiting units.")
 	}
 	return s
 }
@@ -148,3 +144,6 @@ func plural(n int, one, many string) string {
 	}
 	return fmt.Sprintf("%d %s", n, many)
 }
+
+// Settled reports whether a PlanHeadline or OutcomeHeadline leaves nothing to deploy.
+func Settled(headline string) bool { return strings.HasPrefix(headline, "✅") }

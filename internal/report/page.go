@@ -110,6 +110,6 @@ func (p page) note(kept map[[2]int]bool) string {
 			missing = append(missing, fmt.Sprintf("%d %ss", n, section.name))
 		}
 	}
-	return "\n_Left out because this page is limited: " + strings.Join(missing, ", ") + ". " + cmp.Or(p.where,
-		"The log has everything.") + "_\n"
+	return "\n_Omitted to fit the size limit: " + strings.Join(missing, ", ") + ". " + cmp.Or(p.where,
+		"See the job log.") + "_\n"
 }

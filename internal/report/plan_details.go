@@ -8,12 +8,15 @@ import (
 
 const documentHead = "Desired document:\n\n"
 
-// openRoom is how many lines of details are open from the start: errors and short plans are read without a click.
-const openRoom = 45
+// Errors and plans of up to shortPlan lines are expanded, until the page has expandedLines of them.
+const (
+	shortPlan     = 50
+	expandedLines = 200
+)
 
 // details are the Units one by one, folded where they are long.
 func (p planPage) details(results []UnitResult) section {
-	d := section{name: "plan", open: "\n"}
+	d := section{name: "plan", open: "\n#### Details\n\n"}
 	var detailed int
 	for _, u := range results {
 		if planRank(u) != rankUnchanged {
@@ -21,12 +24,13 @@ func (p planPage) details(results []UnitResult) section {
 		}
 	}
 	share := max(1500, p.limit*3/5/max(1, detailed))
-	room := openRoom
+	room := expandedLines
 	for _, u := range results {
 		if body := p.body(u, share); planRank(u) != rankUnchanged && body != "\n" {
 			head := codeHTML(u.Unit) + ": " + detailTitle(u)
 			text := folded(head, body)
-			if lines := strings.Count(body, "\n"); lines <= room {
+			visible, _, _ := strings.Cut(body, "<details><summary>Desired document")
+			if lines := strings.Count(visible, "\n"); lines <= min(shortPlan, room) {
 				room -= lines
 				text = strings.Replace(text, "<details>", "<details open>", 1)
 			}
@@ -57,7 +61,7 @@ func detailTitle(u UnitResult) string {
 	case u.Teardown():
 		return "❗ deletion"
 	case u.Outcome == Waiting && !u.Unplanned():
-		return "waits"
+		return "waiting"
 	}
 	text := u.foretold()
 	if u.loses() {
@@ -69,11 +73,11 @@ func detailTitle(u UnitResult) string {
 	return text
 }
 
-// body is what there is to say of one Unit, in about share bytes.
+// body returns the details of one Unit in about share bytes.
 func (p planPage) body(u UnitResult, share int) string {
 	var b strings.Builder
 	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Foresight != nil || u.Changes.Any()) {
-		b.WriteString("Of the Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(u.Template, 300)) + ".\n\n")
+		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(u.Template, 300)) + ".\n\n")
 	}
 	if u.Err != "" {
 		b.WriteString(p.block(u.Err, "", share/2) + "\n")
@@ -82,7 +86,7 @@ func (p planPage) body(u UnitResult, share int) string {
 	b.WriteString(externalChanges(u.Changes, share/8))
 	document := ""
 	if f := u.Foresight; f != nil {
-		b.WriteString(foreseen(u, share/8))
+		b.WriteString(assumptions(u, share/8))
 		if f.Diff != "" && !sameButDigests(f.Diff) {
 			document = documentHead + p.block(f.Diff, "diff", share/4)
 		}
@@ -91,7 +95,7 @@ func (p planPage) body(u UnitResult, share int) string {
 		if document != "" { // the plan says what comes of it
 			document = folded("Desired document", strings.TrimPrefix(document, documentHead))
 		}
-		b.WriteString("Plan:\n\n" + p.planBlock(u, max(500, share-b.Len()-len(document)-100)) + "\n")
+		b.WriteString(p.planBlock(u, max(500, share-b.Len()-len(document)-100)) + "\n")
 	}
 	return strings.TrimRight(b.String()+document, "\n") + "\n"
 }
@@ -105,24 +109,24 @@ func (p planPage) planBlock(u UnitResult, limit int) string {
 	return p.block(text, "diff", limit)
 }
 
-// block shows foreign text in at most about limit bytes, and says below it when that is not all.
+// block renders external text in about limit bytes, with a note if it is truncated.
 func (p planPage) block(text, language string, limit int) string {
 	shown := shortenLines(text, limit)
 	block := fenced(shown, language)
 	if len(shown) < len(text) {
-		block += fmt.Sprintf("\n_This is shortened from %d KB. %s_\n", max(1, len(text)/1000), p.where())
+		block += fmt.Sprintf("\n_Truncated from %d KB. %s_\n", max(1, len(text)/1000), p.where())
 	}
 	return block
 }
 
-// foreseen says what a plan is based on: awaited values and fallbacks.
-func foreseen(u UnitResult, limit int) string {
+// assumptions lists the unknown values and fallbacks of a plan.
+func assumptions(u UnitResult, limit int) string {
 	f := u.Foresight
 	var lines []string
 	for _, a := range f.Awaited {
 		value, at, cause := codeSpan(shorten(a.Value, 300)), codeSpan(shorten(a.At, 300)), codeSpan(shorten(a.Cause, 300))
 		if u.Approximate() {
-			lines = append(lines, "- **approximate**: the last value of "+value+" stands at "+at+"; the real one is "+cause+"\n")
+			lines = append(lines, "- **approximate**: "+at+" uses the last value of "+value+" ("+cause+")\n")
 		} else {
 			lines = append(lines, "- waits on "+value+" for "+at+": "+cause+"\n")
 		}

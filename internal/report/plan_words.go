@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// errorLine is the line of an error that says most: the tool's first error, not that the tool failed.
+// errorLine returns the tool's first error message, or else the first line.
 func errorLine(text string) string {
 	for line := range strings.Lines(text) {
 		if message, ok := wording.ToolError(line); ok {
@@ -23,7 +23,7 @@ func errorLine(text string) string {
 // digestLine is a changed line of a document whose value is a digest or a commit.
 var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64})["']?\s*$`)
 
-// sameButDigests tells whether a diff of a document changes nothing that a person could judge.
+// sameButDigests reports whether a diff changes only digests and revisions.
 func sameButDigests(diff string) bool {
 	changed := false
 	for line := range strings.Lines(diff) {
@@ -38,7 +38,7 @@ func sameButDigests(diff string) bool {
 	return changed
 }
 
-// resourceActions are what plans do with resources, what loses something first.
+// resourceActions lists the actions, destructive ones first.
 var resourceActions = []string{"destroy", "replace", "forget", "create", "update", "import", "move"}
 
 // changedResources lists the resources that a Unit's plan changes, by what happens to them: a line for each that is lost, and one for
@@ -86,42 +86,38 @@ func changedResources(u UnitResult, limit int) string {
 	return b.String()
 }
 
-// nextSteps say what comes of the plan, and what a person can do about what does not work.
+// nextSteps lists the actions that the reader should take.
 func nextSteps(run Run) section {
-	s := section{name: "next step", open: "\n**Next**\n\n"}
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
 	c := CountPlan(run)
 	if c.Failed > 0 || run.Result == RunFailed {
-		add("Correct what failed and push: that plans again. Nothing should be merged before, as a converge would fail likewise.")
+		add("Fix the errors and push again before you merge.")
 	}
 	if c.Unplanned > 0 {
-		add("What is not planned yet may change nothing or destroy everything; its plan is made after the merge, when what it waits for has run.")
+		add("Review the units that are not planned with care: their changes are unknown and may be destructive.")
 	}
 	if c.Approximate != (Losses{}) || c.ApproximateChange+c.May > 0 {
-		add("Approximate plans hold the last known values; after the merge the real ones count, and may change or replace more than is shown here.")
+		add("Approximate plans use the last known values. The new values may change or replace more resources.")
 	}
 	if c.Teardown > 0 {
-		add("Units that are marked for deletion are destroyed by the next converge, whether this is merged or not.")
+		add("The next converge destroys units that are marked for deletion. Existing marks take effect even without this merge.")
 	}
 	if run := c.Change - c.Teardown + c.May + c.Run + c.Unplanned; run > 0 && c.Failed == 0 {
-		verb := " run"
-		if run == 1 {
-			verb = " runs"
-		}
-		add("When this is merged, " + units(run) + verb + ".")
+		add("Merge to deploy " + units(run) + ".")
 	}
 	return s
 }
 
-// why is a Unit's reason in a table: short, the details have the rest.
+// why returns a Unit's reason, shortened for a table cell.
 func why(u UnitResult) string {
 	text := cmp.Or(u.Reason, errorLine(u.Err))
 	if u.Outcome == Failed {
 		text = errorLine(cmp.Or(u.Err, u.Reason))
 	}
 	text = strings.Join(strings.Fields(firstLine(text)), " ")
-	if runes := []rune(text); len(runes) > 100 {
-		text = string(runes[:99]) + "…"
+	if runes := []rune(text); len(runes) > 160 {
+		text = string(runes[:159]) + "…"
 	}
 	return inline(text)
 }

@@ -79,13 +79,13 @@ func ProposalBody(p Proposal) string {
 		}
 	}
 	if len(p.Units) == 0 {
-		head.WriteString("\nNo Unit changes; only what is recorded beside the Units does.\n")
+		head.WriteString("\nNo Unit changes; only metadata does.\n")
 	}
 	next := section{name: "remark"}
 	if p.Next != "" {
 		next.parts = []part{{"\n" + inline(p.Next) + "\n", rankFailed}}
 	}
-	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "The commit has everything."}.render(proposalLimit)
+	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "See the commit."}.render(proposalLimit)
 }
 
 // A PromotionRecord is what a job summary says of a promotion (chapter F, 8.4).

@@ -41,7 +41,7 @@ func TestProposalBodyFitsAndIsInert(t *testing.T) {
 	if len(got) > proposalLimit {
 		t.Errorf("the body has %d bytes, want at most %d", len(got), proposalLimit)
 	}
-	for _, want := range []string{"| unit-0 | changed |", "| unit-399 | changed |", "Converge after the merge.", "_Left out because this page is limited", "- Reason: `'; drop '`\n"} {
+	for _, want := range []string{"| unit-0 | changed |", "| unit-399 | changed |", "Converge after the merge.", "_Omitted to fit the size limit", "- Reason: `'; drop '`\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the body does not contain %q", want)
 		}

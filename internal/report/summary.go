@@ -93,7 +93,7 @@ func (s summary) headline() string {
 // stands tells whether the Unit is as it was, and has nothing to do.
 func (u UnitResult) stands() bool { return u.shown() == Unchanged || u.shown() == sameAgain }
 
-const tableHead = "| Unit | State | What ran | Changes | Duration | Receipt |\n| --- | --- | --- | --- | --- | --- |\n"
+const tableHead = "| Unit | State | Action | Changes | Duration | Receipt |\n| --- | --- | --- | --- | --- | --- |\n"
 
 // table lists the Units, those that need attention first; many unchanged ones are left to the folded table.
 func (s summary) table() section {
@@ -141,7 +141,7 @@ func (s summary) row(u UnitResult) string {
 	}
 	if u.Action != "" {
 		ran, duration = strings.ToLower(string(u.Action)), Duration(u.Duration)
-		if u.Outcome != Failed || u.Changes.Any() { // of a failure nobody knows what it changed
+		if u.Outcome != Failed || u.Changes.Any() { // the changes of a failed run are unknown
 			changes = markedChanges(u)
 			if u.Outcome == Destroyed && !u.Changes.Any() {
 				changes = "❗ torn down"

@@ -19,7 +19,7 @@ func TestSummary(t *testing.T) {
 
 **dev: 1 failed, 1 destroyed, 1 applied, 1 waiting, 1 unchanged**
 
-| Unit | State | What ran | Changes | Duration | Receipt |
+| Unit | State | Action | Changes | Duration | Receipt |
 | --- | --- | --- | --- | --- | --- |
 | db | **failed** | apply | – | 12s | – |
 | old | destroyed | destroy | ❗ 3 to destroy | 1m5s | – |
@@ -215,7 +215,7 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 	if !strings.HasPrefix(got, want) {
 		t.Errorf("summary starts otherwise (-want +got):\n%s", cmp.Diff(want, got))
 	}
-	if !strings.HasSuffix(got, "_Left out because this page is limited: 85 rows, 1 failure text, 100 waiting reasons. The log has everything._\n") {
+	if !strings.HasSuffix(got, "_Omitted to fit the size limit: 85 rows, 1 failure text, 100 waiting reasons. See the job log._\n") {
 		t.Errorf("the note is: %s", got[strings.LastIndex(got, "\n_"):])
 	}
 }

@@ -54,8 +54,8 @@ func aChange(t *testing.T, w *team) {
 		w.replace(t, unitFile("dev", "database"), "postgres-16", "postgres-17")
 	})
 	plan.ends(t, 0, "planned")
-	wants(t, "the first plan", w.comment(t, number, "dev"), "1 resource may be replaced", "❗ replace `terraform_data.database`", "2 to change (1 approximate), 2 may change",
-		"Approximate plans hold the last known values", "Base `main`")
+	wants(t, "the first plan", w.comment(t, number, "dev"), "1 resource may be replaced", "replace `terraform_data.database`, forced by `triggers_replace`", "2 to change (1 approximate), 2 may change",
+		"Approximate plans use the last known values", "Base `main`")
 
 	w.replace(t, unitFile("dev", "database"), "postgres-17", "postgres-16")
 	w.replace(t, unitFile("dev", "cache"), "size: 2", "size: 1")
@@ -66,7 +66,7 @@ func aChange(t *testing.T, w *team) {
 	dev, staging := w.deliver(t, number)
 	dev.ends(t, 0, "clean")
 	wants(t, "staging", staging.log, "nothing to do")
-	wants(t, "what became of it", w.comment(t, number, "dev"), "5 applied", "1 updated, 1 output changed: `id`", "❗ 1 destroyed", "`terraform ")
+	wants(t, "what became of it", w.comment(t, number, "dev"), "### Plan", "5 applied", "1 updated, 1 output changed: `id`", "❗ 1 destroyed", "`terraform ")
 }
 
 func aFailure(t *testing.T, w *team) {
@@ -77,7 +77,7 @@ func aFailure(t *testing.T, w *team) {
 	dev, _ := w.deliver(t, number)
 	dev.ends(t, 1, "failed")
 	wants(t, "the failed job", dev.log, "::error file=infrastructure/cache/main.tf,line=13,title=cache in dev failed::")
-	wants(t, "what became of it", w.comment(t, number, "dev"), "| `cache` | **failed** | – | local-exec provisioner error |", "Correct what failed")
+	wants(t, "what became of it", w.comment(t, number, "dev"), "| `cache` | **failed** | – | local-exec provisioner error |", "Fix the errors")
 
 	number, plan := w.propose(t, "unhook", "Tell nobody", func() { w.replace(t, "infrastructure/cache/main.tf", "exit 3", "exit 0") })
 	wants(t, "the fix's plan", plan.log, "file=infrastructure/cache/main.tf,line=14,title=cache in dev loses resources")
@@ -139,7 +139,7 @@ func aPromotion(t *testing.T, w *team) {
 		if done := w.jobs(t, 1)["converge.yml production"]; done.code != 0 {
 			t.Errorf("the converge after the merge ended with %d", done.code)
 		}
-		wants(t, "what became of it", w.comment(t, request.Number, "production"), "Merged and converged", "1 applied")
+		wants(t, "what became of it", w.comment(t, request.Number, "production"), "Deployment to", "1 applied")
 	}
 	wants(t, "production's dns", w.state("production-dns"), "r1 in net-10.3")
 }

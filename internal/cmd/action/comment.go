@@ -62,7 +62,7 @@ func (s *step) openComment(ctx context.Context, p Process, req Request, event Ev
 
 // closeComment brings a plan into its comment and returns the comment's address. That this fails is said once, as a warning; it
 // never fails the step: the job summary holds the same.
-func (s *step) closeComment(ctx context.Context, c *comment, run report.Run, environments int, number int) string {
+func (s *step) closeComment(ctx context.Context, c *comment, run report.Run, number int) string {
 	if c == nil {
 		return ""
 	}
@@ -79,7 +79,6 @@ func (s *step) closeComment(ctx context.Context, c *comment, run report.Run, env
 		s.warn(fmt.Sprintf("the plan is not on pull request #%d: %s", number, c.err))
 		return ""
 	}
-	c.thread.Several = environments > 1
 	text := planText(c.key, c.by, run, c.page)
 	text.Record = c.record
 	address, err := c.thread.Put(ctx, text)

@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -23,9 +22,8 @@ import (
 type pullRequestJob struct {
 	*job
 	server *forgetest.Server
-	// environments is how many the Project has, 0 for not known.
-	environments int
-	before       func() // the operation ends
+	result Result // of the operation, apart from its Run
+	before func() // the operation ends
 }
 
 func newPullRequestJob(t *testing.T, server *forgetest.Server, environment string, run int, more map[string]string) pullRequestJob {
@@ -58,7 +56,7 @@ func (j pullRequestJob) runIn(ctx context.Context, run report.Run, err error) in
 			return forge.Open(forge.Options{APIURL: api, Repository: repository, Token: token, Sleep: func(context.Context, time.Duration) error { return nil }})
 		},
 	}
-	return Run(ctx, process, &script{j.job, []answer{{run: run, err: err, published: Result{Outcome: engine.Outcome{Environments: j.environments}}, before: j.before}}})
+	return Run(ctx, process, &script{j.job, []answer{{run: run, err: err, published: j.result, before: j.before}}})
 }
 
 // planOf is a plan of one Unit that changes.
@@ -143,50 +141,37 @@ func TestNamelessToken(t *testing.T) {
 	}
 }
 
-// Each environment has a comment of its own, and an index tells what they say. It stands on top when the Project is known to have
-// several environments.
+// Each environment has a comment of its own, and an index tells what they say.
 func TestCommentsOfEnvironments(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		environments int
-		want         []string // what each comment is
-	}{
-		"several are known":   {2, []string{"index", "dev", "prod"}},
-		"one after the other": {0, []string{"dev", "prod", "index"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			server := forgetest.New(t)
-			var last pullRequestJob
-			for _, step := range []struct {
-				environment, unit string
-				run               int
-			}{{"dev", "a", 10}, {"prod", "b", 10}, {"dev", "c", 11}} {
-				last = newPullRequestJob(t, server, step.environment, step.run, nil)
-				last.environments = tc.environments
-				last.run(planOf(step.environment, step.unit), nil)
-			}
-			bodies := last.bodies()
-			var got []string
-			for _, body := range bodies {
-				switch {
-				case strings.Contains(body, "### Environments"):
-					got = append(got, "index")
-					for _, want := range []string{"**`dev`: 1 to change", "**`prod`: 1 to change", "[details](" + server.URL} {
-						if !strings.Contains(body, want) {
-							t.Errorf("the index has no %q:\n%s", want, body)
-						}
-					}
-				case strings.Contains(body, "`c`") && !strings.Contains(body, "`a`"):
-					got = append(got, "dev")
-				case strings.Contains(body, "`b`"):
-					got = append(got, "prod")
+	server := forgetest.New(t)
+	var last pullRequestJob
+	for _, step := range []struct {
+		environment, unit string
+		run               int
+	}{{"dev", "a", 10}, {"prod", "b", 10}, {"dev", "c", 11}} {
+		last = newPullRequestJob(t, server, step.environment, step.run, nil)
+		last.run(planOf(step.environment, step.unit), nil)
+	}
+	bodies := last.bodies()
+	var got []string
+	for _, body := range bodies {
+		switch {
+		case strings.Contains(body, "### Environments"):
+			got = append(got, "index")
+			for _, want := range []string{"**`dev`: 1 to change", "**`prod`: 1 to change", "[details](" + server.URL} {
+				if !strings.Contains(body, want) {
+					t.Errorf("the index has no %q:\n%s", want, body)
 				}
 			}
-			if diff := cmp.Diff(tc.want, got); diff != "" || len(bodies) != 3 {
-				t.Errorf("comments (-want +got):\n%s%q\n%s", diff, bodies, &last.log)
-			}
-		})
+		case strings.Contains(body, "`c`") && !strings.Contains(body, "`a`"):
+			got = append(got, "dev")
+		case strings.Contains(body, "`b`"):
+			got = append(got, "prod")
+		}
+	}
+	if diff := cmp.Diff([]string{"dev", "prod", "index"}, got); diff != "" || len(bodies) != 3 {
+		t.Errorf("comments (-want +got):\n%s%q\n%s", diff, bodies, &last.log)
 	}
 }
 
@@ -204,7 +189,7 @@ func TestOutdatedCommentSaysSo(t *testing.T) {
 		cancel()
 	}
 	j.runIn(ctx, planOf("dev", "b"), context.Canceled)
-	want := "and has not reported yet. What follows is about an earlier state."
+	want := "and has not reported yet. The plan below is from an earlier run."
 	if bodies := j.bodies(); len(bodies) != 1 || !strings.Contains(bodies[0], want) || !strings.Contains(bodies[0], "`a`") {
 		t.Errorf("want %q above the earlier plan, got %q\n%s", want, bodies, &j.log)
 	}
@@ -366,7 +351,7 @@ func TestOutcomeIsOnTheMergedPullRequest(t *testing.T) {
 	if len(bodies) != 1 {
 		t.Fatalf("want one comment, got %q\n%s", bodies, &j.log)
 	}
-	for _, want := range []string{"❌ **`dev`: 1 failed, 1 applied**", "| `a` | **failed** | – | no such zone |", "| `b` | applied | 2 created |", "run the job again"} {
+	for _, want := range []string{"### Plan", "1 to create", "❌ **`dev`: 1 failed, 1 applied**", "| `a` | **failed** | – | no such zone |", "| `b` | applied | 2 created |", "run the job again"} {
 		if !strings.Contains(bodies[0], want) {
 			t.Errorf("the comment has no %q:\n%s", want, bodies[0])
 		}

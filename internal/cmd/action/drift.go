@@ -21,14 +21,24 @@ func driftMark(key string) string {
 	return "<!-- gitopsctr:drift " + url.Values{"key": {key}}.Encode() + " -->\n"
 }
 
-// driftIssue keeps one issue an environment: opened when Units have drifted, updated while the drift changes, closed when a
-// verify finds everything as desired. A verify that failed says nothing about drift, so the issue is left alone.
+// runOnce runs a request. The drift check after a repair reuses the checks of the repair.
+func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
+	if req.Operation == Verify && s.repair.Drift != nil {
+		done.Run = *s.repair.Drift
+		return done, nil
+	}
+	if done, err = ops.Run(ctx, req, sink); done.Drift != nil {
+		s.repair = done
+	}
+	return done, err
+}
+
+// driftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check.
 func (s *step) driftIssue(ctx context.Context, p Process, req Request, run report.Run, event Event) {
-	call, isVerify := req.Call.(*verifyCall)
-	if !isVerify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
+	if req.Operation != Verify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
 		return
 	}
-	if run.Result != report.RunDrifted && run.Result != report.RunClean || len(call.Units) > 0 && run.Result == report.RunClean {
+	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, forgeTimeout)
@@ -52,18 +62,34 @@ func (s *step) keepDriftIssue(ctx context.Context, p Process, req Request, run r
 	facts := report.DriftFacts{Now: time.Now()}
 	facts.Workflow, facts.WorkflowURL = reapplies(s.gh.Getenv("GITHUB_WORKSPACE"), event)
 	var since string
-	if facts.Since, since = driftedSince(run, issues, facts.Now); len(since) > maxSince {
+	call, _ := req.Call.(*verifyCall)
+	partial := call != nil && len(call.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""
+	if facts.Since, since = driftedSince(run, partial, issues, facts.Now); len(since) > maxSince {
 		since = ""
 	}
+	if len(s.repair.Repaired) > 0 {
+		facts.Applied = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
+	}
+	// Without the mark the drifted Units are unknown, and only a complete check resolves the issue.
+	resolved := len(facts.Since) == 0 &&
+		(len(issues) == 0 || sinceMark.MatchString(issues[0].Body) || run.Result == report.RunClean && !partial)
 	body := mark + since + comments.Inert(report.DriftIssue(run, report.CommentOptions{
 		ServerURL: event.ServerURL, Repository: event.Repository, FullText: event.runURL(), Limit: comments.Limit - len(mark) - len(since),
 	}, facts))
 	switch {
-	case run.Result == report.RunClean:
+	case resolved:
+		if len(issues) == 0 && len(facts.Applied) > 0 { // a closed issue records the repair
+			issue, err := f.CreateIssue(ctx, title, body)
+			if err != nil {
+				return withPermission(err)
+			}
+			issues = append(issues, issue)
+		}
 		for _, issue := range issues {
 			_, closeErr := f.CloseIssue(ctx, issue.Number, body)
 			err = errors.Join(err, closeErr)
 		}
+	case len(report.Named(run, report.Drifted))+len(facts.Applied) == 0: // nothing new; the last plans stay
 	case len(issues) == 0:
 		err = s.openIssue(ctx, f, mark, title, body)
 	default:
@@ -79,8 +105,9 @@ const maxSince = 16_000
 
 var sinceMark = regexp.MustCompile(`(?m)^<!-- gitopsctr:since (\S*) -->`)
 
-// driftedSince is when each Unit was first found to differ: the open issue remembers it, in a mark that is returned for the next one.
-func driftedSince(run report.Run, issues []forge.Issue, now time.Time) (since map[string]time.Time, mark string) {
+// driftedSince returns when the drift of each Unit was first detected, and the mark that stores it in the issue. A Unit that
+// was not checked keeps its entry.
+func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.Time) (since map[string]time.Time, mark string) {
 	before := url.Values{}
 	if len(issues) > 0 {
 		if m := sinceMark.FindStringSubmatch(issues[0].Body); m != nil {
@@ -88,7 +115,14 @@ func driftedSince(run report.Run, issues []forge.Issue, now time.Time) (since ma
 		}
 	}
 	since, next := map[string]time.Time{}, url.Values{}
-	for _, unit := range report.Named(run, report.Drifted) {
+	unresolved := report.Named(run, report.Drifted)
+	for unit := range before {
+		i := slices.IndexFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit })
+		if i < 0 && partial || i >= 0 && run.Units[i].Outcome != report.Verified {
+			unresolved = append(unresolved, unit)
+		}
+	}
+	for _, unit := range unresolved {
 		at, err := time.Parse(time.RFC3339, before.Get(unit))
 		if err != nil {
 			at = now

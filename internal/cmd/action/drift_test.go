@@ -41,6 +41,9 @@ func TestDriftIssue(t *testing.T) {
 		{verifyOf(report.Verified, "b"), []string{"closed "}},
 		{verifyOf(report.Verified, "b"), []string{"closed "}},
 		{verifyOf(report.Drifted, "c"), []string{"closed ", "open `c`"}},
+		{withFailure(verifyOf(report.Drifted, "a"), "c"), []string{"closed ", "open `a``c`"}},
+		{withFailure(verifyOf(report.Verified, "a"), "c"), []string{"closed ", "open `a``c`"}},
+		{withFailure(verifyOf(report.Verified, "c"), "other"), []string{"closed ", "closed "}},
 	} {
 		j := newPullRequestJob(t, server, "dev", 10, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_OPERATION": "verify", "INPUT_DRIFT-ISSUE": "true"})
 		j.run(step.run, nil)
@@ -123,5 +126,24 @@ func TestOneDriftIssue(t *testing.T) {
 				t.Errorf("open issues (-want +got):\n%s\n%s", diff, &j.log)
 			}
 		})
+	}
+}
+
+func withFailure(run report.Run, unit string) report.Run {
+	run.Result, run.Units = report.RunFailed, append(run.Units, verifyOf(report.Failed, unit).Units...)
+	return run
+}
+
+func TestDriftIssueListsRepairs(t *testing.T) {
+	t.Parallel()
+	for remaining, state := range map[report.Outcome]string{report.Verified: "closed", report.Drifted: "open"} {
+		server := forgetest.New(t)
+		j := newPullRequestJob(t, server, "dev", 10, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_REPAIR-DRIFT": "true", "INPUT_DRIFT-ISSUE": "true"})
+		j.result.Drift, j.result.Repaired = new(verifyOf(remaining, "b")), []string{"a"}
+		j.run(report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{
+			{Unit: "a", Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Reason: "repairing drift"}}}, nil)
+		if got := server.Issues(); len(got) != 1 || got[0].State != state || !strings.Contains(got[0].Body, "- `a`: 1 updated (repairing drift)") {
+			t.Errorf("want one %s issue with the repair, got %+v", state, got)
+		}
 	}
 }

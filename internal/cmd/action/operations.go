@@ -34,6 +34,12 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	}
 	e.Enforce(req.Review)
 	result, err = req.Call.run(ctx, e, sink)
+	if req.ListCommits {
+		result.listCommits(ctx, e)
+	}
+	if result.Drift != nil {
+		*result.Drift = report.MaskedRun(*result.Drift, e.Masker.String)
+	}
 	result.Run, err = e.Redact(result.Run, err)
 	if req.Operation == Status && err == nil {
 		text := &strings.Builder{}

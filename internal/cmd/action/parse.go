@@ -1,6 +1,7 @@
 package action
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
@@ -23,6 +24,9 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	byEvent := operations[0] == ""
 	if byEvent && p.err == nil {
 		operations, p.err = event.defaults()
+	}
+	if slices.Equal(operations, []Operation{Converge}) && p.repairsDrift() {
+		operations = append(operations, Verify) // reports the remaining drift
 	}
 	for _, name := range []string{"plan", "dry"} {
 		if p.err == nil && p.boolean(name) && !used(name, operations) {
@@ -92,12 +96,19 @@ func (p *parser) request(op Operation, byEvent bool, dir string) Request {
 		if c.Shards > 0 {
 			c.UnderReview = p.review(op, &c.ApplyRequest)
 		}
+	case *convergeCall:
+		c.RepairDrift = p.repairsDrift()
 	case *verifyCall:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent
 	case *getCall:
 		req.Operation = Get // also for the status of all environments
 	}
 	return req
+}
+
+// repairsDrift reports whether the step's converge repairs drift. A step that follows its event still deploys pushes in full.
+func (p *parser) repairsDrift() bool {
+	return p.boolean("repair-drift") && (p.get("operation") != "" || p.event.Name == "schedule")
 }
 
 // forcedBranch returns the branch that the event force-pushed to a revision, or "".

@@ -194,7 +194,7 @@ func (in inputs) reporting() Reporting {
 	unused := func(element, users string) {
 		in.fail("fail-on", fmt.Sprintf("has the element %q, which the operation %s does not look at", element, in.op), "it is for "+users)
 	}
-	scheduled := in.op == Verify && in.get("operation") == "" // it follows a converge
+	scheduled := in.op == Verify && in.get("operation") != string(Verify) // it follows a converge
 	if r.FailOn.Destroy && !used("plan-check", []Operation{in.op}) && !scheduled {
 		unused("destroy", "plan and the operations that deploy")
 	}

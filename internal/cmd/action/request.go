@@ -81,6 +81,8 @@ type Reporting struct {
 	PlanJSON string
 	// DriftIssue maintains an issue about the drift that Verify finds.
 	DriftIssue bool
+	// ListCommits asks for Result.Commits.
+	ListCommits bool
 }
 
 // FailOn says which outcomes that are no failures fail the step nevertheless. Unpublished is about documents that were not
@@ -112,9 +114,11 @@ type Result struct {
 	Shards [][]string
 	// Text is the answer of a Get for people, JSON that of a Status or a Get for programs.
 	Text, JSON string
+	// Commits are the recent commits that a converge may have delivered.
+	Commits RecentCommits
 }
 
-// Job is what the inputs and the event of a step ask for: Requests in order, each after the success of the one before.
+// Job is what the inputs and the event of a step ask for: Requests in order. A failure skips the rest, except a drift check.
 type Job struct {
 	Requests []Request
 	// Idle says why there are none, "" when there are.

@@ -78,6 +78,8 @@ type step struct {
 	// all gathers what every operation of the step has to say to people, for annotations: the runner limits these by step.
 	all   report.Run
 	tally tally
+	// repair is the result of the step's drift repair, if it made one.
+	repair Result
 	// pause waits for a moment.
 	pause func(context.Context, time.Duration) error
 }
@@ -103,11 +105,14 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 	}
 	code := exitOK
 	for _, req := range job.Requests {
+		// A failed deployment must not hide the drift of other Units.
+		if s.tally.result == report.RunFailed && (req.Operation != Verify || code == exitUsage || ctx.Err() != nil) {
+			break
+		}
 		s.all.Environment = req.Environment
 		result := s.do(ctx, p, req, event, len(job.Requests), ops)
 		code = max(code, result)
-		if s.tally.result == report.RunFailed || (req.Operation == Rollback || req.Operation == Delete) &&
-			s.tally.result == report.RunProposed { // to be merged first
+		if (req.Operation == Rollback || req.Operation == Delete) && s.tally.result == report.RunProposed { // to be merged first
 			break
 		}
 	}
@@ -124,9 +129,10 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 	comment := s.openComment(ctx, p, req, event)
 	stop := bus.Heartbeat(ctx, heartbeat)
 	req.Review.PullRequests = reviewedPlans(p, req, event)
-	done, err := ops.Run(ctx, req, bus)
+	req.ListCommits = commentsOnOutcome(p, req, event)
+	done, err := s.runOnce(ctx, req, bus, ops)
 	err = errors.Join(err, keepRecord(p, req, comment, &done))
-	run, environments := done.Run, done.Environments
+	run := done.Run
 	s.tally.changed = union(s.tally.changed, done.Publication.Units)
 	s.tally.reconciled = s.tally.reconciled || done.Reconciled != nil && *done.Reconciled
 	stop()
@@ -156,7 +162,7 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 	done.Run = run
 	s.tally.add(run)
 	s.tally.planJSON = s.planFiles(req, run)
-	s.tally.commentURL = s.closeComment(ctx, comment, run, environments, event.PullRequest) + s.commentOutcome(ctx, p, req, run, event)
+	s.tally.commentURL = s.closeComment(ctx, comment, run, event.PullRequest) + s.commentOutcome(ctx, p, req, done, event)
 	s.driftIssue(ctx, p, req, run, event)
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
 		code = max(code, s.fail(bus, err))

@@ -154,8 +154,8 @@ func TestRunExitCodes(t *testing.T) {
 		{"drift on a schedule that may not be", "", "drift", "schedule", []answer{result(report.RunClean), result(report.RunDrifted)}, 1, 2},
 		{"named verify", "verify", "", "schedule", []answer{result(report.RunDrifted)}, 1, 1},
 		{"waiting does not keep from verifying", "", "waiting", "schedule", []answer{result(report.RunWaiting), result(report.RunClean)}, 1, 2},
-		{"failure keeps from verifying", "", "", "schedule", []answer{result(report.RunFailed)}, 1, 1},
-		{"error", "", "", "schedule", []answer{{err: errors.New("no network")}}, 1, 1},
+		{"a failure does not stop the drift check", "", "", "schedule", []answer{result(report.RunFailed), result(report.RunDrifted)}, 1, 2},
+		{"error", "", "", "schedule", []answer{{err: errors.New("invalid document")}, result(report.RunClean)}, 1, 2},
 		{"wrong input found late", "", "", "push", []answer{{err: &InputError{"unit", "is unknown", ""}}}, 2, 1},
 		{"wrong input", "bogus", "", "push", nil, 2, 0},
 	}

@@ -63,6 +63,7 @@ another run, is listed and asked for when it comes up.`,
 	f.BoolVar(&dependencies, "with-dependencies", true,
 		"run the producers of the --unit or --partition Units too, as far as they are not clean")
 	f.IntVar(&r.MaxSteps, "max-steps", 0, "stop with an error after this many driver runs (default: no limit)")
+	f.BoolVar(&r.RepairDrift, "repair-drift", false, "")
 	f.BoolVar(&r.FailOnRepeat, "fail-on-repeat", false, "stop with an error when a Unit that already ran is to run again")
 	f.StringVar((*string)(&r.EqualInputs), "equal-inputs", "run", "")
 	f.StringVar(&r.GateCovers, "gate-covers", "step", "")

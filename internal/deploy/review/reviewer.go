@@ -52,6 +52,8 @@ type Subject struct {
 	DesiredRevision, SourceRevision string
 	// Repair marks a drift repair, which needs no review and must not destroy anything.
 	Repair bool
+	// Preserve marks other Units of a run that repairs drift. They need a review, and must not destroy anything either.
+	Preserve bool
 }
 
 func (s Subject) deployed() string {
@@ -125,8 +127,8 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			objections = append(objections, *o)
 		}
 	}
-	if o := r.destructive(p); o != nil && s.Repair {
-		return verdict, fmt.Errorf("%w: drift is not repaired because %s", ErrBlocked, o)
+	if o := r.destructive(p); o != nil && (s.Repair || s.Preserve) {
+		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, o)
 	} else if o != nil && r.policy.ForbidDestroy {
 		o.summary += " (fail-on: destroy)"
 		objections = append(objections, *o)

@@ -22,7 +22,7 @@ func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 // reviewed subjects a driver call to the review policy.
 func (w *Session) reviewed(t Task, action report.Action, call driverCall) driverCall {
 	policy := w.executor.Review
-	if action == report.Verify || !policy.Active() && !t.Repair {
+	if action == report.Verify || !policy.Active() && !t.Repair && !t.Preserve {
 		return call
 	}
 	return func(ctx context.Context, d driver.Driver, u driver.Unit) (said account, err error) {
@@ -53,7 +53,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 
 func (t Task) subject() review.Subject {
 	return review.Subject{Unit: t.Unit, Receipt: t.Receipt, DesiredRevision: t.DesiredRevision, SourceRevision: t.SourceRevision,
-		Repair: t.Repair}
+		Repair: t.Repair, Preserve: t.Preserve}
 }
 
 // wholeUnit is the proposal for a driver that makes none. It omits the source, so that two reviewed changes to the files of
@@ -91,7 +91,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 			r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
 		}
 		return nil
-	case r.task.RolledBack && !r.task.Repair && r.unit.DeletionGeneration == 0: // a rollback deletes no Units
+	case r.task.RolledBack && !r.task.Repair && !r.task.Preserve && r.unit.DeletionGeneration == 0: // a rollback deletes no Units
 		if r.failedCheck != nil {
 			r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+r.failedCheck.Error())
 		}

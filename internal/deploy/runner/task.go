@@ -50,6 +50,8 @@ type Task struct {
 	SourceRevision string
 	// Repair marks a drift repair, which needs no reviewed plan, but may not destroy or replace.
 	Repair bool
+	// Preserve forbids destroying and replacing as Repair does, without the exemption from review.
+	Preserve bool
 	// approval is the code of the manual approval that let the driver run.
 	approval string
 	// journal is set while the task may change the Unit.

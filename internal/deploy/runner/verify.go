@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Verify asks the driver whether the world is as the Unit says.
+// Verify asks the driver whether the live infrastructure matches the Unit.
 func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 	var drift driver.Drift
 	result := w.reportCall(ctx, t, report.Verify, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ account, err error) {
@@ -29,9 +29,9 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 		for line := range strings.Lines(text) {
 			w.executor.Emit(report.DiffLine{Text: strings.TrimRight(line, "\n")})
 		}
-		result.Reason = "its recorded outputs are not those of the world: " + wording.List(changed) + "; reapply records them"
+		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
 	case drift.Drifted:
-		result.Outcome, result.Reason = report.Drifted, "the world differs from the desired Unit: "+result.Changes.String()
+		result.Outcome, result.Reason = report.Drifted, "live infrastructure differs: "+result.Changes.String()
 	default: // what a plan would merely read again is nothing to show
 		result.Outcome, result.Changes, result.PlanText = report.Verified, driver.Changes{}, ""
 	}

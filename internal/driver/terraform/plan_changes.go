@@ -2,6 +2,7 @@ package terraform
 
 import (
 	"slices"
+	"strings"
 
 	tfjson "github.com/hashicorp/terraform-json"
 
@@ -51,7 +52,21 @@ func (p *plan) add(r *tfjson.ResourceChange) {
 	if r.DeposedKey != "" {
 		address += " (deposed " + r.DeposedKey + ")"
 	}
-	p.listed[action] = append(p.listed[action], driver.ResourceChange{Address: address, Action: action})
+	p.listed[action] = append(p.listed[action], driver.ResourceChange{Address: address, Action: action, ForcedBy: forcedBy(r.Change)})
+}
+
+// forcedBy names the top-level attributes that force a replacement. Deeper steps of a path may be keys of a sensitive map.
+func forcedBy(c *tfjson.Change) string {
+	var names []string
+	for _, path := range c.ReplacePaths {
+		if steps, ok := path.([]any); ok && len(steps) > 0 {
+			if name, ok := steps[0].(string); ok {
+				names = append(names, name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), ", ")
 }
 
 func (p *plan) addOutput(name string) {

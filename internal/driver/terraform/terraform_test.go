@@ -136,7 +136,7 @@ func TestUnitLife(t *testing.T) {
 		}
 	}
 	created := driver.Changes{Create: 2, Outputs: 3, OutputNames: []string{"big", "id", "zone"}, Resources: []driver.ResourceChange{{Address: "terraform_data.x", Action: "create"}, {Address: "terraform_data.y", Action: "create"}}}
-	changed := driver.Changes{Update: 1, Replace: 1, Outputs: 1, OutputNames: []string{"zone"}, Resources: []driver.ResourceChange{{Address: "terraform_data.y", Action: "replace"}, {Address: "terraform_data.x", Action: "update"}}}
+	changed := driver.Changes{Update: 1, Replace: 1, Outputs: 1, OutputNames: []string{"zone"}, Resources: []driver.ResourceChange{{Address: "terraform_data.y", Action: "replace", ForcedBy: "triggers_replace"}, {Address: "terraform_data.x", Action: "update"}}}
 
 	plan, err := d.Plan(ctx, f.with("{backend: BACKEND, variables: {zone: z1}, observeOutputs: [zone, id, big]}"))
 	if err != nil {

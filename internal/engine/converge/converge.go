@@ -46,6 +46,9 @@ type Request struct {
 	FailOnRepeat bool
 	// EqualInputs is the policy for Units whose values did not change; "" runs them.
 	EqualInputs runner.EqualInputs
+	// RepairDrift forbids all destroys and replacements. Drifted are the clean Units to reapply; package repair finds them.
+	RepairDrift bool
+	Drifted     []string
 }
 
 func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
@@ -88,6 +91,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	run := operation.NewRun("converge", view)
 
 	l := &loop{svc: svc, request: r, view: view, source: src, workers: workers, confirm: confirm, ledger: newLedger(view)}
+	l.ledger.repairs = repairs{drifted: r.Drifted, before: view.State, started: map[string]bool{}}
 	err = l.converge(ctx)
 	older, stale := errors.AsType[*builder.OlderError](err)
 	if stale {
@@ -115,5 +119,5 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		svc.Report.Finish(&run, start)
 	}
 	moved := run.DesiredBefore != run.DesiredRevision || l.ledger.progressed
-	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved}, err
+	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved, Gated: view.Gated()}, err
 }

@@ -16,6 +16,7 @@ import (
 type ledger struct {
 	view    *environment.View
 	tracker workset.Tracker
+	repairs repairs
 
 	records    map[string]*record
 	destroyed  map[string]report.UnitResult
@@ -105,7 +106,7 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	case err != nil:
 	case r != nil && r.running, l.failed(name, status), l.locked(name, status):
 		return schedule.Busy, nil
-	case status.Condition == observed.Ready:
+	case status.Condition == observed.Ready, r == nil && l.repairs.reapplies(name, status):
 		return schedule.Ready, nil
 	}
 	return schedule.Settled, err

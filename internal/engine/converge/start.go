@@ -62,8 +62,12 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 		if err != nil {
 			return nil, err
 		}
+		reason := workset.Reason(l.source.candidate, name, status)
+		if l.ledger.repairs.reapplies(name, status) {
+			reason = "repairing drift"
+		}
 		acts = append(acts, report.Act{Verb: report.WillApply, On: name, Kind: l.view.State.Unit(name).Kind,
-			Reason: workset.Reason(l.source.candidate, name, status)})
+			Reason: reason})
 		if len(acts) == room && !l.ledger.contended && l.confirm.covers(acts...) {
 			return acts, nil
 		}
@@ -94,7 +98,7 @@ func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, e
 	l.svc.Drivers.Runner.HideRecorded(ctx, l.view.State, name)
 	receipt, err := l.view.State.Receipt(name)
 	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Observed: l.view.Observed,
-		Receipt: receipt, Reason: reason, RolledBack: l.view.RolledBack(name), SourceRevision: l.source.units(l.view.State).Documents.Revision}, err
+		Receipt: receipt, Preserve: l.request.RepairDrift, Reason: reason, RolledBack: l.view.RolledBack(name), SourceRevision: l.source.units(l.view.State).Documents.Revision}, err
 }
 
 func (l *loop) startApply(ctx context.Context, name, reason string) error {
@@ -112,6 +116,9 @@ func (l *loop) startApply(ctx context.Context, name, reason string) error {
 	t.Equal = equalInputs(ctx, l.svc.Environments.Store, l.request.EqualInputs, t.Unit, t.Receipt)
 	if attempt, err := l.view.State.Attempt(name); err != nil || attempt != nil {
 		t.Equal = runner.RunEqual // the Receipt no longer describes the live infrastructure
+	}
+	if l.request.RepairDrift {
+		l.ledger.repairs.prepare(&t)
 	}
 	l.ledger.begin(t.Unit)
 	l.workers.start(ctx, t, l.session.Apply)

@@ -42,8 +42,12 @@ type Outcome struct {
 	Revision string
 	// Record is set by a plan that is recorded for review.
 	Record *changeset.Record
-	// Environments is how many the Project has, where a plan could read it.
-	Environments int
+	// Gated reports that a converge ran behind a change gate.
+	Gated bool
+	// Drift is the drift that remains after a repair, as a verify run; nil without a repair.
+	Drift *report.Run
+	// Repaired are the drifted Units that were reapplied.
+	Repaired []string
 }
 
 // Published returns the step outputs that describe the publication.

@@ -13,9 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,6 +27,7 @@ import (
 type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
+	Gate         *gate.Service
 	Drivers      operation.Drivers
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
@@ -96,11 +97,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	changedLine := svc.Inspect.ChangedLine(s)
 	p.changedLine = func(before, now string, u *resource.Unit) (string, int) { return changedLine(ctx, before, now, u) }
-	outcome, err := p.outcome(ctx, run, start)
-	if names, listErr := environment.Names(s.Tree, s.Project); listErr == nil {
-		outcome.Environments = len(names)
-	}
-	return outcome, err
+	return p.outcome(ctx, run, start)
 }
 
 // planning is one Plan on its way.
@@ -111,7 +108,7 @@ type planning struct {
 	applier *apply.Applier
 	view    *environment.View // as they are; they do not move
 	// proposed is the candidate that is planned, nil when one is made of documents.
-	proposed *gitstate.Snapshot
+	proposed *proposal
 	work     *runner.Session
 
 	candidate *desired.Candidate
@@ -223,21 +220,25 @@ func (p *planning) useOutputs(ctx context.Context) error {
 
 // rebuild makes the candidate with what is foretold by now.
 func (p *planning) rebuild(ctx context.Context) error {
+	base := p.view
 	if p.proposed != nil {
-		return p.takeProposed()
+		if base = p.proposed.chainView; base == nil {
+			return nil // nothing in the candidate is resolved again
+		}
 	}
 	values := builder.Predictions{Planned: p.evidence, Changed: p.news}
 	if p.assumed != nil {
 		values.Assumed = assumption{p}
 	}
-	candidate, err := p.applier.Predict(ctx, p.view, values)
+	candidate, err := p.applier.Predict(ctx, base, values)
 	if err != nil {
 		return err
 	}
-	next, err := apply.StateAfter(cmp.Or(p.next, p.view.State), p.view, candidate)
+	next, err := apply.StateAfter(cmp.Or(p.next, p.view.State), base, candidate)
 	if err != nil {
 		return err
 	}
+	p.proposed.addCauses(candidate)
 	p.candidate, p.next = candidate, next
 	return nil
 }
@@ -290,7 +291,12 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 			run.Result = report.RunWaiting
 		}
 	}
-	svc.Report.Emit(apply.DryRunEvent(cmp.Or(p.certain, p.candidate), p.scope))
+	published := cmp.Or(p.certain, p.candidate)
+	if p.proposed != nil {
+		published = p.proposed.candidate
+		run.Problems = append(run.Problems, p.proposed.problems...)
+	}
+	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
 	if p.declined != nil {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
 	}

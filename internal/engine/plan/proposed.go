@@ -1,12 +1,16 @@
 package plan
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -14,7 +18,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// propose selects an existing candidate to plan; nothing in it is resolved again. It must be based on the desired head.
+// A proposal is an existing candidate under review.
+type proposal struct {
+	candidate *desired.Candidate
+	// chainView is the environment after the merge, if the merge also approves later levels. They are built on it.
+	chainView *environment.View
+	// unverified is set if the candidate claims to approve later levels, but they cannot be planned.
+	unverified bool
+	problems   []report.Problem
+}
+
+// propose selects an existing candidate to plan. It must be based on the desired head.
 func (p *planning) propose(ctx context.Context, revision string) error {
 	id, err := p.svc.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
@@ -24,26 +38,71 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 		}
 		id = branch
 	}
-	if p.proposed, err = p.svc.Environments.Store.SourceSnapshot(ctx, id); err != nil {
+	commit, err := p.svc.Environments.Store.SourceSnapshot(ctx, id)
+	if err != nil {
 		return err
 	}
-	if err := gate.CheckParent(ctx, p.svc.Environments.Store, p.proposed, p.view.Desired.Revision()); err != nil {
+	if err := gate.CheckParent(ctx, p.svc.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
 		return err
 	}
-	p.svc.Report.Emit(report.PlanningCandidate{Revision: id, Subject: p.proposed.Subject()})
-	return nil
-}
-
-// takeProposed loads the state that merging the candidate would give.
-func (p *planning) takeProposed() error {
+	p.svc.Report.Emit(report.PlanningCandidate{Revision: id, Subject: commit.Subject()})
 	next, err := observed.Next(p.view.State,
-		observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(), Tree: p.proposed}, p.view.State.Observed)
+		observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(), Tree: commit}, p.view.State.Observed)
 	if err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
 	p.next = next
 	p.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
+	p.proposed = &proposal{candidate: p.candidate}
+	if commit.BlobID(resource.ApprovalPath) == "" {
+		return nil
+	}
+	err = p.followChain(ctx, commit)
+	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
+		p.proposed.unverified = true
+		p.proposed.problems = append(p.proposed.problems, p.svc.Report.Problem(report.Warning, report.ChainNotPlanned{Cause: uncovered}))
+		return nil
+	}
+	return err
+}
+
+// followChain switches to the documents that the candidate approves, as the converge after its merge will. The approval is
+// verified first, or those documents could hide a manual edit of the candidate.
+func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) error {
+	if p.request.Untrusted != nil { // verifying it would render the documents
+		return apply.Uncovered("the candidate is untrusted")
+	}
+	merged, err := p.svc.Environments.ReadAt(p.scope, commit, p.view.Observed)
+	if err != nil {
+		return err
+	}
+	chain, err := p.svc.Gate.OpenChain(ctx, p.scope, merged)
+	if err != nil {
+		return err
+	}
+	a, err := p.svc.Gate.ChainApplier(ctx, p.scope, chain)
+	if err == nil {
+		a.FinishesDeletions = true
+		_, err = a.Check(ctx, merged, merged)
+	}
+	if err != nil {
+		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
+	}
+	a.Request.Dry = true
+	p.applier, p.proposed.chainView = a, merged
 	return nil
+}
+
+// addCauses copies the causes of the first level to a candidate that was built on it. A nil proposal has none.
+func (p *proposal) addCauses(c *desired.Candidate) {
+	if p == nil {
+		return
+	}
+	for i := range c.Decisions {
+		if first, _ := p.candidate.Decision(c.Decisions[i].Unit); first.Changed {
+			c.Decisions[i].Causes = first.Causes
+		}
+	}
 }
 
 // planApplier returns the plan's Applier. It has no documents if an existing candidate is planned.

@@ -74,6 +74,9 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 			}
 		}
 	}
+	if p.proposed != nil && p.proposed.unverified && r.Outcome == report.Waiting {
+		f.Certainty = report.Deferred
+	}
 	if d == nil {
 		return
 	}
@@ -87,6 +90,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 		if d.Draft != nil {
 			f.Diff, f.Changed = p.applier.DraftDiff(p.view, d)
 			p.place(r, d, d.Draft)
+			p.leadWithOwnChange(r, d, d.Draft)
 		}
 	case len(d.Assumed) > 0:
 		f.Awaited = p.awaited(d.Assumed)
@@ -99,6 +103,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	}
 	if r.Outcome == report.Planned && f.Changed {
 		p.place(r, d, p.next.Unit(r.Unit).Spec)
+		p.leadWithOwnChange(r, d, p.next.Unit(r.Unit).Spec)
 	}
 }
 

@@ -76,7 +76,14 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err := svc.completeVerified(view, run.Units); err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Result, err = report.RunClean, nil
+	run, err = WithVerdict(run)
+	svc.Report.Emit(report.RunFinished{Run: run})
+	return operation.Outcome{Run: run}, err
+}
+
+// WithVerdict derives the result and the error of a drift check from its Units.
+func WithVerdict(run report.Run) (_ report.Run, err error) {
+	run.Result = report.RunClean
 	switch {
 	case len(report.Named(run, report.Failed))+len(report.Named(run, report.Skipped)) > 0:
 		run.Result, err = report.RunFailed, operation.DriversFailed(run.Units)
@@ -85,8 +92,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	case len(report.Named(run, report.Waiting)) > 0:
 		run.Result = report.RunWaiting
 	}
-	svc.Report.Emit(report.RunFinished{Run: run})
-	return operation.Outcome{Run: run}, err
+	return run, err
 }
 
 // verifyUnits asks the drivers of the named Units, several at a time, and puts the results into the run in their order.

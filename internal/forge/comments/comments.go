@@ -1,4 +1,4 @@
-// Package comments keeps what jobs write on one pull request: a comment an environment, and above them an index.
+// Package comments keeps what jobs write on one pull request: one comment per environment, and an index if there are several.
 //
 // A forge has no compare-and-swap for comments, and the jobs of a matrix write at the same moment. So nothing is shared that
 // could be lost: each environment has a comment of its own, which only its own jobs write. The index is derived from the other
@@ -53,6 +53,8 @@ type Text struct {
 	Body func(limit int) string
 	// Record is hidden data without white space, or ""; see Thread.Record.
 	Record string
+
+	outcome bool // it goes below the plan
 }
 
 // An OutdatedError tells that a newer run has reported already.
@@ -75,8 +77,8 @@ const (
 // Lag is how long the lists of forges may not have what was created.
 const Lag = 2 * time.Second
 
-// reserve is what a text leaves of a comment for the notice that it is outdated, in bytes.
-const reserve = 2_000
+// reserve is the room that a plan leaves for the mark, the notice that it is outdated and the outcome, in bytes.
+const reserve = 5_000
 
 // A Thread is the conversation of one pull request, as one job writes to it. It is for one goroutine at a time.
 type Thread struct {
@@ -84,8 +86,6 @@ type Thread struct {
 	Number int
 	// Recreate posts a new comment at the end of the talk instead of updating the old one.
 	Recreate bool
-	// Several tells that more than one environment will report, so that the index is made before the first comment.
-	Several bool
 	// Pause waits.
 	Pause func(ctx context.Context, d time.Duration) error
 
@@ -141,7 +141,9 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 		if begin != nil && (standing == nil || own.Body == "" && standing.by == text.By) {
 			return "", nil
 		}
-		if own.Body == "" {
+		if text.outcome {
+			own = withOutcome(notes, text, limit)
+		} else if own.Body == "" {
 			if begin != nil {
 				own = noteFor(text, begin(*standing, limit))
 			} else {
@@ -157,8 +159,6 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 		switch {
 		case late != nil:
 			err = t.remove(ctx, read, late)
-		case standing == nil && t.Several && len(page.indexes) == 0:
-			err = t.makeIndex(ctx, page)
 		case standing == nil, t.Recreate && begin == nil && !t.isCreated(standing.ID):
 			err = t.create(ctx, own.Body)
 		case standing.digest != own.digest && time.Since(t.wrote) < Lag: // the list may lag behind
@@ -295,16 +295,6 @@ func (t *Thread) createdFirst(notes []note, by Run) []note {
 // madeBy are the comments that this job created and that still say what its run said.
 func (t *Thread) madeBy(notes []note, by Run) []note {
 	return slices.DeleteFunc(slices.Clone(notes), func(n note) bool { return n.by != by || !t.isCreated(n.ID) })
-}
-
-// makeIndex creates the index before the first comment. The jobs of a matrix come at the same moment; so each waits a little
-// for the others first.
-func (t *Thread) makeIndex(ctx context.Context, p page) error {
-	if !t.waited {
-		t.waited = true
-		return t.moment(ctx)
-	}
-	return t.create(ctx, p.index())
 }
 
 // keepIndex makes the index say what the comments say, and leaves the oldest one only.

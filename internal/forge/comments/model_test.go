@@ -149,7 +149,7 @@ func TestNothingIsLostOrStale(t *testing.T) {
 					jobs++
 					done.Go(func() {
 						time.Sleep(start)
-						thread := Thread{Forge: c, Number: 7, Several: true, Pause: pause.For}
+						thread := Thread{Forge: c, Number: 7, Pause: pause.For}
 						by := Run{SHA: "abc", ID: int64(run + 1), Attempt: 1}
 						key := fmt.Sprint("env", e)
 						said := fmt.Sprintf("%s by run %d", key, run+1)
@@ -180,7 +180,7 @@ func TestNothingIsLostOrStale(t *testing.T) {
 					untrue++
 				}
 			}
-			if len(page.indexes) != 1 || page.indexes[0].ID != f.comments[0].ID {
+			if len(page.indexes) != 1 {
 				untrue++
 			}
 			requests += f.requests

@@ -49,6 +49,7 @@ func (t *Thread) Record(ctx context.Context, key, head string, authors ...string
 	notes := pageOf(all).keep(func(c forge.Comment) bool {
 		return c.Author != "" && (slices.Contains(jobAuthors, c.Author) || slices.Contains(authors, c.Author))
 	}).of(key)
+	notes = slices.DeleteFunc(notes, func(n note) bool { return n.plan() == "" }) // outcomes that another token posted
 	if len(notes) == 0 {
 		return "", fmt.Errorf("%w: it has no plan comment by a trusted author", ErrNoRecord)
 	}

@@ -1,0 +1,67 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// leadWithOwnChange starts a Unit's reason with the fields and the file that its author changed, ahead of upstream changes.
+func (p *planning) leadWithOwnChange(r *report.UnitResult, d *desired.Decision, spec *document.Node) {
+	old := p.view.State.Unit(r.Unit)
+	if old == nil || d.Declaration == nil || d.Declaration.Unit == nil || r.Teardown() {
+		return
+	}
+	var own []string
+	for _, f := range d.Declaration.Unit.Spec.Without("source").Fields() {
+		own = append(own, editedFields(f.Key, old.Spec.Get(f.Key), spec.Get(f.Key), f.Value)...)
+	}
+	if file := p.changedSource(r.Unit).File; file != "" {
+		own = append(own, file)
+	}
+	if len(own) == 0 {
+		return
+	}
+	causes := []string{wording.Some(own, 3) + " changed"}
+	rest, ok := strings.CutPrefix(r.Reason, strings.Join(d.Causes, ", "))
+	if !ok || len(d.Causes) == 0 {
+		r.Reason = causes[0] + "; " + r.Reason
+		return
+	}
+	for _, cause := range d.Causes {
+		if cause != "unit specification changed" && cause != "source inputs changed" && cause != causes[0] {
+			causes = append(causes, cause)
+		}
+	}
+	r.Reason = strings.Join(causes, "; ") + rest
+}
+
+// editedFields returns the paths at which next differs from old by a literal of the authored document, not by a reference.
+func editedFields(path string, old, next, authored *document.Node) []string {
+	isMap := func(n *document.Node) bool { return n != nil && n.Kind == document.Map }
+	switch {
+	case document.Equal(old, next):
+		return nil
+	case !isMap(old) || !isMap(next) || !isMap(authored):
+		if document.Equal(next, authored) {
+			return []string{path}
+		}
+		return nil
+	case slices.ContainsFunc(authored.Fields(), func(f document.Field) bool { return next.Get(f.Key) == nil }):
+		return nil // a reference to a mapping
+	}
+	var paths []string
+	for _, f := range authored.Fields() {
+		paths = append(paths, editedFields(path+"."+f.Key, old.Get(f.Key), next.Get(f.Key), f.Value)...)
+	}
+	for _, f := range old.Fields() {
+		if next.Get(f.Key) == nil && !f.Value.IsNull() {
+			paths = append(paths, path+"."+f.Key)
+		}
+	}
+	return paths
+}

@@ -1,0 +1,126 @@
+// Package repair corrects drift. It checks the deployed Units, reapplies the drifted ones in a converge, which also updates their
+// consumers, and checks the applied Units again.
+//
+// The whole converge may not destroy or replace. A blocked consumer stays ready, and the next scheduled run could not tell it
+// from an ordinary pending change.
+package repair
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Service repairs drift.
+type Service struct {
+	Environments *environment.Repository
+	Converge     *converge.Service
+	Reconcile    *reconcile.Service
+}
+
+// Repair returns the outcome of the converge, with the remaining drift.
+func (svc *Service) Repair(ctx context.Context, r converge.Request) (operation.Outcome, error) {
+	names, err := svc.selected(ctx, r)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	checked := map[string]report.UnitResult{}
+	if err := svc.check(ctx, r.Target, names, checked); err != nil {
+		return operation.Outcome{}, err
+	}
+	r.RepairDrift = true
+	r.Drifted = slices.DeleteFunc(names, func(name string) bool { return !repairable(checked[name]) })
+	outcome, failed := svc.Converge.Converge(ctx, r)
+	if fatal(failed) {
+		return outcome, failed
+	}
+	applied := report.Named(outcome.Run, report.Applied)
+	outcome.Repaired = slices.DeleteFunc(r.Drifted, func(name string) bool { return !slices.Contains(applied, name) })
+	if err := svc.check(ctx, r.Target, applied, checked); err != nil {
+		return outcome, err
+	}
+	drift, err := reconcile.WithVerdict(remaining(outcome.Run, checked))
+	outcome.Drift = &drift
+	return outcome, errors.Join(failed, err)
+}
+
+// selected returns the desired Units that the request covers and that a driver delivers.
+func (svc *Service) selected(ctx context.Context, r converge.Request) ([]string, error) {
+	scope, err := svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return nil, err
+	}
+	view, err := svc.Environments.Read(ctx, scope)
+	if err != nil {
+		return nil, err
+	}
+	set := workset.Set{State: view.State, Documents: &builder.Documents{},
+		Selection: workset.Selection{Units: r.Units, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}}
+	return slices.DeleteFunc(set.Covered(), func(name string) bool {
+		u := view.State.Unit(name)
+		if u == nil || u.Metadata.Deletion != nil {
+			return true
+		}
+		kind, _ := resource.UnitKindOf(u.Kind)
+		return !kind.Reconciles(u.Spec)
+	}), nil
+}
+
+// check verifies Units and stores their results.
+func (svc *Service) check(ctx context.Context, target environment.Target, names []string, results map[string]report.UnitResult) error {
+	if len(names) == 0 {
+		return nil
+	}
+	outcome, err := svc.Reconcile.Verify(ctx, reconcile.VerifyRequest{Target: target, Units: names, Able: true})
+	if fatal(err) {
+		return err
+	}
+	for _, u := range outcome.Run.Units {
+		results[u.Unit] = u
+	}
+	return ctx.Err()
+}
+
+// fatal reports whether an error concerns the whole run, not single Units.
+func fatal(err error) bool {
+	return err != nil && !errors.As(err, new(*operation.DriverError)) && !errors.As(err, new(*reconcile.DriftError))
+}
+
+// repairable reports whether a reapply is worth starting; the runner checks the actual plan again. Artifacts are left alone,
+// because a rebuild may replace the digest that consumers have pinned.
+func repairable(u report.UnitResult) bool {
+	kind, _ := resource.UnitKindOf(u.Kind)
+	return u.Outcome == report.Drifted && u.Losses() == 0 && len(kind.Artifacts) == 0
+}
+
+// remaining combines the checks with the changes that the converge could not make.
+func remaining(converged report.Run, checked map[string]report.UnitResult) report.Run {
+	for _, u := range converged.Units {
+		switch drifted := checked[u.Unit]; {
+		case u.Blocked && u.Losses() > 0:
+			u.Outcome, u.Action, u.Err, u.Blocked = report.Drifted, report.Verify, "", false
+			u.Reason = "its pending update is destructive; converge without repair-drift to apply it"
+			checked[u.Unit] = u
+		case u.Outcome == report.Failed && drifted.Outcome == report.Drifted:
+			drifted.Reason, drifted.Err = "the repair failed", u.Err
+			checked[u.Unit] = drifted
+		}
+	}
+	return report.Run{
+		Operation: "verify", Environment: converged.Environment,
+		DesiredRef: converged.DesiredRef, DesiredBefore: converged.DesiredRevision, DesiredRevision: converged.DesiredRevision,
+		ObservedRef: converged.ObservedRef, ObservedBefore: converged.ObservedRevision, ObservedRevision: converged.ObservedRevision,
+		Units: slices.SortedFunc(maps.Values(checked), func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) }),
+	}
+}

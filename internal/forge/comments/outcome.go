@@ -1,0 +1,60 @@
+package comments
+
+import (
+	"cmp"
+	"context"
+	"strings"
+)
+
+// outcomeMark separates the reviewed plan from the outcome of its deployment.
+const outcomeMark = "\n\n" + markPrefix + "outcome" + markSuffix
+
+// PutOutcome adds a text below the environment's plan, replacing any earlier outcome. It returns the same results as Put.
+func (t *Thread) PutOutcome(ctx context.Context, text Text) (string, error) {
+	text.outcome = true
+	return t.put(ctx, text, nil)
+}
+
+// A Status summarizes the comment of one environment. It is zero if there is none.
+type Status struct {
+	// Line and By belong to the newest Text.
+	Line       string
+	By         Run
+	HasOutcome bool
+}
+
+// Status reads the comment with a key.
+func (t *Thread) Status(ctx context.Context, key string) (Status, error) {
+	page, err := t.read(ctx)
+	notes := page.of(key)
+	if len(notes) == 0 {
+		return Status{}, err
+	}
+	return Status{Line: notes[0].line, By: notes[0].by, HasOutcome: strings.Contains(normal(notes[0].Body), outcomeMark)}, nil
+}
+
+// withOutcome returns a note with the newest plan of notes and the outcome. Only the outcome is shortened to fit.
+func withOutcome(notes []note, outcome Text, limit int) note {
+	const headline = 500
+	plan := ""
+	for _, n := range notes {
+		plan = cmp.Or(plan, n.plan())
+	}
+	text := plan + outcomeMark
+	if plan != "" {
+		text += "\n---\n\n"
+	}
+	room := limit + reserve - len(noteFor(outcome, text).Body)
+	return noteFor(outcome, text+Inert(outcome.Body(max(room, headline))))
+}
+
+func (n note) withoutOutcome() note {
+	n.Body, _, _ = strings.Cut(normal(n.Body), outcomeMark)
+	return n
+}
+
+// plan returns the text between the mark and the outcome, including the record.
+func (n note) plan() string {
+	_, text, _ := strings.Cut(n.withoutOutcome().Body, markSuffix)
+	return strings.TrimRight(text, "\n")
+}
