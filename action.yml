@@ -198,6 +198,11 @@ inputs:
     description: >-
       How many times converge may run a driver; it fails when there is more to do. The default is no limit.
     default: ""
+  repair-drift:
+    description: >-
+      With "true", converge also reapplies drifted Units and updates their consumers. Such a run never destroys or
+      replaces resources. Without operation, it applies to scheduled runs only.
+    default: "false"
   fail-on-repeat:
     description: >-
       With "true", converge fails when a Unit that already ran is to run again.
@@ -273,9 +278,39 @@ inputs:
       unpublished: documents were not applied, as a rollback holds them, or no pull request could be opened for them.
       stuck: a Unit waits for a person, since a run that was killed, or a state that a tool left, holds it. waiting: a
       Unit waits, for whatever reason. drift: the world differs; the operation verify, when it is named, always fails on
-      that. destroy: a plan destroys or replaces resources, also approximately, or a changed Unit could not be planned.
-      unplanned: the latter alone.
+      that. destroy: a plan destroys or replaces resources, also approximately, or a changed Unit could not be planned;
+      in a deployment, the Unit is blocked before its apply. unplanned: a changed Unit could not be planned.
     default: failed,unpublished,stuck
+  reviewed-plan:
+    description: >-
+      What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports
+      the difference, off compares nothing. Set it on the step that plans and on every step that deploys. Needs
+      pull-requests read.
+    default: off
+  reviewed-plan-author:
+    description: >-
+      Account that posts the plan comments, such as my-app[bot]. The job's own token and the user of github-token are
+      always trusted.
+    default: ""
+  plan-out:
+    description: >-
+      File to record the plan in, for the input reviewed of a later job.
+    default: ""
+  reviewed:
+    description: >-
+      Files written by plan-out, one per line, to use instead of pull requests. A Unit whose plan does more is blocked,
+      unless reviewed-plan is warn.
+    default: ""
+  approve:
+    description: >-
+      Approval codes from the report of a blocked run, separated by commas. Accepted only on workflow_dispatch. The
+      Receipt records who approved.
+    default: ""
+  plan-check:
+    description: >-
+      Shell command that checks each Unit's plan JSON, in a plan and before an apply. The JSON is on standard input and
+      in the file that GITOPSCTR_PLAN_JSON names. A failure blocks the Unit.
+    default: ""
   comment-mode:
     description: >-
       How a plan is shown on its pull request: update keeps one comment an environment up to date, recreate posts it

@@ -193,6 +193,11 @@ inputs:
     description: >-
       How many times converge may run a driver; it fails when there is more to do. The default is no limit.
     default: ""
+  repair-drift:
+    description: >-
+      With "true", converge also reapplies drifted Units and updates their consumers. Such a run never destroys or
+      replaces resources. Without operation, it applies to scheduled runs only.
+    default: "false"
   fail-on-repeat:
     description: >-
       With "true", converge fails when a Unit that already ran is to run again.

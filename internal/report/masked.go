@@ -97,7 +97,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	}
 	u.Changes.External = slices.Clone(u.Changes.External)
 	for i, r := range u.Changes.External {
-		u.Changes.External[i].Address = hide(r.Address)
+		u.Changes.External[i].Address, u.Changes.External[i].ForcedBy = hide(r.Address), hide(r.ForcedBy)
 	}
 	u.Warnings = slices.Clone(u.Warnings)
 	for i, w := range u.Warnings {

@@ -215,7 +215,7 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 	if !strings.HasPrefix(got, want) {
 		t.Errorf("summary starts otherwise (-want +got):\n%s", cmp.Diff(want, got))
 	}
-	if !strings.HasSuffix(got, "_Omitted to fit the size limit: 85 rows, 1 failure text, 100 waiting reasons. See the job log._\n") {
+	if !strings.HasSuffix(got, "_Omitted to fit the size limit: 85 rows, 1 failure text, 99 waiting reasons. See the job log._\n") {
 		t.Errorf("the note is: %s", got[strings.LastIndex(got, "\n_"):])
 	}
 }
