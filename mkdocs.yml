@@ -10,7 +10,7 @@ docs_dir: docs
 theme:
   name: material
   font: false # nothing is loaded from elsewhere
-  features: [navigation.instant, navigation.sections, navigation.top, search.suggest, search.highlight, content.code.copy]
+  features: [navigation.instant, navigation.tabs, navigation.top, search.suggest, search.highlight, content.code.copy]
   palette:
     - media: "(prefers-color-scheme: light)"
       scheme: default
@@ -43,58 +43,93 @@ extra:
     provider: mike # one copy of the site for main, and one for each release
     default: latest
 
+not_in_nav: |
+  cli/*
+
 validation:
+  nav:
+    omitted_files: warn
   links:
     not_found: warn
     anchors: warn
     unrecognized_links: warn
 
 nav:
-  - Start:
-      - README.md
+  - Getting started:
+      - Overview: README.md
+      - installation.md
+      - tutorial.md
       - existing-terraform.md
-      - command-line.md
-      - faq.md
-  - Coming from:
-      - migrate/terraform-workflows.md
-      - migrate/atlantis.md
-      - migrate/terragrunt.md
-      - migrate/reference.md
+      - Migrate:
+          - migrate/terraform-workflows.md
+          - migrate/atlantis.md
+          - migrate/terragrunt.md
+          - migrate/reference.md
+  - Guides:
+      - how-to.md
+      - pull-requests.md
+      - change-gates.md
+      - promotion.md
+      - rollback.md
+      - drift.md
+      - deletion.md
+      - inspection.md
+      - runbook.md
+      - troubleshooting.md
+      - runners.md
+      - authentication.md
+      - terraform-in-jobs.md
+      - upgrading.md
   - Concepts:
       - how-it-works.md
-      - glossary.md
       - documents.md
-      - unit-settings.md
       - references.md
       - stacks.md
       - source-revisions.md
       - concurrency.md
-  - How to:
-      - how-to.md
-      - pull-requests.md
-      - promotion.md
-      - drift.md
-      - deletion.md
-      - consent.md
-      - inspection.md
-      - troubleshooting.md
       - failures.md
-      - authentication.md
       - security.md
-  - Drivers:
-      - drivers/terraform.md
-      - terraform-in-jobs.md
-      - drivers/kubernetes.md
-      - drivers/ociimages.md
-      - drivers/vitebundle.md
-      - drivers/s3frontend.md
   - Reference:
       - action.md
-      - branches.md
+      - command-line.md
       - Commands: cli/gitopsctr.md
-      - upgrading.md
+      - Drivers:
+          - drivers/terraform.md
+          - drivers/kubernetes.md
+          - drivers/ociimages.md
+          - drivers/vitebundle.md
+          - drivers/s3frontend.md
+      - unit-settings.md
+      - Fields:
+          - fields/README.md
+          - fields/project.md
+          - fields/environment.md
+          - fields/terraform.md
+          - fields/kubernetesmanifests.md
+          - fields/ociimages.md
+          - fields/viteocibundle.md
+          - fields/frontends3cloudfront.md
+          - fields/stack.md
+          - fields/stacktemplate.md
+          - fields/receipt.md
+          - fields/promotion.md
+          - fields/containerimages.md
+          - fields/frontendbundle.md
+          - fields/resourcelist.md
+      - branches.md
       - compatibility.md
-  - Maintainers:
+  - Internals:
       - architecture.md
       - performance.md
-      - spec/README.md
+      - Specification:
+          - spec/README.md
+          - spec/a-documents.md
+          - spec/b-apply-references.md
+          - spec/d-reconcile.md
+          - spec/e-stacks.md
+          - spec/f-promotion-git-action.md
+          - spec/g-drivers.md
+          - spec/h-inspection.md
+          - spec/attempts.md
+          - spec/unit-settings.md
+          - spec/invariants.md
