@@ -28,7 +28,7 @@ var (
 	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
 )
 
-const actionsPerSequence = 12
+const actionsPerSequence = 10
 
 var environments = []string{"dev", "prod"}
 
@@ -56,6 +56,8 @@ type sequence struct {
 	// releases counts the versions that were written, and sources are the earlier states of main.
 	releases int
 	sources  []versions
+	// next is the fault of the next job; the zero fault leaves it to chance.
+	next fault
 }
 
 func newSequence(t *testing.T, seed uint64) *sequence {
@@ -75,8 +77,8 @@ func (s *sequence) oneIn(n int) bool { return s.random.IntN(n) == 0 }
 func pick[T any](s *sequence, choices ...T) T { return choices[s.random.IntN(len(choices))] }
 
 func (s *sequence) act() {
-	pick(s, s.edit, s.edit, s.edit, s.edit, s.revert, s.deployDev, s.deployProd, s.deployProd,
-		s.rollBack, s.rollBack, s.rollBack, s.lift, s.drop, s.delete, s.reapply, s.mergeAny)()
+	pick(s, s.incident, s.incident, s.incident, s.incident, s.edit, s.edit, s.revert, s.deployDev, s.deployProd, s.deployProd,
+		s.rollBack, s.lift, s.drop, s.delete, s.reapply, s.mergeAny)()
 	s.inspect()
 	for _, j := range s.pausedJobs() {
 		if s.oneIn(2) {
@@ -100,7 +102,9 @@ func (s *sequence) pausedJobs() []*job {
 func (s *sequence) run(label string, c command) {
 	var f fault
 	switch event := pick(s, "", "", "", fail, kill, cancel, pause, pause); {
-	case event == "", event == pause && len(s.pausedJobs()) == 2:
+	case s.next.event != "":
+		f, s.next = s.next, fault{}
+	case event == "", event == pause && len(s.pausedJobs()) >= 2:
 	case s.oneIn(2):
 		f = fault{event, "push", s.random.IntN(6)}
 	default:
@@ -137,6 +141,24 @@ func (s *sequence) edit() {
 	s.author(versions{pick(s, "net", "net", "app"): version, pick(s, slices.Sorted(maps.Keys(s.versions))...): version})
 }
 
+// incident rolls back a release that has broken off or is still running. Independent actions rarely line up like this.
+func (s *sequence) incident() {
+	env, event := pick(s, "dev", "dev", "dev", "prod"), pick(s, fail, cancel, kill, kill, pause, pause, pause)
+	s.liftHold("dev")
+	release := s.edit
+	if env == "prod" {
+		s.edit()
+		s.run("promote", s.promote())
+		release = func() { s.run("converge prod", converge("prod")) }
+	} else if s.devGate {
+		s.edit() // the next run deploys it
+	}
+	s.next = pick(s, fault{event, "second", 0}, fault{event, "second", s.random.IntN(2)}, fault{event, "push", 2 + s.random.IntN(6)})
+	release()
+	s.recoverLeases(env)
+	s.rollBackWithin(env, 1)
+}
+
 func (s *sequence) revert() {
 	if n := len(s.sources); n > 0 {
 		s.author(pick(s, s.sources[max(0, n-2):]...))
@@ -170,14 +192,15 @@ func (s *sequence) reapply() {
 	s.run("reapply "+r.Unit, call((*engine.Engine).Reconcile, r))
 }
 
-func (s *sequence) rollBack() {
-	env := pick(s, "dev", "dev", "dev", "prod")
+func (s *sequence) rollBack() { s.rollBackWithin(pick(s, "dev", "prod"), 3) }
+
+// rollBackWithin returns to one of the last n states in which everything was clean.
+func (s *sequence) rollBackWithin(env string, n int) {
 	good := slices.DeleteFunc(slices.Clone(s.monitors[env].good), func(r string) bool { return r == s.monitors[env].seen })
 	if len(good) == 0 {
-		s.edit()
 		return
 	}
-	revision, units := pick(s, good[max(0, len(good)-2):]...), pick(s, nil, nil, []string{"net"}, []string{"app"})
+	revision, units := pick(s, good[max(0, len(good)-n):]...), pick(s, nil, nil, []string{"net"}, []string{"app"})
 	s.run(fmt.Sprintf("roll back %s %v to %.12s", env, units, revision), rollBack(env, revision, units...))
 	s.run("converge "+env, converge(env))
 }
