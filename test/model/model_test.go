@@ -24,11 +24,10 @@ import (
 
 var (
 	sequences = flag.Uint64("sequences", 30, "number of sequences that TestModel runs")
+	actions   = flag.Int("actions", 10, "number of actions in a sequence")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
 	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
 )
-
-const actionsPerSequence = 10
 
 var environments = []string{"dev", "prod"}
 
@@ -39,8 +38,9 @@ func TestModel(t *testing.T) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			s := newSequence(t, seed)
-			s.converges()
-			for range actionsPerSequence {
+			s.bootstrap("dev", s.deploy())
+			s.bootstrap("prod", s.promote(), converge("prod"))
+			for range *actions {
 				s.act()
 			}
 			s.converges()
@@ -225,6 +225,19 @@ func (s *sequence) mergeAny() {
 	}
 }
 
+// bootstrap runs commands until an environment is clean for the first time.
+func (s *sequence) bootstrap(env string, commands ...command) {
+	for round := 0; round == 0 || len(s.monitors[env].checkClean()) > 0; round++ {
+		if round == 5 {
+			s.t.Fatalf("convergence: the first deployment of %s does not finish", env)
+		}
+		for _, c := range commands {
+			s.merge(s.must(c))
+		}
+	}
+	s.monitors[env].inspect()
+}
+
 // converges ends all disturbances and checks that the infrastructure becomes what main describes.
 func (s *sequence) converges() {
 	s.t.Log("converge without faults")
@@ -236,7 +249,7 @@ func (s *sequence) converges() {
 		s.recoverLeases(env)
 		s.liftHold(env)
 	}
-	if s.monitors["dev"].seen != "" {
+	if len(s.state("dev").Deleting()) > 0 {
 		s.must(converge("dev")) // documents of a Stack are refused until its deletion has finished
 	}
 	s.settle(s.deploy())
