@@ -57,6 +57,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           operation: converge
+          reviewed-plan: warn
           environment: ${{ inputs.environment }}
 
       # Repairs drift.
@@ -65,6 +66,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           operation: reconcile
+          reviewed-plan: warn
           environment: ${{ inputs.environment }}
           unit: ${{ inputs.unit }}
           reapply: true
@@ -75,6 +77,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           operation: delete
+          reviewed-plan: warn
           environment: ${{ inputs.environment }}
           name: ${{ inputs.unit }}
           uid: ${{ inputs.uid }}
@@ -99,6 +102,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           operation: rollback
+          reviewed-plan: warn
           environment: ${{ inputs.environment }}
           rollback-revision: ${{ inputs.rollback-revision }}
           reason: ${{ inputs.reason }}

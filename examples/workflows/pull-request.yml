@@ -32,6 +32,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           environment: ${{ matrix.environment }}
+          reviewed-plan: warn # records the plan for comparison after the merge
           report: plans
           # Without credentials, list the affected Units and run no driver. Forks are always planned this way.
           documents-only: ${{ github.actor == 'dependabot[bot]' }}

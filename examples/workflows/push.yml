@@ -4,9 +4,14 @@ name: Deliver
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      approve:
+        description: Approval codes of blocked plans, separated by commas
 
 jobs:
   deliver:
+    if: github.ref == 'refs/heads/main'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     strategy:
@@ -33,6 +38,8 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           environment: ${{ matrix.environment }}
+          reviewed-plan: warn # "require" blocks changes that the pull request's plan did not show
+          approve: ${{ inputs.approve }}
 
       # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
       # repository can download it. In a public repository, add a step that copies it to private storage.

@@ -9,6 +9,7 @@ on:
 permissions:
   contents: write
   actions: read # checks whether the run that holds a lease has ended
+  pull-requests: read # for reviewed-plan
   issues: write # for drift-issue
 
 # The same group as the push workflow: both write the state of dev.
@@ -31,6 +32,7 @@ jobs:
         uses: gitopsctr/gitopsctr@v1
         with:
           environment: dev
+          reviewed-plan: warn # use the same value in every workflow that deploys
           fail-on: failed,unpublished,stuck,drift # the list replaces the default
           drift-issue: "true"
 

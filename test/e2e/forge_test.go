@@ -40,6 +40,9 @@ func newForge(prefix, token string) *forge {
 	f.mux.HandleFunc("GET "+issues+"/{number}/comments", f.list)
 	f.mux.HandleFunc("POST "+issues+"/{number}/comments", f.create)
 	f.mux.HandleFunc("PATCH "+issues+"/comments/{id}", f.update)
+	f.mux.HandleFunc("GET "+prefix+"/repos/acme/shop/commits/{sha}/pulls", func(w http.ResponseWriter, _ *http.Request) {
+		answer(w, http.StatusOK, []pull{}) // the tests push directly
+	})
 	f.mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		answer(w, http.StatusForbidden, map[string]string{"message": "Resource not accessible by integration"})
 	})
