@@ -35,12 +35,12 @@ var layers = []string{
 	"project",
 	"driver", "driver/oci", "driver/*",
 	"report",
+	"examples",
 	"scaffold",
 	"state",
 	"deploy",
 	"inspect",
 	"engine",
-	"examples",
 	"cmd/params", "cmd/cli", "cmd/action", "cmd/app",
 	"main",
 }
