@@ -35,6 +35,7 @@ jobs:
           reviewed-plan: warn # use the same value in every workflow that deploys
           fail-on: failed,unpublished,stuck,drift # the list replaces the default
           drift-issue: "true"
+          # repair-drift: "true" # reapplies drifted Units, unless that would destroy or replace a resource
 
       # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
       # repository can download it. In a public repository, add a step that copies it to private storage.
