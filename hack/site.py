@@ -1,4 +1,4 @@
-"""Links of the pages that lead out of docs/ lead to the repository on the site. The specification is not searched."""
+"""MkDocs hook: points links that leave docs/ at the repository, and excludes the specification from search."""
 import posixpath
 import re
 
@@ -7,7 +7,7 @@ LINK = re.compile(r"\]\((\.\./[^)#\s]*)(#[^)\s]*)?\)")
 
 def on_page_markdown(markdown, page, config, files):
     if page.file.src_uri.startswith("spec/"):
-        page.meta["search"] = {"exclude": True}  # people who search want the pages for users
+        page.meta["search"] = {"exclude": True}  # it would crowd out the guides
 
     def rewritten(match):
         path, anchor = match[1], match[2] or ""

@@ -1,5 +1,5 @@
-# The pages as a site: a copy for main, and one for each release, on the branch gh-pages, which the repository's Pages show. A link that
-# leads nowhere fails the build, and so does a search that finds nothing.
+# Publishes the manual to GitHub Pages, with one version for main and one for each release. A broken link, a page that is missing
+# from the navigation, or an empty search result fails the build.
 name: Docs
 
 on:

@@ -5,7 +5,7 @@ metadata:
 spec:
   parameters:
     - {name: host, type: string}
-    # Where the Terraform states lie: a directory here, a bucket in earnest.
+    # Paths of the Terraform states. A real project would use keys in a bucket.
     - {name: state, type: string}
     - {name: network-state, type: string}
   unitTemplates:

@@ -1,4 +1,4 @@
-# The template as dev has proven it, not as it is on this branch by now.
+# Uses the template that dev has deployed, not the one on this branch.
 apiVersion: gitopsctr.io/v1
 kind: StackTemplate
 metadata:
