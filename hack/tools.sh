@@ -134,9 +134,9 @@ need_terraform() {
 
 # need_kubernetes: a control plane, and the clients with which the driver is compared. KUSTOMIZE_VERSION matches the library.
 need_kubernetes() {
-    type etcd kube-apiserver kube-controller-manager kubectl helm kustomize >/dev/null 2>&1 && return
     need_conda kubernetes "$KUBERNETES_VERSION-$HELM_VERSION-$KUSTOMIZE_VERSION" etcd "kubernetes-server=$KUBERNETES_VERSION" \
         "kubernetes-client=$KUBERNETES_VERSION" "kubernetes-helm=$HELM_VERSION" "kustomize=$KUSTOMIZE_VERSION" && return
+    type etcd kube-apiserver kube-controller-manager kubectl helm kustomize >/dev/null 2>&1 && return
     echo "install micromamba, or etcd, kube-apiserver, kube-controller-manager, kubectl, Helm 4 and kustomize" >&2
     return 1
 }
