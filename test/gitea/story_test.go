@@ -108,6 +108,15 @@ func someDrift(t *testing.T, w *team) {
 	if closed := issues(); len(closed) != 1 || closed[0].State != "closed" {
 		t.Errorf("want the issue closed, got %+v", closed)
 	}
+
+	if err := os.WriteFile(path, []byte(strings.ReplaceAll(w.state("dev-app"), "r1 in", "by hand in")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	repair := occasion{event: "schedule", inputs: map[string]string{"environment": "dev", "drift-issue": "true", "repair-drift": "true"}}
+	w.start(t, repair).wait(t).ends(t, 0, "clean")
+	wants(t, "the repaired state", w.state("dev-app"), "r1 in", "!by hand")
+	newest := issues()[0]
+	wants(t, "the issue of the repair", newest.State+newest.Body, "closed<!--", "`app`: 1 updated (repairing drift)")
 }
 
 // candidate is the open pull request into a desired branch.

@@ -56,7 +56,7 @@ func TestCommentFromAFile(t *testing.T) {
 				t.Errorf("want %q in:\n%s", tc.want, text)
 			}
 			if tc.post {
-				if body := server.Comments(7)[0].Body; !strings.Contains(body, "&run=55&sha=c0ffee") || !strings.Contains(body, "may have written anything") {
+				if body := server.Comments(7)[0].Body; !strings.Contains(body, "&run=55&sha=c0ffee") || !strings.Contains(body, "produced by untrusted code") {
 					t.Errorf("want the comment of run 55 with a warning, got %s", body)
 				}
 			}
