@@ -76,6 +76,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	}
 	if p.proposed != nil && p.proposed.unverified && r.Outcome == report.Waiting {
 		f.Certainty = report.Deferred
+		return
 	}
 	if d == nil {
 		return
