@@ -14,16 +14,27 @@ COPY hack/build-tofu.sh /build-tofu.sh
 # One layer: what the build downloads and compiles on its way is not kept.
 RUN sh /build-tofu.sh "${TOFU_VERSION}" /tofu && rm -rf /root/go /root/.cache /go/pkg
 
-FROM ${GO_IMAGE} AS build
+FROM ${GO_IMAGE} AS modules
+ENV CGO_ENABLED=0
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
+
+# The list of imported packages rarely changes, so the layer that compiles them stays cached when our sources change.
+FROM modules AS imports
+COPY . .
+RUN go list -buildvcs=false -deps -f '{{if and .Module (not .Module.Main)}}{{.ImportPath}}{{end}}' . >/imports \
+    && sort -o /imports /imports
+
+FROM modules AS build
+COPY --from=imports /imports /imports
+RUN xargs go build -trimpath </imports
 COPY *.go ./
 COPY examples examples
 COPY internal internal
 COPY schemas schemas
 ARG VERSION=dev
-RUN CGO_ENABLED=0 go build -trimpath -buildvcs=false \
+RUN go build -trimpath -buildvcs=false \
     -ldflags "-s -w -X github.com/gitopsctr/gitopsctr/internal/cmd/cli.Version=${VERSION}" \
     -o /gitopsctr .
 
