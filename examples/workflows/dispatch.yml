@@ -12,7 +12,7 @@ on:
       operation:
         description: What to do
         type: choice
-        options: [converge, reapply, rollback, promote, delete, recover, status]
+        options: [converge, reapply, rollback, lift-hold, promote, delete, recover, status]
         default: converge
       unit:
         description: "reapply, delete, recover: qualified name of the Unit; for recover, empty is all"
@@ -22,6 +22,9 @@ on:
         type: string
       rollback-revision:
         description: "rollback: commit of the desired ref to go back to"
+        type: string
+      approve:
+        description: Approval codes of blocked plans, separated by commas
         type: string
       reason:
         description: "rollback: why; recorded in the commit"
@@ -58,6 +61,7 @@ jobs:
         with:
           operation: converge
           reviewed-plan: warn
+          approve: ${{ inputs.approve }}
           environment: ${{ inputs.environment }}
 
       # Repairs drift.
@@ -67,6 +71,7 @@ jobs:
         with:
           operation: reconcile
           reviewed-plan: warn
+          approve: ${{ inputs.approve }}
           environment: ${{ inputs.environment }}
           unit: ${{ inputs.unit }}
           reapply: true
@@ -78,6 +83,7 @@ jobs:
         with:
           operation: delete
           reviewed-plan: warn
+          approve: ${{ inputs.approve }}
           environment: ${{ inputs.environment }}
           name: ${{ inputs.unit }}
           uid: ${{ inputs.uid }}
@@ -103,9 +109,17 @@ jobs:
         with:
           operation: rollback
           reviewed-plan: warn
+          approve: ${{ inputs.approve }}
           environment: ${{ inputs.environment }}
           rollback-revision: ${{ inputs.rollback-revision }}
           reason: ${{ inputs.reason }}
+
+      - name: Resume deployments after a rollback
+        if: inputs.operation == 'lift-hold'
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: lift-hold
+          environment: ${{ inputs.environment }}
 
       - name: Promote from dev
         if: inputs.operation == 'promote'

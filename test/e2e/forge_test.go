@@ -43,6 +43,9 @@ func newForge(prefix, token string) *forge {
 	f.mux.HandleFunc("GET "+prefix+"/repos/acme/shop/commits/{sha}/pulls", func(w http.ResponseWriter, _ *http.Request) {
 		answer(w, http.StatusOK, []pull{}) // the tests push directly
 	})
+	f.mux.HandleFunc("GET "+prefix+"/repos/acme/shop/pulls/1", func(w http.ResponseWriter, _ *http.Request) {
+		answer(w, http.StatusOK, json.RawMessage(`{"number": 1, "state": "open"}`))
+	})
 	f.mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		answer(w, http.StatusForbidden, map[string]string{"message": "Resource not accessible by integration"})
 	})
