@@ -52,7 +52,7 @@ func envelopeShape(gvk GVK, doc string, metadata *shape, body ...field) *shape {
 		omittedField(schemaKey, anyText, "The address of this schema, for editors."),
 		requiredField("apiVersion", oneOf(gvk.APIVersion), "Version of the document's format."),
 		requiredField("kind", oneOf(gvk.Kind), "Kind of the document."),
-		requiredField("metadata", metadata, "What names the document."),
+		requiredField("metadata", metadata, "Identifying metadata."),
 	}, body...)...)
 }
 

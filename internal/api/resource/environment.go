@@ -104,10 +104,10 @@ func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
 }
 
 // environmentShape takes labels and other members beside those that it knows, and drops them, as the reference's apply does.
-var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A target of delivery; its directory holds its Units.",
+var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A deployment target, such as dev or prod. Its directory contains its Units.",
 	open(authoredMetadata(localName)),
 	requiredField("spec", object("The environment.",
-		omittedField("name", text(localName), "The name once more; it must be that of the directory."),
+		omittedField("name", text(localName), "Name of the environment. Must match its directory."),
 		defaultField("changeGate", oneOf(string(NoGate), string(PullRequestGate)), document.NewString(string(NoGate)),
 			"none: changes are published at once; pullRequest: they wait for a merge."),
 		optionalField("refs", object("Branches of this environment.",
@@ -115,12 +115,12 @@ var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A target
 			optionalField("observed", text(literalRef), "Branch of the observed state."),
 			optionalField("candidate", text(candidateTemplate),
 				"Branch of a change under review; must contain {environment}, may contain {id} and {operation}."),
-		), "Branches of this environment, in place of the Project's."),
+		), "Overrides the Project's branch names for this environment."),
 		optionalField("promotion", object("Promotion into this environment.",
 			requiredField("allowedSources", &shape{kind: listShape, elem: text(localName), minItems: 1, unique: true},
 				"Environments that may be promoted from.")), "Promotion into this environment."),
-		optionalField("promotionPolicy", object("What a promotion asks of the source.",
+		optionalField("promotionPolicy", object("Requirements on the source environment of a promotion.",
 			requiredField("minimumEvidence", oneOf(string(ReconciledEvidence), string(MaterializedEvidence)),
 				"reconciled: all Units have a current Receipt; materialized: their desired state is enough.")),
-			"What a promotion asks of the source."),
+			"Requirements on the source environment of a promotion."),
 	), "The environment.")))

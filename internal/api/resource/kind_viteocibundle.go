@@ -9,13 +9,13 @@ var viteOciBundle = UnitKind{
 			specSchemaField,
 			authoredSourceField(),
 			optionalField("build", bundleBuild, "How the bundle is built."),
-			optionalField("publish", bundlePublish, "Where the bundle goes."),
+			optionalField("publish", bundlePublish, "Where the bundle is published."),
 		),
 		desired: unitSpec("A Vite frontend bundle.",
 			specSchemaField,
 			desiredSourceField(),
 			optionalField("build", bundleBuild, "How the bundle is built."),
-			optionalField("publish", bundlePublish, "Where the bundle goes."),
+			optionalField("publish", bundlePublish, "Where the bundle is published."),
 			desiredInputsField(),
 			resolvedInputsField(),
 		),
@@ -32,7 +32,7 @@ var viteOciBundle = UnitKind{
 var (
 	bundleBuild = object("How the bundle is built.",
 		requiredField("nodeVersion", anyText, "Major version of Node.js, in quotes: \"24\"."))
-	bundlePublish = object("Where the bundle goes.",
+	bundlePublish = object("Where the bundle is published.",
 		requiredField("repository", anyText, "REGISTRY/PATH, without tag or digest."),
 		providerField())
 )

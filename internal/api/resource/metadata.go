@@ -150,7 +150,7 @@ func authoredMetadata(name *textRule) *shape {
 }
 
 func desiredMetadata(name *textRule) *shape {
-	return named("metadata", object("What names and owns the document.",
+	return named("metadata", object("Name, identity and owner of the resource.",
 		requiredField("name", text(name), "Name of the document; the last part of its path."),
 		requiredField("uid", text(identifier), "Identity of this incarnation of the resource."),
 		omittedField("labels", table("Labels. "+PartitionLabel+" puts a root resource into a partition.", nonEmpty, anyText),
@@ -161,8 +161,8 @@ func desiredMetadata(name *textRule) *shape {
 			requiredField("name", text(nonEmpty), "Name of the owner."),
 			requiredField("uid", text(identifier), "UID of the owner."))}, "The one owner; absent for a root resource."),
 		omittedField("deletion", object("The mark of a resource that is to be deleted.",
-			requiredField("generation", integer(0, 1), "Counts the marks, from 1."),
+			requiredField("generation", integer(0, 1), "Deletion generation, starting at 1."),
 			requiredField("resourceDigest", text(sha256Digest), "Content digest of the resource without this mark.")),
-			"Present once the resource is to be deleted."),
+			"Present if the resource is marked for deletion."),
 	))
 }

@@ -71,9 +71,9 @@ func (p *Promotion) CandidateContext() *document.Node {
 		document.NewField(schemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)
 }
 
-var promotionShape = envelopeShape(GVK{CoreAPI, "Promotion"}, "Which state of another environment the desired state was taken from.",
+var promotionShape = envelopeShape(GVK{CoreAPI, "Promotion"}, "The record of a promotion from another environment.",
 	authoredMetadata(localName),
-	requiredField("spec", object("What was promoted.",
+	requiredField("spec", object("The promoted revisions.",
 		requiredField("source", object("The promoted state.",
 			requiredField("environment", text(localName), "The environment."),
 			requiredField("desiredRef", text(nonEmpty), "Its desired branch."),
@@ -81,4 +81,4 @@ var promotionShape = envelopeShape(GVK{CoreAPI, "Promotion"}, "Which state of an
 			requiredField("observedRef", text(nonEmpty), "Its observed branch."),
 			requiredField("observedRevision", orNull(text(objectID)),
 				"Commit of its observed state, null without one.")), "The promoted state."),
-		requiredField("specificationRevision", text(objectID), "Commit whose authored documents were used.")), "What was promoted."))
+		requiredField("specificationRevision", text(objectID), "Commit whose authored documents were used.")), "The promoted revisions."))

@@ -195,7 +195,7 @@ func (r *Receipt) SemanticResult() *document.Node {
 }
 
 // anyReceiptShape is the shape of Receipts in general; unitDocuments has those of each kind.
-var anyReceiptShape = receiptDocument("The evidence that one version of a desired Unit was made true.",
+var anyReceiptShape = receiptDocument("The record of a successful deployment of one version of a Unit.",
 	object("The Unit.",
 		requiredField("apiVersion", oneOf(UnitAPI), "API version of the Unit."),
 		requiredField("kind", oneOf(UnitKinds()...), "Kind of the Unit."),
@@ -209,7 +209,7 @@ func receiptShape(subject GVK, result *shape) *shape {
 	for _, name := range slices.Sorted(maps.Keys(kind.Artifacts)) {
 		artifacts.fields = append(artifacts.fields, requiredField(name, descriptorOf(kind.Artifacts[name]), "Where the artifact is."))
 	}
-	return receiptDocument("The evidence that one version of a "+subject.Kind+" Unit was made true.",
+	return receiptDocument("The record of a successful deployment of one "+subject.Kind+" Unit.",
 		object("The Unit.",
 			requiredField("apiVersion", oneOf(subject.APIVersion), "API version of the Unit."),
 			requiredField("kind", oneOf(subject.Kind), "Kind of the Unit."),
@@ -223,22 +223,22 @@ func receiptDocument(doc string, subject, result, artifacts *shape) *shape {
 	if artifacts.kind == objectShape && len(artifacts.fields) > 0 {
 		published = requiredField("artifacts", artifacts, "Artifacts by name.")
 	}
-	resolved := object("Fingerprints of what references were resolved from.")
+	resolved := object("Fingerprints of the referenced documents.")
 	for _, f := range resolvedInputsShape.fields {
 		f.shape, f.presence = orNull(f.shape), omitted
 		resolved.fields = append(resolved.fields, f)
 	}
 	return envelopeShape(GVK{CoreAPI, "Receipt"}, doc, authoredMetadata(localName),
-		requiredField("spec", object("What the Receipt is about.",
+		requiredField("spec", object("The deployed Unit and its inputs.",
 			requiredField("subject", subject, "The Unit."),
 			requiredField("desired", object("The desired document that was applied.",
 				requiredField("unitBlob", text(objectID), "Git blob id of the desired document."),
 				omittedField("revision", orNull(text(objectID)), "Commit of the desired ref that held it.")),
 				"The desired document that was applied."),
-			omittedField("resolvedInputs", orNull(resolved), "Fingerprints of what references were resolved from.")),
-			"What the Receipt is about."),
-		requiredField("status", object("What was observed.",
-			requiredField("controller", anyObject, "Who observed it, and when."),
-			requiredField("result", result, "What the driver left."),
-			published), "What was observed."))
+			omittedField("resolvedInputs", orNull(resolved), "Fingerprints of the referenced documents.")),
+			"The deployed Unit and its inputs."),
+		requiredField("status", object("The outcome of the deployment.",
+			requiredField("controller", anyObject, "The controller that recorded the Receipt, and the time."),
+			requiredField("result", result, "The driver's result."),
+			published), "The outcome of the deployment."))
 }

@@ -105,9 +105,9 @@ var artifactImport = object("An artifact of the environment that is promoted fro
 var stackParts = []field{
 	defaultField("parameters", anyObject, document.NewMap(), "A value for each parameter of the template."),
 	optionalField("units", &shape{kind: listShape, elem: text(identifier), minItems: 1, unique: true},
-		"The Units of the template to make; null: all."),
+		"The template's Units to include. null includes all."),
 	defaultField("artifactImports", list(artifactImport), document.NewList(),
-		"Artifacts to take from the promoted environment for Units that are not made here."),
+		"Artifacts to import from the source environment of a promotion, for Units that this Stack omits."),
 }
 
 var authoredStackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate.", authoredMetadata(identifier),
@@ -123,7 +123,7 @@ var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTempla
 		stackParts...),
 		optionalField("resolvedArtifactImports", table("", nil, importedArtifact), "Evidence of the imported artifacts, by UNIT/NAME."),
 		requiredField("structuralProjection", structuralProjection, "The Units as the template declares them."),
-		optionalField("activeProjection", activeProjection, "The desired Units that stand for them."))...), "The Stack."))
+		optionalField("activeProjection", activeProjection, "The Stack's current desired Units."))...), "The Stack."))
 
 var importedArtifact = object("Evidence of an imported artifact.",
 	requiredField("sourceStack", text(identifier), "Stack of the source environment."),
@@ -146,12 +146,12 @@ var structuralProjection = object("The Units as the template declares them.",
 		requiredField("templateUid", text(identifier), "UID of the template."),
 		requiredField("templateContentDigest", text(sha256Digest), "Content digest of the template."),
 		requiredField("projectionContextDigest", text(sha256Digest), "Digest of the projection context."),
-		requiredField("projectionDigest", text(sha256Digest), "Digest of this projection.")), "What the projection was made from."),
+		requiredField("projectionDigest", text(sha256Digest), "Digest of this projection.")), "The inputs of the projection."),
 	requiredField("units", table("Units by local name.", identifier, object("",
 		requiredField("apiVersion", text(apiVersion), "API version of the Unit."),
 		requiredField("kind", text(kindName), "Kind of the Unit."),
 		requiredField("spec", anyObject, "Spec of the Unit; parameters are replaced, other references are not."),
-		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that come first."))), "Units by local name."))
+		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that are deployed first."))), "Units by local name."))
 
 var activeProjection = object("The desired Units that stand for the declared ones.",
 	requiredField("sourceProjectionDigest", text(sha256Digest), "Digest of the structural projection."),
@@ -164,5 +164,5 @@ var activeProjection = object("The desired Units that stand for the declared one
 		requiredField("desiredDigest", text(sha256Digest), "Binding digest of the desired Unit."),
 		requiredField("sourceProjectionDigest", text(sha256Digest), "Digest of the structural projection that it was made from."),
 		requiredField("projectionContextDigest", text(sha256Digest), "Digest of the projection context that it was made in."),
-		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that come first."))), "Bindings by local name."),
+		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that are deployed first."))), "Bindings by local name."),
 	requiredField("projectionDigest", text(sha256Digest), "Digest of this projection."))

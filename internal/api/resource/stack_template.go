@@ -76,7 +76,7 @@ func unitTemplates(spec *shape) *shape {
 		requiredField("kind", text(kindName), "Kind of the Unit."),
 		requiredField("spec", spec, "Spec of the Unit, in which values may be parameters."),
 		defaultField("dependsOn", &shape{kind: listShape, elem: text(identifier), unique: true}, document.NewList(),
-			"Units of the template that come first.")))
+			"Units of the template that are deployed before this one.")))
 	s.minItems = 1
 	return s
 }
@@ -114,7 +114,7 @@ var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit te
 				variant{"fromGit", object("", requiredField("fromGit", gitTemplateSource, "From a Git repository."))},
 				variant{"fromPromotion", object("", requiredField("fromPromotion", object("",
 					requiredField("stack", text(identifier), "The Stack of the promoted environment.")), "From a promoted Stack."))},
-			), "What was asked for."),
+			), "The requested source."),
 			requiredField("resolvedSource", union("", "",
 				variant{"fromInput", object("", requiredField("fromInput", noMembers, "From the applied document."))},
 				variant{"fromGit", object("", requiredField("fromGit", object("",
@@ -131,7 +131,7 @@ var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit te
 					requiredField("templateUid", text(identifier), "UID of the StackTemplate."),
 					requiredField("templateContentDigest", text(sha256Digest), "Content digest of the StackTemplate.")),
 					"From a promoted Stack."))},
-			), "What was taken.")), "How the template was acquired."),
+			), "The resolved source.")), "How the template was acquired."),
 		optionalField("sourceContext", object("The repository and commit that sources of the Unit templates are taken from.",
 			requiredField("repository", text(gitRepository), "Identity of the repository; . is this one."),
 			requiredField("revision", text(objectID), "Commit.")),

@@ -160,9 +160,9 @@ var unitDocuments = func() map[string]unitShapes {
 		gvk, spec := GVK{UnitAPI, kind}, shapesOf(kind)
 		all[kind] = unitShapes{
 			authored: open(envelopeShape(gvk, spec.authored.doc, authoredMetadata(localName),
-				requiredField("spec", spec.authored, "What the Unit is."))),
+				requiredField("spec", spec.authored, "The Unit's configuration."))),
 			desired: open(envelopeShape(gvk, spec.desired.doc, desiredMetadata(localName),
-				requiredField("spec", spec.desired, "What the Unit is, resolved."))),
+				requiredField("spec", spec.desired, "The Unit's configuration, with references resolved."))),
 			result: receiptShape(gvk, spec.result),
 		}
 	}

@@ -7,7 +7,7 @@ var (
 			"Directory of the Unit, relative to the repository root. It is kept as written: ./net and net are different inputs."),
 		optionalField("revision", text(objectID), "Commit of the source. Only in StackTemplates."),
 		optionalField("inputs", list(text(sourcePath)),
-			"Globs and paths, relative to path, of the files whose content decides whether the Unit is new. Without it all files below path count; an empty list means none."),
+			"Globs and paths, relative to path, of the files whose changes redeploy the Unit. Default: all files under path. An empty list selects none."),
 		addedField("extraInputs", list(text(sourcePath)),
 			"Globs and paths, relative to the repository root, of files outside path whose changes also redeploy the Unit."),
 	))
@@ -48,10 +48,10 @@ func desiredInputsField() field {
 }
 
 func resolvedInputsField() field {
-	return optionalField("resolvedInputs", resolvedInputsShape, "Fingerprints of what references were resolved from; null without any.")
+	return optionalField("resolvedInputs", resolvedInputsShape, "Fingerprints of the referenced documents; null if there are none.")
 }
 
 func providerField() field {
 	return optionalField("credentialProvider", credentialProvider,
-		"How registry credentials are found; null: those that are already there.")
+		"Provider of registry credentials. null uses the existing credentials.")
 }
