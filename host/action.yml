@@ -5,193 +5,183 @@ description: Runs gitopsctr directly on the runner, without Docker, with the too
 inputs:
   operation:
     description: >-
-      What to do: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate,
-      lift-hold, delete, recover, status, get or validate. If empty, the event decides: workflow_dispatch and a push to
-      source-branch converge, schedule converges and then verifies, pull_request, pull_request_review and merge_group
-      plan.
+      Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate,
+      lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to
+      source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group.
     default: ""
   source-branch:
     description: >-
-      Branch that the environment follows: pushes to others and to tags do nothing when operation is empty. The default
-      is the repository's default branch.
+      Branch to deploy from. If operation is empty, pushes to other branches and tags are ignored. Defaults to the
+      repository's default branch.
     default: ""
   working-directory:
     description: >-
-      Directory of the Project, relative to the workspace; a repository may hold several, each with branches of its own.
-      The base of files.
+      Directory of the Project, relative to the workspace. Paths in files are relative to it.
     default: .
   environment:
     description: >-
-      Name of the environment. Required by every operation but promote, check-candidate, status, get and validate;
-      without it the last three cover all environments.
+      Name of the environment. Optional for status, get and validate, which default to all environments. Not used by
+      promote and check-candidate.
     default: ""
   unit:
     description: >-
-      One Unit's qualified name, such as "app" or "stack/app". Required by reconcile; the others that take it then keep
-      to it. A convergence takes the Units that it reads from along, a rollback those that read from it.
+      Limit the operation to this Unit, such as "app" or "stack/app". Required by reconcile. Converge includes its
+      producers, and rollback its consumers.
     default: ""
   units:
     description: >-
-      Several Units' qualified names with commas between. Together with unit, both count.
+      Comma-separated Unit names, in addition to unit.
     default: ""
   kind:
     description: >-
-      What delete and get are about. For delete unit (the default), stack or stacktemplate; for get what the command
-      takes, such as units (the default), receipts, artifacts or environments.
+      Resource kind. For delete: unit (the default), stack or stacktemplate. For get: a selector such as units (the
+      default), receipts, artifacts or environments.
     default: ""
   name:
     description: >-
-      Name of the resource that delete and get are about. Required by delete; without it get shows all.
+      Name of the resource. Required by delete. Without it, get lists all resources.
     default: ""
   uid:
     description: >-
-      UID of the resource to delete, which tells it from a later one of its name. The report that proposes a deletion,
-      and get, have it.
+      UID of the resource to delete, as shown by get. Protects a newer resource of the same name.
     default: ""
   stacks:
     description: >-
-      Names of Stacks that a rollback brings back as a whole, with commas between. Together with unit and units, all
-      count.
+      Comma-separated Stacks to roll back, in addition to unit and units.
     default: ""
   files:
     description: >-
-      Authored documents, or directories of them, one path per line. Without it converge and plan take the environment's
-      own units and stacks directories; apply and promote need either files or authored.
+      Documents or directories to apply, one path per line. Converge and plan default to the environment's units and
+      stacks directories. Apply and promote require files or authored.
     default: ""
   authored:
     description: >-
-      With "true", the environment's own units and stacks directories are the documents: the default of plan without
-      files, and of converge but on events of pull requests. With "false", converge applies nothing, and only makes true
-      what the desired branch says.
+      Use the documents in the environment's units and stacks directories. Without files, this is the default for plan,
+      and for converge except on pull request events. With "false", converge deploys the desired branch as it is.
     default: ""
   partition:
     description: >-
-      Name of the partition that the documents are the whole of: its Units that are not among them are deleted. Not
-      together with unit in converge.
+      Partition that owns the documents. Units in the partition that have no document are deleted. Cannot be combined
+      with unit in converge.
     default: ""
   from-environment:
     description: >-
-      Environment whose state is promoted.
+      Environment to promote from.
     default: ""
   to-environment:
     description: >-
-      Environment that a promotion changes.
+      Environment to promote to.
     default: ""
   require-proven-source:
     description: >-
-      With "true", promote refuses to bring source files that no Unit of the source environment has run. Without it the
-      log and the pull request warn of them.
+      Refuse to promote source files that the source environment has not deployed. Otherwise they cause a warning.
     default: "false"
   desired-ref:
     description: >-
-      Branch with the desired state. The default is the configured one.
+      Override the configured desired branch.
     default: ""
   observed-ref:
     description: >-
-      Branch with the observed state. The default is the configured one.
+      Override the configured observed branch.
     default: ""
   candidate-ref:
     description: >-
-      Branch for the proposed change of a gated environment. The default is the configured one.
+      Override the configured candidate branch of a gated environment.
     default: ""
   desired-revision:
     description: >-
-      Commit of the desired branch to use instead of its head.
+      Desired commit to use instead of the branch head.
     default: ""
   source-revision:
     description: >-
-      Commit that documents and sources are read from. The default of converge and plan is the commit that the workflow
-      runs on. For promote the same as source-desired-revision.
+      Commit to read documents and sources from. Converge and plan default to the workflow's commit. For promote, an
+      alias of source-desired-revision.
     default: ""
   source-desired-revision:
     description: >-
-      Commit of the source environment's desired branch that is promoted. The default is its head.
+      Desired commit of the source environment to promote. Defaults to the branch head.
     default: ""
   specification-revision:
     description: >-
-      Commit that a promotion's target documents are read from. The default is the commit that the workflow runs on.
+      Commit to read the target environment's documents from. Defaults to the workflow's commit.
     default: ""
   rollback-revision:
     description: >-
-      Earlier commit of the desired branch that a rollback returns to. Without it the step fails and names those that it
-      can return to.
+      Desired commit to restore. Without it, the step fails and lists the possible revisions.
     default: ""
   reason:
     description: >-
-      Why the rollback is made; it is recorded.
+      Reason for the rollback, recorded in the commit.
     default: ""
   converge:
     description: >-
-      With "false", a rollback or a deletion that was published directly is not made true by the same step: a converge
-      has to follow. Behind a change gate it always has to, after the merge.
+      Deploy a rollback or deletion in the same step. With "false", or behind a change gate, a later converge deploys
+      it.
     default: "true"
   keep-resources:
     description: >-
-      With "true", delete lets go of the Unit at once and leaves what it made, for another Unit or for people. No driver
-      runs.
+      Stop managing the Unit without destroying its resources. No driver runs.
     default: "false"
   cancel:
     description: >-
-      With "true", delete cancels a deletion that has not finished. No driver runs.
+      Cancel a deletion that has not finished. No driver runs.
     default: "false"
   torn-down-by-hand:
     description: >-
-      With "true", delete records that people removed what a marked Unit made. No driver runs.
+      Record that a marked Unit's resources were removed manually. No driver runs.
     default: "false"
   confirm-stopped:
     description: >-
-      With "true", recover releases the Units that are named although nobody can tell whether the run that holds them is
-      over. Make sure that nothing of it runs any more.
+      Release the named Units even if their run's status is unknown. First make sure that the run and all its processes
+      have stopped.
     default: "false"
   confirm-dealt-with:
     description: >-
-      With "true", recover releases the Units that are named and held because a tool left a state that it could not
-      store. Store that state first.
+      Release the named Units that need state recovery. Push the rescued state first.
     default: "false"
   allow-older-source:
     description: >-
-      With "true", apply, converge and promote take a commit that is older than what is applied. Without it such a run,
-      a queued or repeated one, stops with the result stale. A push that forced its branch back needs no permission.
+      Allow a source commit older than the applied one. Otherwise such a run, for example a re-run, ends with the result
+      stale. Not needed after a force-push.
     default: "false"
   allow-empty:
     description: >-
-      With "true", a partition without documents loses all its Units. Without it that is an error.
+      Allow deleting all Units of a partition that has no documents.
     default: "false"
   allow-unpushed:
     description: >-
-      With "true", a commit that is on no branch or tag of the remote is applied. The commit that the workflow runs on
-      needs no permission.
+      Allow a commit that is not on a remote branch or tag. Not needed for the workflow's own commit.
     default: "false"
   lift-hold:
     description: >-
-      With "true", documents are applied although a rollback holds what they change, and the hold is lifted. Without it
-      such a run applies nothing and ends with the result held. See also the operation lift-hold.
+      Lift a rollback's hold and apply the documents. Otherwise a run that would change the restored Units applies
+      nothing and ends with the result held.
     default: "false"
   gate-covers:
     description: >-
-      What the merge of a pull request approves behind a change gate: step, the documents in it, or chain, also those
-      that follow from the same documents when the values that they wait for are there. Give chain to the jobs that
-      propose and to those that converge.
+      Scope of a change gate's approval. step approves the documents in the pull request. chain also approves the
+      follow-up changes as their referenced values become available. Set chain on both the proposing and the converging
+      job.
     default: step
   dry:
     description: >-
-      With "true", apply, promote, rollback and delete show what they would publish, and publish nothing.
+      Preview the change without publishing it.
     default: "false"
   plan:
     description: >-
-      With "true", reconcile shows what the driver would change, and changes nothing.
+      Plan the Unit without deploying it.
     default: "false"
   documents-only:
     description: >-
-      With "true", a plan runs no driver: it resolves and compares documents only.
+      Resolve and compare documents without running drivers.
     default: "false"
   with-dependencies:
     description: >-
-      With "false", converge and plan leave out the Units that those of unit, units or partition read from.
+      Include the producers of the selected Units.
     default: "true"
   max-steps:
     description: >-
-      How many times converge may run a driver; it fails when there is more to do. The default is no limit.
+      Fail if converge needs more than this many driver runs. Unlimited by default.
     default: ""
   repair-drift:
     description: >-
@@ -200,23 +190,21 @@ inputs:
     default: "false"
   fail-on-repeat:
     description: >-
-      With "true", converge fails when a Unit that already ran is to run again.
+      Fail if a Unit needs to run twice.
     default: "false"
   reapply:
     description: >-
-      With "true", reconcile runs the driver even if the Unit is up to date.
+      Run the driver even if the Unit is clean.
     default: "false"
   accept-new-result:
     description: >-
-      With "true", reconcile with reapply records a result that differs from the recorded one of the same desired
-      document, such as an image that had to be built anew and got another digest. Results of Units that make no
-      artifacts are always recorded.
+      With reapply, accept a result that differs from the Receipt, such as a new image digest. Only needed for Units
+      that publish artifacts.
     default: "false"
   rebuild:
     description: >-
-      With "true", reconcile builds an image or a bundle anew although it is published, without caches and with the
-      newest bases, and records the new digest. For a Terraform Unit whose state is missing, it creates the resources
-      again.
+      Rebuild a published image or bundle without caches, from the latest base images, and record the new digest. For a
+      Terraform Unit whose state is missing, create the resources again.
     default: "false"
   replace:
     description: >-
@@ -228,12 +216,11 @@ inputs:
     default: "true"
   report:
     description: >-
-      Directory that drivers put plan files into, for reconcile and plan. A plan or verify as a whole is put there as
-      well, as data and as a page.
+      Directory for the drivers' plan files and for the full report of plan or verify.
     default: ""
   max-parallel:
     description: >-
-      How many Units may run at once. The default is the number of CPUs.
+      Maximum number of Units to run in parallel. Defaults to the number of CPUs.
     default: ""
   lock-timeout:
     description: >-
@@ -241,40 +228,37 @@ inputs:
     default: 5m
   build-images:
     description: >-
-      With "true", a plan builds the images that are not published yet. It publishes none.
+      Build unpublished images during a plan, without pushing them.
     default: "false"
   driver-env:
     description: >-
-      Names of environment variables that drivers get although they are withheld from them, with commas or line breaks
-      between, such as GITHUB_TOKEN for Terraform's github provider. The step's env must set them.
+      Filtered environment variables to pass to drivers, separated by commas or newlines, such as GITHUB_TOKEN for
+      Terraform's github provider. Set their values in the step's env.
     default: ""
   terraform:
     description: >-
-      Path of the terraform or tofu binary to use. The default is that of the step's variable GITOPSCTR_TERRAFORM, else
-      the version file in the Unit's source decides, else PATH.
+      Path of the terraform or tofu binary. Defaults to GITOPSCTR_TERRAFORM, then the Unit's version file, then PATH.
     default: ""
   terraform-version:
     description: >-
-      Exact version of Terraform to download, check and use.
+      Exact Terraform version to download, verify and use.
     default: ""
   opentofu-version:
     description: >-
-      Exact version of OpenTofu to download, check and use.
+      Exact OpenTofu version to download, verify and use.
     default: ""
   equal-inputs:
     description: >-
-      What to do about a Unit whose producer ran although all values that the Unit reads are the same: run its driver,
-      plan and run it only if there is something to do, or carry its last result over at once. Units that make artifacts
-      always run.
+      How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it
+      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run.
     default: run
   fail-on:
     description: >-
-      Outcomes that fail the step, with commas between. A list takes the place of the default, but failed always counts.
-      unpublished: documents were not applied, as a rollback holds them, or no pull request could be opened for them.
-      stuck: a Unit waits for a person, since a run that was killed, or a state that a tool left, holds it. waiting: a
-      Unit waits, for whatever reason. drift: the world differs; the operation verify, when it is named, always fails on
-      that. destroy: a plan destroys or replaces resources, also approximately, or a changed Unit could not be planned;
-      in a deployment, the Unit is blocked before its apply. unplanned: a changed Unit could not be planned.
+      Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a
+      rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run
+      or needs state recovery. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit
+      verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one)
+      destroys or replaces resources; a deployment blocks the Unit before its apply.
     default: failed,unpublished,stuck
   reviewed-plan:
     description: >-
@@ -308,64 +292,61 @@ inputs:
     default: ""
   comment-mode:
     description: >-
-      How a plan is shown on its pull request: update keeps one comment an environment up to date, recreate posts it
-      anew at the end, off posts none. A converge after the merge says there what became of the plan, if the job has
-      pull-requests write. Without permission to comment, the job summary has the plan.
+      How to post the plan on a pull request: update edits one comment per environment, recreate replaces it with a new
+      comment, and off posts nothing. Converge adds the outcome after the merge. Needs pull-requests write. The job
+      summary has the plan in any case.
     default: update
   allow-fork-plans:
     description: >-
-      With "true", plans of pull requests from other repositories run drivers, and with them code of strangers. Without
-      it their documents are resolved and compared only, and so are those of everything else that nobody vouches for:
-      merge groups, comments, and events that do not say whose commit is checked out.
+      Run drivers when planning untrusted commits, which executes their code with the job's credentials. Otherwise only
+      documents are compared for forks, merge groups, comments and events that do not identify the commit's origin.
     default: "false"
   allow-unknown-source:
     description: >-
-      With "true", operations are done although the event (such as repository_dispatch or merge_group) does not say
-      whose commit is checked out, or the commit is on no branch. Set it only if everybody whose commit the workflow can
-      check out may deploy. It never allows what is known to come from another repository.
+      Trust a commit that is on no branch, or whose origin the event (such as repository_dispatch or merge_group) does
+      not identify. Set it only if everyone whose commits the workflow can check out may deploy. Commits known to come
+      from forks stay untrusted.
     default: "false"
   drift-issue:
     description: >-
-      With "true", verify keeps one issue for the environment that is open while Units have drifted. Needs issues write.
+      Keep one issue per environment open while Units have drifted. Needs issues write.
     default: "false"
   shards:
     description: >-
-      For prepare, into how many groups without common dependencies the Units are split; see the output matrix.
+      Number of independent groups to split the Units into. See the matrix output.
     default: ""
   plan-json:
     description: >-
-      For comment, the file with the plan to post, as the output plan-json of an earlier run named it.
+      Plan file to post, from the plan-json output of an earlier run.
     default: ""
   github-token:
     description: >-
       Token for the Git remote and for pull requests. It needs contents write, and pull-requests write for gated
-      environments. The command line takes it from GITOPSCTR_TOKEN, GH_TOKEN or GITHUB_TOKEN.
+      environments. The CLI reads GITOPSCTR_TOKEN, GH_TOKEN or GITHUB_TOKEN.
     default: ${{ github.token }}
   template-token:
     description: >-
-      Token that reads the repositories which StackTemplates are taken from, where github-token may not. The command
-      line takes it from GITOPSCTR_TEMPLATE_TOKEN.
+      Token for StackTemplate repositories that github-token cannot read. The CLI reads GITOPSCTR_TEMPLATE_TOKEN.
     default: ""
   signing-key:
     description: >-
-      SSH private key, or the path of one, that signs the published commits. The command line takes it from
-      GITOPSCTR_SIGNING_KEY.
+      SSH private key, or its path, for signing published commits. The CLI reads GITOPSCTR_SIGNING_KEY.
     default: ""
   git-author-name:
     description: >-
-      Author of the commits that the step publishes. The command line takes it from GITOPSCTR_GIT_AUTHOR_NAME.
+      Author name of published commits. The CLI reads GITOPSCTR_GIT_AUTHOR_NAME.
     default: gitopsctr GitHub Action
   git-author-email:
     description: >-
-      Address of that author. The command line takes it from GITOPSCTR_GIT_AUTHOR_EMAIL.
+      Author email of published commits. The CLI reads GITOPSCTR_GIT_AUTHOR_EMAIL.
     default: 41898282+github-actions[bot]@users.noreply.github.com
   require-source-ref:
     description: >-
-      Not supported, and refused when it is set. Let the job's if decide on github.ref.
+      Not supported: setting it is an error. Test github.ref in the job's if condition instead.
     default: ""
   package-source:
     description: >-
-      Has no effect, as the image carries the program. Accepted for compatibility, as are the other package inputs.
+      Has no effect. The package inputs are accepted for compatibility.
     default: ""
   package-version:
     description: >-
@@ -383,12 +364,12 @@ inputs:
 outputs:
   result:
     description: >-
-      How the step ended, the worst of its operations. One of unchanged, clean, planned, published, proposed, stale,
-      held, waiting, drifted, failed.
+      The worst result of the step's operations. One of unchanged, clean, planned, published, proposed, stale, held,
+      waiting, drifted, failed.
   reconciled:
     description: >-
-      "true" when the step moved a branch, ran a driver that changed something or deleted a Unit, else "false"; also
-      when it failed in the end.
+      "true" when the step moved a branch, ran a driver that changed something or deleted a Unit, else "false". Also set
+      if the step fails.
   desired-revision:
     description: >-
       Commit of the desired branch that the step ended with.
@@ -400,7 +381,7 @@ outputs:
       JSON list of the Units that the step changed, proposes to change, or that its plan would change.
   waiting-units:
     description: >-
-      JSON list of the Units that wait.
+      JSON list of the waiting Units.
   failed-units:
     description: >-
       JSON list of the Units that failed.
@@ -433,7 +414,7 @@ outputs:
       One of published, created, existing, manual.
   change-url:
     description: >-
-      Address of the pull request, or empty.
+      URL of the pull request, or empty.
   candidate-revision:
     description: >-
       From promote, the proposed commit; empty when it was published directly.
@@ -448,20 +429,20 @@ outputs:
       From prepare with shards, a matrix for jobs that each converge the row's units.
   destroys:
     description: >-
-      From plan, how many resources it would destroy or replace, and Units it would delete.
+      From plan, the number of resources to destroy or replace plus Units to delete.
   changes:
     description: >-
-      From plan and converge, a JSON object with how many resources are changed, by action: create, update, replace,
-      destroy, forget, move and import.
+      From plan and converge, a JSON object that counts changed resources by action: create, update, replace, destroy,
+      forget, move and import.
   plan-json:
     description: >-
       From plan and verify with a report directory, the path of the whole result as JSON, relative to the workspace.
   json:
     description: >-
-      From status and get, the answer as JSON on one line, up to 900 kB.
+      From status and get, the result as JSON on one line, up to 900 kB.
   comment-url:
     description: >-
-      From plan, the address of the comment on the pull request; empty when there is none.
+      From plan, the URL of the comment on the pull request; empty when there is none.
 
 runs:
   using: node24

@@ -47,7 +47,7 @@ func CheckAllowed(names []string) error {
 	for _, name := range names {
 		switch {
 		case !variableName.MatchString(name):
-			return fmt.Errorf("%q is no name of an environment variable", name)
+			return fmt.Errorf("%q is not a valid environment variable name", name)
 		case reserved(name):
 			return fmt.Errorf("%s is never given to a driver, which could change later steps of the job with it; copy the value into a variable of another name", name)
 		}

@@ -139,7 +139,7 @@ func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
 	}
 	stem = r.Document.Stem(scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath})
 	if path.Clean(stem) != stem || !fs.ValidPath(stem) {
-		return "", "", fmt.Errorf("%q is no path inside the repository", stem)
+		return "", "", fmt.Errorf("%q is not a path inside the repository", stem)
 	}
 	return stem, p.WriteFormat.Suffix(), nil
 }

@@ -14,9 +14,9 @@ type InvalidError struct{ Count int }
 
 func (e *InvalidError) Error() string {
 	if e.Count == 1 {
-		return "1 fault"
+		return "1 error"
 	}
-	return fmt.Sprintf("%d faults", e.Count)
+	return fmt.Sprintf("%d errors", e.Count)
 }
 
 // Validate checks documents of the worktree (docs/spec/a-documents.md, section 9). It asks no remote: of branches it knows what the
@@ -29,12 +29,12 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, e
 	validator := validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources}
 	found := validator.Validate(ctx, r)
 	run := report.Run{Operation: "validate", Problems: found.Problems, Result: report.RunClean}
-	for _, p := range found.Problems {
-		if p.Severity != report.Error {
-			e.emit(p)
+	for _, group := range report.GroupProblems(found.Problems) {
+		if group.First.Severity != report.Error {
+			e.emit(group)
 			continue
 		}
-		e.emit(report.DocumentInvalid{Problem: p})
+		e.emit(report.DocumentInvalid{Problems: group})
 		run.Result = report.RunFailed
 	}
 	if run.Result == report.RunFailed {

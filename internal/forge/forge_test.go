@@ -263,7 +263,7 @@ func TestRemedies(t *testing.T) {
 		return s.URL
 	}
 	for name, tc := range map[string]struct{ url, says, fix string }{
-		"workflows may not open pull requests": {refusing("GitHub Actions is not permitted to create or approve pull requests."), "not permitted to create", "running again cannot help: let workflows open pull requests"},
+		"workflows may not open pull requests": {refusing("GitHub Actions is not permitted to create or approve pull requests."), "not permitted to create", "retrying will not help: let workflows open pull requests"},
 		"a token that only reads":              {refusing("Resource not accessible by integration"), "Resource not accessible", "pull-requests: write"},
 		"an authority that is not known":       {secure.URL, "certificate", "SSL_CERT_FILE"},
 		"no server":                            {gone.URL, "connection refused", ""},

@@ -17,11 +17,11 @@ func Remedy(err error) string {
 	case !errors.As(err, &refused):
 		return ""
 	case strings.Contains(refused.Message, "not permitted to create"):
-		return "running again cannot help: let workflows open pull requests (repository or organization settings, Actions, General, Workflow permissions), or use the token of a GitHub App"
+		return "retrying will not help: let workflows open pull requests (repository or organization settings, Actions, General, Workflow permissions), or use the token of a GitHub App"
 	case errors.Is(err, ErrLimited):
 		return "run again later"
 	case strings.Contains(refused.Message, "not accessible by"):
-		return "running again cannot help: give the job the permission that it needs, such as pull-requests: write"
+		return "retrying will not help: give the job the permission that it needs, such as pull-requests: write"
 	}
 	return ""
 }

@@ -16,7 +16,7 @@ import (
 
 // invalidEvidence says what is wrong with a Unit's evidence and what to do.
 func invalidEvidence(state *observed.State, status observed.Status) string {
-	return fmt.Sprintf("%s; restore the file, or write it anew with gitopsctr reconcile --environment %s --unit %s --reapply",
+	return fmt.Sprintf("%s; restore the file, or regenerate it with gitopsctr reconcile --environment %s --unit %s --reapply",
 		status.Reason, cmp.Or(state.Environment, "ENVIRONMENT"), status.Unit)
 }
 

@@ -99,7 +99,7 @@ func (q *Query) Check() error {
 		return errors.New("environments are those of the working tree: leave out --environment, --all-environments and every ref or revision")
 	case family == EnvironmentFamily:
 	case q.Environment == "" && !q.AllEnvironments:
-		return fmt.Errorf("say which environment: --environment NAME, or --all-environments for %s of all", q.Selector)
+		return fmt.Errorf("specify an environment: --environment NAME, or --all-environments for %s of all", q.Selector)
 	case q.Environment != "" && q.AllEnvironments:
 		return errors.New("--environment and --all-environments exclude each other")
 	case q.AllEnvironments && (desired || seen):

@@ -12,7 +12,7 @@ type ApprovalNeeded struct {
 
 func (ApprovalNeeded) event() {}
 func (e ApprovalNeeded) note() Note {
-	return notef("CHAIN", "what follows from the change on %s needs an approval of its own: %s", e.Ref, e.Cause)
+	return notef("CHAIN", "the follow-up change on %s needs an approval of its own: %s", e.Ref, e.Cause)
 }
 
 // ChainProgress reports how many levels of an approved chain are published.
@@ -61,7 +61,7 @@ type ProposalDeferred struct{ Ref string }
 
 func (ProposalDeferred) event() {}
 func (e ProposalDeferred) note() Note {
-	return notef("KEEP", "nothing is proposed for %s until what its Units wait for is there", e.Ref)
+	return notef("KEEP", "nothing is proposed for %s until its Units' references resolve", e.Ref)
 }
 
 // PullRequestOpen reports the pull request of a candidate.

@@ -21,7 +21,7 @@ type LeaseTakenOver struct{ Unit, Owner string }
 
 func (LeaseTakenOver) event() {}
 func (e LeaseTakenOver) note() Note {
-	return notef("RECOVERED", "%s: the lease of %s, a workflow run that is over and of which nothing can be at work any more", e.Unit, e.Owner)
+	return notef("RECOVERED", "%s: the lease of %s, a workflow run that has ended and whose grace period has passed", e.Unit, e.Owner)
 }
 
 // WaitingForLock reports that a local process has locked a Unit.
@@ -53,7 +53,7 @@ type NotLeased struct{ Ref, Unit string }
 
 func (NotLeased) event() {}
 func (e NotLeased) note() Note {
-	return notef("KEEP", "%s: Unit %s is not leased; nothing is to recover", e.Ref, e.Unit)
+	return notef("KEEP", "%s: Unit %s is not leased; nothing to recover", e.Ref, e.Unit)
 }
 
 // LeaseRecovered reports the release of an abandoned lease.

@@ -129,7 +129,7 @@ type DriversDisabled struct{ Reason string }
 
 func (DriversDisabled) event() {}
 func (e DriversDisabled) note() Note {
-	return notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers with a stranger's code set allow-fork-plans", e.Reason)
+	return notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers on untrusted code, set allow-fork-plans", e.Reason)
 }
 
 // WouldOrphan describes a dry run of delete --keep-resources.
@@ -137,7 +137,7 @@ type WouldOrphan struct{ Unit, Ref string }
 
 func (WouldOrphan) event() {}
 func (e WouldOrphan) note() Note {
-	return notef("DRY", "%s would be taken from %s; nothing that it made would be touched", e.Unit, e.Ref)
+	return notef("DRY", "%s would be taken from %s; its resources would be kept", e.Unit, e.Ref)
 }
 
 // WouldFinalize describes a dry run of delete --torn-down-by-hand.

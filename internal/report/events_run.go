@@ -42,7 +42,7 @@ type ResultReplaced struct {
 
 func (ResultReplaced) event() {}
 func (e ResultReplaced) note() Note {
-	return notef("RECORDED", "%s has a new result, which takes the place of the recorded one: %s; Units that read it get it with the next converge",
+	return notef("RECORDED", "%s has a new result, which replaces the recorded one: %s; Units that read it get it with the next converge",
 		e.Unit, wording.List(e.Changed))
 }
 

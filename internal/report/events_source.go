@@ -40,7 +40,7 @@ type WorktreeIgnored struct {
 
 func (WorktreeIgnored) event() {}
 func (e WorktreeIgnored) note() Note {
-	return notef("LOCAL", "%s changed in the worktree; commit %s is what counts here", wording.Some(e.Files, 5), Abbreviate(e.Revision))
+	return notef("LOCAL", "%s changed in the worktree; commit %s is used instead", wording.Some(e.Files, 5), Abbreviate(e.Revision))
 }
 
 // SourceProven names the observed commit at which a promoted state was clean.
@@ -52,11 +52,11 @@ func (e SourceProven) note() Note {
 }
 
 // DocumentInvalid reports an error found by validate.
-type DocumentInvalid struct{ Problem Problem }
+type DocumentInvalid struct{ Problems ProblemGroup }
 
 func (DocumentInvalid) event() {}
 func (e DocumentInvalid) note() Note {
-	return notef("INVALID", "%s", e.Problem)
+	return notef("INVALID", "%s", e.Problems)
 }
 
 // DocumentsValid reports a successful validate.

@@ -115,7 +115,7 @@ func (t *Transcript) intent(i Intent) []Line {
 	}
 	if len(follow) > 0 {
 		lines = append(lines, Line{Word: string(MayApply),
-			spans: []span{{text, wrapList("apply as far as what they read changes: ", follow)}}})
+			spans: []span{{text, wrapList("apply if their inputs change: ", follow)}}})
 	}
 	return lines
 }

@@ -38,8 +38,8 @@ func TestIntentFitsATerminal(t *testing.T) {
 	want := []string{
 		"", "==> What this converge will do in dev",
 		"    DESTROY  cache (Terraform): marked for deletion",
-		"    THEN     apply as far as what they read changes: frontend-1, frontend-2,",
-		"             frontend-3, frontend-4, frontend-5, frontend-6",
+		"    THEN     apply if their inputs change: frontend-1, frontend-2, frontend-3,",
+		"             frontend-4, frontend-5, frontend-6",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("lines (-want +got):\n%s", diff)

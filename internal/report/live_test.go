@@ -54,7 +54,7 @@ func TestLiveView(t *testing.T) {
 ==> What this converge will do in dev
     APPLY    net
     APPLY    database
-    THEN     apply as far as what they read changes: app
+    THEN     apply if their inputs change: app
 `
 	want := head + `
   database  APPLY    1m15s

@@ -24,11 +24,11 @@ var remedied = []struct {
 	words  string
 }{
 	{RemedyConverge, "converge finishes the deletion of %s"},
-	{RemedyApply, "apply, or converge with --authored, publishes %s"},
+	{RemedyApply, "apply or converge publishes %s"},
 	{RemedyMerge, "apply proposes, and merging publishes %s"},
 	{RemedyPromote, "promote again for %s"},
 	{RemedyConsumer, "what reads from %s has to go or change first"},
-	{RemedyRecover, "somebody has to say what became of %s"},
+	{RemedyRecover, "an operator must recover %s"},
 	{"", "%s waits for upstream observations"},
 }
 

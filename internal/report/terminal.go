@@ -140,6 +140,10 @@ func outspoken(event Event) bool {
 	switch e := event.(type) {
 	case Problem:
 		return e.Severity != Notice
+	case LogEvent:
+		return e.note().isProblem()
+	case Note:
+		return e.isProblem()
 	case RunFinished, UnitState, Intent:
 		return true
 	}

@@ -59,7 +59,8 @@ func TestTerminalConverge(t *testing.T) {
     APPLY    FAILED: db: Error: no such zone
              ` + "```" + `
              # injected
-    ERROR    a.yaml:3:2: /spec: bad; mend it
+    ERROR    a.yaml:3:2: /spec: bad
+             mend it
     MATERIALIZED manifests
 
 ==> Convergence result for dev

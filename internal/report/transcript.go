@@ -83,10 +83,13 @@ func (t *Transcript) Lines(e Event) []Line {
 	case UnitFinished:
 		return []Line{unitFinished(e.Result)}
 	case Problem:
-		return []Line{{Word: severityWord(e.Severity), spans: []span{{text, e.String()}}}}
+		return []Line{{Word: severityWord(e.Severity), spans: []span{{text, remedyBelow(e.String())}}}}
 	case LogEvent:
 		return t.Lines(e.note())
 	case Note:
+		if e.isProblem() {
+			e.Text = remedyBelow(e.Text)
+		}
 		return []Line{{Word: e.Word, spans: []span{{text, e.Text}}}}
 	case RunFinished:
 		return t.runFinished(e.Run)
@@ -212,7 +215,7 @@ func unitFinished(r UnitResult) Line {
 	case Skipped:
 		return Line{Word: "SKIP", spans: unitAnd(r.Unit, r.Reason)}
 	case Failed:
-		spans := unitAnd(r.Unit, cmp.Or(r.Err, r.Reason))
+		spans := unitAnd(r.Unit, remedyBelow(cmp.Or(r.Err, r.Reason)))
 		if word == "" {
 			return Line{Word: "FAILED", spans: spans}
 		}

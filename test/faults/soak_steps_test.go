@@ -94,7 +94,7 @@ func (g *generator) together(t *testing.T, changing bool) {
 	if changing {
 		time.Sleep(time.Duration(g.chance.IntN(300)) * time.Millisecond)
 		g.change(t)
-		g.applyUnless(t, "recover-effect-lease", "deletion", "a process that is running on this host; wait for it to end")
+		g.applyUnless(t, "recover-effect-lease", "deletion", "a process that is running on this host\n             wait for it to end")
 	}
 	all.Wait()
 	for i, r := range runs {

@@ -29,7 +29,7 @@ func TestInspectionOfBadInput(t *testing.T) {
 		errs   []string
 	}{
 		"unknown selector":          {args: "get unitz", code: 2, errs: []string{`did you mean "units"?`, "usage: gitopsctr get SELECTOR"}},
-		"no selector":               {args: "get", code: 2, errs: []string{"say what to get"}},
+		"no selector":               {args: "get", code: 2, errs: []string{"specify a resource type"}},
 		"unknown output":            {args: "get units -o xml", code: 2, errs: []string{`-o must be one of table, wide, yaml, json`}},
 		"path without expression":   {args: "get units --environment bay -o jsonpath", code: 2, errs: []string{"-o jsonpath needs an expression"}},
 		"path that is none":         {args: "get units --environment bay -o jsonpath={.a", code: 2, errs: []string{"-o jsonpath={.a: "}},
@@ -83,10 +83,10 @@ func TestInspectionOfBadInput(t *testing.T) {
 			damage: damage{"gitopsctr/desired/bay", map[string]string{"units/buoy.json": "{}"}},
 			args:   "get units --environment bay -o name", code: 1,
 			out:  []string{"unit/anchor\nunit/crane\n"},
-			errs: []string{"units/buoy.json, units/buoy.yaml; remove all but one"}},
+			errs: []string{"units/buoy.json, units/buoy.yaml\n             remove all but one"}},
 		"a path that is no name": {
 			damage: damage{"gitopsctr/desired/bay", map[string]string{"units/Bad_Name.yaml": broken}},
-			args:   "get units --environment bay -o name", code: 1, out: []string{"unit/anchor\n"}, errs: []string{`units/Bad_Name.yaml: "Bad_Name" is no qualified name`}},
+			args:   "get units --environment bay -o name", code: 1, out: []string{"unit/anchor\n"}, errs: []string{`units/Bad_Name.yaml: "Bad_Name" is not a qualified name`}},
 		"corrupt blocks": {
 			damage: damage{"gitopsctr/desired/bay", map[string]string{".gitopsctr/transition-blocks.json": `{"blocks": []}`}},
 			args:   "get units --environment bay", code: 1, out: []string{"anchor "}, errs: []string{".gitopsctr/transition-blocks.json"}},

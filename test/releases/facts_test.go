@@ -106,7 +106,12 @@ func (l *lab) flags(program string, command ...string) []string {
 	help, _, _ = strings.Cut(help, "Global Flags:")
 	name := strings.Join(slices.Concat([]string{current}, command), " ")
 	var facts []string
-	for _, m := range flagLine.FindAllStringSubmatch(strings.ReplaceAll(help, "\n        ", " "), -1) {
+	for _, m := range flagLine.FindAllStringSubmatch(regexp.MustCompile(`\n {8,}`).ReplaceAllString(help, " "), -1) {
+		if m[2] == "--dry-run" { // the help does not list its alias, so ask the parser
+			if _, _, code := l.run(nil, program, slices.Concat(command, []string{"--dry", "--help"})...); code == 0 {
+				facts = append(facts, name+" --dry")
+			}
+		}
 		for _, detail := range []string{m[3], m[1], m[4]} {
 			facts = append(facts, strings.Join(strings.Fields(name+" "+m[2]+" "+detail), " "))
 		}

@@ -59,7 +59,7 @@ func FromAny(v any) (*Node, error) {
 		return NewInt(v), nil
 	case float64:
 		if math.IsNaN(v) || math.IsInf(v, 0) {
-			return nil, fmt.Errorf("%v is no finite number", v)
+			return nil, fmt.Errorf("%v is not a finite number", v)
 		}
 		return NewFloat(v), nil
 	case json.Number:
@@ -71,14 +71,14 @@ func FromAny(v any) (*Node, error) {
 	case map[string]any:
 		return fromMap(v)
 	}
-	return nil, fmt.Errorf("a %T is no JSON value", v)
+	return nil, fmt.Errorf("a %T is not a JSON value", v)
 }
 
 func fromNumber(v json.Number) (*Node, error) {
 	d := &jsonDecoder{data: string(v), line: 1}
 	n := &Node{}
 	if err := d.number(n); err != nil || d.pos < len(d.data) {
-		return nil, fmt.Errorf("%s is no JSON number", strconv.Quote(string(v)))
+		return nil, fmt.Errorf("%s is not a JSON number", strconv.Quote(string(v)))
 	}
 	return n, nil
 }

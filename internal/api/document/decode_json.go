@@ -138,7 +138,7 @@ func (d *jsonDecoder) word(n *Node) error {
 	}
 	for _, w := range []string{"NaN", "Infinity", "-Infinity"} {
 		if strings.HasPrefix(rest, w) {
-			return d.fail(w+" is no JSON value", "numbers must be finite")
+			return d.fail(w+" is not a JSON value", "numbers must be finite")
 		}
 	}
 	return d.unexpected("a value")

@@ -64,7 +64,7 @@ func (d *jsonDecoder) escape() (rune, error) {
 			return pair, nil
 		}
 	}
-	return 0, d.fail("half a surrogate pair is no character", "")
+	return 0, d.fail("half a surrogate pair is not a character", "")
 }
 
 // unit reads the u of an escape and its four hexadecimal digits.

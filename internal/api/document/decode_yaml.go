@@ -217,7 +217,7 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 		n.Kind = Float
 		n.own().float, ok = yamlFloat(y.Value)
 		if ok && !isFinite(n.Float()) {
-			return nil, d.fail(y, fmt.Sprintf("%s is no finite number", y.Value), "write a finite number, or a string in quotes")
+			return nil, d.fail(y, fmt.Sprintf("%s is not a finite number", y.Value), "write a finite number, or a string in quotes")
 		}
 	default:
 		return nil, d.fail(y, fmt.Sprintf("plain %s is read as %s, which JSON does not have", y.Value, tag),
@@ -233,7 +233,7 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 }
 
 func (d *yamlDecoder) loneHalf(y *yaml.Node) error {
-	return d.fail(y, "has half of a surrogate pair, which is no character", `write the character itself, or an escape such as \U0001F600`)
+	return d.fail(y, "has half of a surrogate pair, which is not a character", `write the character itself, or an escape such as \U0001F600`)
 }
 
 // scalarTag tells what a scalar is: by its tag, else a string when it is quoted, else by the table of chapter A 2.

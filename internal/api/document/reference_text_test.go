@@ -64,7 +64,7 @@ func TestRefusesWhatTheReferenceRefuses(t *testing.T) {
 		"glued comment":           {"b: 1\na: |#c\n  x\n", "x.yaml:2:5: a comment needs a blank before it; write a space before the #"},
 		"glued to an indicator":   {"a: >2-#c\n  x\n", "x.yaml:1:7: a comment needs a blank before it"},
 		"tab indents":             {"a:\n \tb: 1\nc: |\n  \tx\n", "x.yaml:2"},
-		"half of a pair":          {`a: "\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair, which is no character"},
+		"half of a pair":          {`a: "\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair, which is not a character"},
 		"halves the wrong way":    {`a: "\ude00\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair"},
 		"half as a key":           {`"\ude00": 1`, "x.yaml:1:1: has half of a surrogate pair"},
 		"number as a key":         {`! '5': 1`, "x.yaml:1:1: the key 5 is read as an integer"},

@@ -98,7 +98,7 @@ var refused = map[string]string{
 	"nums.json":       "1E400 overflows to infinity",
 	"nestintkey.yaml": "keys must be strings at every level",
 	"omap.yaml":       "!!omap makes pairs, which JSON does not have",
-	"surr.json":       "half a surrogate pair is no character",
+	"surr.json":       "half a surrogate pair is not a character",
 }
 
 // refusedStrictly are those that only DecodeLenient reads.

@@ -20,7 +20,7 @@ func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 	}
 	s.closeBlock(len(data))
 	if s.badEscape >= 0 {
-		return textError(file, data, s.badEscape, `\' is no escape in YAML`, `write ' without backslash in a string in double quotes`)
+		return textError(file, data, s.badEscape, `\' is not a YAML escape`, `write ' without backslash in a string in double quotes`)
 	}
 	if s.badComment >= 0 {
 		return textError(file, data, s.badComment, "a comment needs a blank before it", "write a space before the #")

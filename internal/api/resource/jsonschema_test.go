@@ -55,7 +55,7 @@ func (p published) name() string {
 	return strings.TrimSuffix(p.gvk.String()+"/"+string(p.profile), "/")
 }
 
-var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "ResourceList"}, "What gitopsctr get prints for more than one resource.", noMembers,
+var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "ResourceList"}, "The output of gitopsctr get for multiple resources.", noMembers,
 	requiredField("items", list(object("A resource.",
 		requiredField("provenance", object("Where it was read from.",
 			requiredField("environment", orNull(text(localName)), "Its environment, null for the Project."),
@@ -70,7 +70,7 @@ var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "Resourc
 			requiredField("qualifiedName", anyText, "Its qualified name.")), "Its address."),
 		requiredField("document", anyObject, "The document."),
 		requiredField("inspection", orNull(object("",
-			requiredField("authentication", oneOf("CURRENT", "STALE", "ORPHAN"), "What a Receipt is worth."))), "What is known of it beyond the document."))), "The resources."))
+			requiredField("authentication", oneOf("CURRENT", "STALE", "ORPHAN"), "Validity of the Receipt."))), "Status derived from the document."))), "The resources."))
 
 func TestPublishedSchemas(t *testing.T) {
 	t.Parallel()

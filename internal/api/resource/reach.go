@@ -28,7 +28,7 @@ func CheckResultPointer(kind string, spec *document.Node, pointer string) error 
 func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer string) error {
 	shape, ok := artifactShapes[gvk.Kind]
 	if !ok || gvk.APIVersion != ArtifactAPI {
-		return fmt.Errorf("%s is no installed artifact type", gvk)
+		return fmt.Errorf("%s is not a supported artifact type", gvk)
 	}
 	if err := shape.reach(pointer); err != nil {
 		return err

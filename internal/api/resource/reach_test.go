@@ -28,7 +28,7 @@ func TestPointersThatCanNeverExist(t *testing.T) {
 		{"an artifact's producer", CheckArtifactPointer(images, "", nil, "/producer/inputHash"), ""},
 		{"an artifact's schema line", CheckArtifactPointer(images, "", nil, "/$schema"), `JSON Pointer "/$schema": at "$schema": is not there; known there: apiVersion, images, kind, metadata, producer`},
 		{"an image's digest", CheckArtifactPointer(images, "", nil, "/images/app/digest"), `JSON Pointer "/images/app/digest": at "digest": is not there; known there: uri`},
-		{"another artifact", CheckArtifactPointer(GVK{ArtifactAPI, "Charts"}, "", nil, ""), "artifact.gitopsctr.io/v1/Charts is no installed artifact type"},
+		{"another artifact", CheckArtifactPointer(GVK{ArtifactAPI, "Charts"}, "", nil, ""), "artifact.gitopsctr.io/v1/Charts is not a supported artifact type"},
 		{"a variable", CheckSpecPointer("Terraform", "/terraform/variables/x/y"), ""},
 		{"a fingerprint", CheckSpecPointer("Terraform", "/resolvedInputs/receipts/net"), ""},
 		{"metadata", CheckSpecPointer("Terraform", "/metadata"), `JSON Pointer "/metadata": at "metadata": is not there; known there: inputs, resolvedInputs, source, terraform`},

@@ -65,7 +65,7 @@ func readPlanFile(req Request) (report.Run, error) {
 	}
 	info, err := os.Lstat(name)
 	if err != nil || !info.Mode().IsRegular() {
-		return report.Run{}, &InputError{"plan-json", fmt.Sprintf("is %q, which is no regular file", req.PlanJSON),
+		return report.Run{}, &InputError{"plan-json", fmt.Sprintf("is %q, which is not a regular file", req.PlanJSON),
 			"download the artifact of the plan first"}
 	}
 	file, err := os.Open(name)

@@ -193,13 +193,13 @@ func (e Event) idle(operations []Operation, byEvent bool, sourceBranch string) s
 	reads := slices.ContainsFunc(operations, func(op Operation) bool { return op == Apply || op == Converge || op == Promote || op == Plan })
 	switch {
 	case e.Name == "push" && e.Deleted && reads:
-		return "the push deleted " + e.Ref + ", so there are no documents to take"
+		return "the push deleted " + e.Ref + ", so there are no documents to apply"
 	case e.Name == "push" && byEvent && e.Ref != "" && !isBranch:
-		return e.Ref + " is no branch, and environments follow one; to converge nevertheless set operation to converge"
+		return e.Ref + " is not a branch; to converge anyway, set operation to converge"
 	case e.Name == "push" && byEvent && follows != "" && isBranch && branch != follows:
 		return "the push was to " + branch + ", and environments follow " + follows + "; if this one follows " + branch + ", set source-branch to it"
 	case e.Closed && slices.Contains(operations, Plan):
-		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan; to bring about what it merged set operation to converge", e.PullRequest)
+		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan; to deploy the merged change, set operation to converge", e.PullRequest)
 	}
 	return ""
 }

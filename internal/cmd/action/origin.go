@@ -33,7 +33,7 @@ func (e Event) Origin() Origin {
 		}
 		return Origin{Commits: known(e.SHA)}
 	case e.Name == "":
-		return Origin{Untrusted: &driver.Distrust{Reason: "no event says whose commit this is (GITHUB_EVENT_NAME is not set)"}}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the commit's origin is unknown without an event (GITHUB_EVENT_NAME is not set)"}}
 	case e.Name == "merge_group":
 		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}
 	}
@@ -79,7 +79,7 @@ func (p Proposal) origin(e Event) Origin {
 	case !sameRepository(p.Head, p.Base) || e.Repository != "" && !sameRepository(p.Base, e.Repository):
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, " + p.Head}, Fork: true}
 	case !isBranch(p.Ref):
-		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is no branch of this repository, so its author may not be allowed to write here"}, Fork: true}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is not a branch of this repository, so its author may not be allowed to write here"}, Fork: true}
 	}
 	return Origin{Commits: known(e.SHA, p.SHA, p.Merge)}
 }
@@ -92,7 +92,7 @@ func (r WorkflowRun) origin(e Event) Origin {
 	case !sameRepository(r.HeadRepository, r.Repository):
 		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for another repository, " + r.HeadRepository}, Fork: true}
 	case !slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, r.Event) || !isBranch(r.HeadBranch):
-		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not say whose commit it ran on"}}
+		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not identify the origin of its commit"}}
 	}
 	return Origin{Commits: known(e.SHA, r.HeadSHA)}
 }

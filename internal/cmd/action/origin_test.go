@@ -41,7 +41,7 @@ func TestOrigin(t *testing.T) {
 		{"fork", "pull_request", "", pull("x/b", "feature"), "another repository, x/b", true, nil},
 		{"fork, target", "pull_request_target", "", pull("x/b", "feature"), "another repository", true, nil},
 		{"review of a fork", "pull_request_review", "", pull("x/b", "main"), "another repository", true, nil},
-		{"pushed for review", "pull_request", "", pull("a/b", "refs/pull/7/head"), "no branch of this repository", true, nil},
+		{"pushed for review", "pull_request", "", pull("a/b", "refs/pull/7/head"), "not a branch of this repository", true, nil},
 		{"pushed for review, target", "pull_request_target", "", pull("a/b", "refs/for/main/topic"), "no branch", true, nil},
 		{"spelt otherwise", "pull_request", "", pull("a/b", "/Refs/pull/7/head"), "no branch", true, nil},
 		{"no label", "pull_request", "", `{"pull_request":{"head":{"label":"","ref":"topic","repo":{"full_name":"a/b"}},"base":{"repo":{"full_name":"a/b"}}}}`, "no branch", true, nil},

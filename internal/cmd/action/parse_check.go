@@ -10,7 +10,7 @@ import (
 // check applies the rules of one operation (chapter F, 8.2, 7).
 func (p *parser) check(op Operation) {
 	if !slices.Contains(params.Operations, op) {
-		p.fail("operation", fmt.Sprintf("is %q, which is no operation", string(op)), "use "+oneOf(params.Operations))
+		p.fail("operation", fmt.Sprintf("is %q, which is not an operation", string(op)), "use "+oneOf(params.Operations))
 		return
 	}
 	required := map[Operation][]string{

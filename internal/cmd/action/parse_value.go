@@ -112,7 +112,7 @@ func (p *parser) failOn(name, value string) FailOn {
 			f.Unplanned = true
 		default:
 			p.fail(name, fmt.Sprintf("has the element %q", outcome),
-				"use failed, unpublished, stuck, waiting, drift, destroy and unplanned, with commas between")
+				"use failed, unpublished, stuck, waiting, drift, destroy and unplanned, separated by commas")
 		}
 	}
 	return f

@@ -25,7 +25,7 @@ func (e Event) review() (engine.Review, error) {
 	case e.Name == "pull_request_target" && e.Proposal.SHA == "":
 		return engine.Review{}, errors.New("the event pull_request_target does not say at which commit its pull request is")
 	case e.Name == "issue_comment" && e.PullRequest != 0 && e.Proposal.SHA == "":
-		return engine.Review{}, cmp.Or(e.unasked, errors.New("nobody says at which commit the pull request is"))
+		return engine.Review{}, cmp.Or(e.unasked, errors.New("the pull request's head commit is unknown"))
 	case e.Name == "pull_request_target", e.Name == "issue_comment" && e.PullRequest != 0:
 		return engine.Review{PullRequest: e.PullRequest, Head: e.Proposal.SHA, Merge: e.Proposal.Merge}, nil
 	case e.Name == "workflow_run" && e.Run.HeadSHA == "":

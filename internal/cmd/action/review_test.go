@@ -33,7 +33,7 @@ func TestCommitUnderReview(t *testing.T) {
 		"target, named commit":     {Event{Name: "pull_request_target", PullRequest: 7, Proposal: own}, "def", want{Source: "def", Configured: true}},
 		"target, unknown":          {Event{Name: "pull_request_target", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the event pull_request_target does not say at which commit its pull request is" + fix}},
 		"comment":                  {Event{Name: "issue_comment", PullRequest: 7, Proposal: own}, "", want{Review: merged, Configured: true}},
-		"comment, unknown":         {Event{Name: "issue_comment", PullRequest: 7}, "", want{Configured: true, Err: unknown + "nobody says at which commit the pull request is" + fix}},
+		"comment, unknown":         {Event{Name: "issue_comment", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the pull request's head commit is unknown" + fix}},
 		"comment, silent forge":    {Event{Name: "issue_comment", PullRequest: 7, unasked: errors.New("no answer")}, "", want{Source: "HEAD", Configured: true}},
 		"comment on an issue":      {Event{Name: "issue_comment"}, "", want{Source: "abc"}},
 		"after another run":        {Event{Name: "workflow_run", Run: WorkflowRun{HeadSHA: "run"}}, "", want{Review: engine.Review{Head: "run"}, Configured: true}},

@@ -223,15 +223,15 @@ func (s *step) fail(bus *report.Bus, err error) int {
 func problemsOf(err error) []report.Problem {
 	if errors.Is(err, context.Canceled) {
 		return []report.Problem{{Severity: report.Error,
-			Message: "the run was cancelled; Receipts of what was done are published, and the next run goes on from there", Fix: "run the job again"}}
+			Message: "the run was cancelled; completed work is published, and the next run resumes from there", Fix: "run the job again"}}
 	}
 	return report.Problems(err)
 }
 
 // raise logs problems and keeps them for the annotations.
 func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
-	for _, problem := range problems {
-		bus.Event(problem)
+	for _, group := range report.GroupProblems(problems) {
+		bus.Event(group)
 	}
 	s.all.Problems = append(s.all.Problems, problems...)
 }
@@ -272,7 +272,7 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 		case run.Result == report.RunHeld:
 			add("documents were not applied, which fails this step")
 		case p.CandidateRef != "" && p.Status == "manual":
-			add("no pull request was opened for %s, which fails this step: open it by hand, or give the job what the log asks for", p.CandidateRef)
+			add("no pull request was opened for %s, which fails this step: open it by hand, or grant the permission named in the log", p.CandidateRef)
 		}
 	}
 	return out

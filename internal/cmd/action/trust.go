@@ -69,7 +69,7 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		readOnly.Untrusted = req.Untrusted
 	default:
 		return &InputError{Input: "operation",
-			Problem: fmt.Sprintf("is %s, which is not done with a stranger's code: %s", req.Operation, req.Untrusted.Reason),
+			Problem: fmt.Sprintf("is %s, which cannot run on untrusted code: %s", req.Operation, req.Untrusted.Reason),
 			Fix:     "check out the commit of the event, push the commit to a branch first, or set allow-unknown-source"}
 	}
 	return nil
@@ -85,7 +85,7 @@ func (p *parser) admit(op Operation, origin Origin) {
 		if p.boolean("allow-unknown-source") {
 			return
 		}
-		fix = "use plan; or if everybody who can start this workflow, and everybody whose commit it checks out, may deploy, set allow-unknown-source"
+		fix = "use plan, or set allow-unknown-source if you trust everyone who can start this workflow or supply its commit"
 	}
-	p.fail("operation", fmt.Sprintf("is %s, which is not done with a stranger's code: %s", op, origin.Untrusted.Reason), fix)
+	p.fail("operation", fmt.Sprintf("is %s, which cannot run on untrusted code: %s", op, origin.Untrusted.Reason), fix)
 }

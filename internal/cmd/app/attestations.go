@@ -47,7 +47,7 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 		case "provenance":
 			o.Provenance = true
 		default:
-			return nil, &engine.UsageError{Message: fmt.Sprintf("%s: %q is no statement about an image; write sbom, provenance, or both with a comma between", attestVariable, what)}
+			return nil, &engine.UsageError{Message: fmt.Sprintf("%s: %q is not an attestation type; write sbom, provenance, or both separated by a comma", attestVariable, what)}
 		}
 	}
 	o.Require = requiredSigners(s, dir)

@@ -13,13 +13,14 @@ func newApply(o *globalOptions) *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
 		Use:   "apply [-e ENVIRONMENT] (-f PATH... | --authored) [--source-revision REV]",
-		Short: "Build the desired state from authored documents and publish it",
-		Long: `Apply resolves the given Units against the environment's evidence and publishes the result on the desired ref, in one
-commit. No driver runs. A Unit whose references have no evidence yet waits: what it waits for is recorded beside the Units.
+		Short: "Publish the desired state without deploying it",
+		Long: `Apply resolves the documents' references against the observed state and
+publishes the result to the desired branch in one commit. No driver runs. A Unit
+waits if a value that it references is not available yet.
 
-Standard output holds the published commit, nothing when there was nothing to publish.`,
+The published commit, if any, is printed on standard output.`,
 		Example: `  gitopsctr apply -e dev --authored
-  gitopsctr apply -e dev -f deployment/environments/dev/units/app.yaml --dry`,
+  gitopsctr apply -e dev -f deployment/environments/dev/units/app.yaml --dry-run`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment"); err != nil {
 				return err
@@ -41,6 +42,6 @@ Standard output holds the published commit, nothing when there was nothing to pu
 	inputFlags(c, &r)
 	c.Flags().StringVar(&r.GateCovers, "gate-covers", "step", "")
 	yesFlag(c, &yes)
-	c.Flags().BoolVar(&r.Dry, "dry", false, "resolve with dryFallback values and publish nothing")
+	c.Flags().BoolVar(&r.Dry, "dry-run", false, "")
 	return c
 }

@@ -17,25 +17,27 @@ func newCheckCandidate(o *globalOptions) *cobra.Command {
 	var event string
 	c := &cobra.Command{
 		Use:   "check-candidate [--head REV --base REV]",
-		Short: "Check that a pull request merges exactly one reviewed candidate",
-		Long: `Check-candidate is for a required check on the desired branches. It makes sure that what is about to be merged is one
-candidate directly on the accepted state, that it can be read, and that nobody changed it since it was proposed: it does again,
-in memory, what apply, promote, rollback or delete did, from what the candidate and the remote record, and compares the content.
-Names of branches and messages of commits prove nothing. In a merge queue the commit may be a merge, a squash or a rebase.
+		Short: "Check that a pull request merges one unmodified candidate",
+		Long: `Use check-candidate as a required check on the desired branches. It replays the
+apply, promote, rollback or delete that proposed the candidate and compares the
+content. It does not trust branch names or commit messages. In a merge queue,
+the commit may be a merge, a squash or a rebase.
 
-It fails for a candidate that another merge has overtaken, that somebody changed, or that cannot be made again because its
-documents are in no commit of the remote or the evidence that it was made from is another one now: propose it again.
+The check fails if the candidate is outdated, was modified, or cannot be
+reproduced from the documents and Receipts on the remote. Propose the change
+again in that case.
 
-The revisions come from the event of the job (pull_request or merge_group), or from the flags. The candidate itself must be
-checked out, not the merge commit that the forge makes of it. The configuration is read from the remote's default branch.`,
+Revisions come from the flags or from the job's pull_request or merge_group
+event. Check out the candidate itself, not the forge's merge commit.
+Configuration is read from the remote's default branch.`,
 		Example: `  gitopsctr check-candidate
   gitopsctr check-candidate --head "$HEAD_SHA" --base "$BASE_SHA"`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			switch {
 			case (check.Head == "") != (check.Base == ""):
-				return usageError(c, "--head and --base belong together")
+				return usageError(c, "--head and --base must be used together")
 			case check.Head != "" && event != "":
-				return usageError(c, "--event says what --head and --base say: give one of them")
+				return usageError(c, "--event cannot be combined with --head and --base")
 			}
 			if check.Head == "" {
 				if event == "" {

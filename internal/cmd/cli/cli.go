@@ -111,10 +111,10 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	return ExitFailure
 }
 
-// failed prints the one FAILED line, or one a fault.
+// failed prints one FAILED entry per cause.
 func failed(s *IO, err error) {
-	for _, line := range report.PlainLines(strings.TrimSpace(err.Error())) {
-		_, _ = fmt.Fprintf(s.Err, "    FAILED   gitopsctr: %s\n", line)
+	for _, line := range report.FailureLines(err) {
+		_, _ = fmt.Fprintln(s.Err, line)
 	}
 }
 
@@ -130,17 +130,18 @@ func interrupted(s *IO, err error) {
 			_, _ = fmt.Fprintf(s.Err, "    FAILED   gitopsctr: %s\n", line)
 		}
 	}
-	_, _ = fmt.Fprintln(s.Err, "    FAILED   gitopsctr: interrupted; what was done is published, and the next run goes on from there")
+	_, _ = fmt.Fprintln(s.Err, "    FAILED   gitopsctr: interrupted; completed work is published, and the next run resumes from there")
 }
 
 func newRoot(options *globalOptions, action Action) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "gitopsctr",
 		Short: "A GitOps delivery controller that runs inside a CI job",
-		Long: `gitopsctr keeps environments as their repository says, from inside a CI job: Git is its only database.
+		Long: `gitopsctr deploys environments from a CI job, with Git as its only database.
 
-The source branch holds Units and the files that they deploy. The desired ref of an environment holds each Unit resolved
-and immutable; the observed ref holds a Receipt for each, the evidence of what its driver did.`,
+You describe each deployment as a Unit on the source branch. An environment's
+desired branch stores the resolved Units. Its observed branch stores a Receipt
+for each successful deployment.`,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       Version,
@@ -150,11 +151,11 @@ and immutable; the observed ref holds a Receipt for each, the evidence of what i
 	flags := root.PersistentFlags()
 	flags.StringVar(&options.repository, "repository", "",
 		"directory inside the repository (default: $GITOPSCTR_REPOSITORY, else the working directory)")
-	flags.StringVar(&options.remote, "remote", "origin", "name of the git remote that holds the refs")
+	flags.StringVar(&options.remote, "remote", "origin", "Git remote that stores the state branches")
 	flags.BoolVarP(&options.verbose, "verbose", "v", false,
-		"say more: details of each Unit, and what tools write while they plan and verify")
-	flags.BoolVarP(&options.quiet, "quiet", "q", false, "say less: only results, warnings and faults")
-	flags.StringVar(&options.output, "output", "text", "how to print the outcome: text, or json or yaml on standard output")
+		"print Unit details, and tool output in plan and verify")
+	flags.BoolVarP(&options.quiet, "quiet", "q", false, "print only results, warnings and errors")
+	flags.StringVarP(&options.output, "output", "o", "text", "output format: text, json or yaml")
 	root.AddCommand(
 		newApply(options), newReconcile(options), newConverge(options), newPlan(options), newVerify(options), newStatus(options),
 		newPromote(options), newRollback(options), newLiftHold(options), newCheckCandidate(options), newExec(options),
@@ -181,6 +182,7 @@ and immutable; the observed ref holds a Receipt for each, the evidence of what i
 	}
 	group(root)
 	useParameters(root)
+	formatHelp(root)
 	options.completeFlags(root)
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if err := refuseEmptyFlags(c, args); err != nil {
@@ -211,7 +213,7 @@ func refuseEmptyFlags(c *cobra.Command, _ []string) (err error) {
 			empty = f.Value.Type() == "string" && f.Value.String() == ""
 		}
 		if err == nil && empty && !slices.Contains(mayBeEmpty, f.Name) {
-			err = &engine.UsageError{Message: fmt.Sprintf("--%s has an empty value; leave it out, or give it one", f.Name)}
+			err = &engine.UsageError{Message: fmt.Sprintf("--%s has an empty value; set a value or omit the flag", f.Name)}
 		}
 	})
 	return err

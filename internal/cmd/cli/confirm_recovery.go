@@ -14,14 +14,15 @@ func newConfirmRecovery(o *globalOptions) *cobra.Command {
 	var done bool
 	c := &cobra.Command{
 		Use:   "confirm-recovery --environment E --unit U --confirm-dealt-with",
-		Short: "Say that what a tool left behind was dealt with, and release its Unit",
-		Long: `When terraform cannot store its state, it leaves it in a file, errored.tfstate. That file is then all that knows of what was
-made. It is kept, the report names it and the command that stores it, and the Unit is held: another run would make everything a
-second time. After the state was stored, or you know that it is not needed, this command releases the Unit.
+		Short: "Release a Unit after recovering its Terraform state",
+		Long: `When Terraform cannot write to its backend, it saves the state as
+errored.tfstate. gitopsctr keeps that file and blocks the Unit, because another
+run would create the resources twice. Push the state with the command from the
+failed run's report, then run confirm-recovery.
 
-With effect leases in the Project the hold is the Unit's lease, which every machine sees. Without, only the machine that ran the
-Unit holds it, and this command must run there.`,
-		Example: `  gitopsctr confirm-recovery --environment dev --unit app --confirm-dealt-with`,
+With effect leases, the Unit is blocked on every machine. Without them, it is
+blocked only on the machine that ran it, so run this command there.`,
+		Example: `  gitopsctr confirm-recovery -e dev --unit app --confirm-dealt-with`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit"); err != nil {
 				return err
@@ -35,6 +36,6 @@ Unit holds it, and this command must run there.`,
 	targetFlags(c, &r.Target, false)
 	f := c.Flags()
 	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
-	f.BoolVar(&done, "confirm-dealt-with", false, "what the tool left was stored, or is not needed (required)")
+	f.BoolVar(&done, "confirm-dealt-with", false, "confirm that the state was pushed or is not needed (required)")
 	return c
 }

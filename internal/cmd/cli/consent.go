@@ -27,11 +27,11 @@ type consent struct {
 var errDeclined = errors.New("not approved; answer y, or run again with --yes")
 
 // errNobody is the answer where there is no terminal.
-var errNobody = errors.New("not approved, since nobody can be asked: standard input is not a terminal; look at what is listed above and run again with --yes")
+var errNobody = errors.New("not approved: standard input is not a terminal; review the changes above and run again with --yes")
 
 // yesFlag adds --yes to a command that asks.
 func yesFlag(c *cobra.Command, yes *bool) {
-	c.Flags().BoolVarP(yes, "yes", "y", false, "approve everything that the command is about to do, without being asked")
+	c.Flags().BoolVarP(yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
 // consent returns what asks before anything moves, nil when the answer was given by --yes.

@@ -11,21 +11,22 @@ import (
 func newConverge(o *globalOptions) *cobra.Command {
 	var r engine.ConvergeRequest
 	var reviews reviewOptions
-	var yes, dependencies bool
+	var yes, dependencies, dryRun bool
 	c := &cobra.Command{
 		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U... | --partition P]",
-		Short: "Run what is not clean, producers first, until nothing is left to do",
-		Long: `Converge brings an environment to what its documents say. It builds the desired state from them, as HEAD has them, and publishes it;
-then it runs every Unit whose desired document differs from its last Receipt, independent ones in parallel, producers before
-consumers. Each Receipt is published as soon as its Unit is done, and lets the Units go on that wait for it. A Unit that
-waits in the end is not a failure: the exit code is 0 and the report says what it waits for.
+		Short: "Deploy all changed Units in dependency order",
+		Long: `Converge publishes the desired state from the environment's documents at HEAD,
+then deploys every Unit that is not clean. Producers run before their consumers,
+and independent Units run in parallel. Each Receipt is published as soon as its
+Unit finishes. If a Unit is still waiting at the end, the report gives the
+reason and the exit code is 0.
 
--f names other documents than the environment's own. With --authored=false none are applied, and the environment is brought to what
-its desired ref says already.
+Use -f to select other documents, or --authored=false to deploy the desired
+branch as it is.
 
-Before a ref moves, converge lists what it will publish, destroy and apply, and which Units may follow, and asks once for all
-of it. Without --yes and without a terminal to ask on, the answer is no. What could not be foreseen, for example the work of
-another run, is listed and asked for when it comes up.`,
+Converge lists the Units that it will publish, deploy and destroy, and asks for
+confirmation. It asks again if unexpected work appears, for example from another
+run. Without a terminal, --yes is required.`,
 		Example: `  gitopsctr converge
   gitopsctr converge -e dev --unit app --yes
   gitopsctr converge -e prod --authored=false --yes`,
@@ -38,7 +39,7 @@ another run, is listed and asked for when it comes up.`,
 			}
 			own := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
 			if r.SourceRevision != "" && !own && !r.Authored && len(r.Files) == 0 {
-				return usageError(c, "--source-revision says where documents are read from: give --authored or --file as well")
+				return usageError(c, "--source-revision requires --authored or --file")
 			}
 			r.WithoutDependencies = !dependencies
 			r.Units = unitNames(r.Units)
@@ -52,6 +53,9 @@ another run, is listed and asked for when it comes up.`,
 				if r.Authored || len(r.Files) > 0 {
 					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
+				if dryRun {
+					return planConverge(ctx, c, e, r)
+				}
 				return e.Converge(ctx, r)
 			})
 		},
@@ -60,32 +64,42 @@ another run, is listed and asked for when it comes up.`,
 	inputFlags(c, &r.ApplyRequest)
 	f := c.Flags()
 	f.StringArrayVar(&r.Units, "unit", nil, "only this Unit and its producers (repeatable)")
-	f.BoolVar(&dependencies, "with-dependencies", true,
-		"run the producers of the --unit or --partition Units too, as far as they are not clean")
-	f.IntVar(&r.MaxSteps, "max-steps", 0, "stop with an error after this many driver runs (default: no limit)")
+	f.BoolVar(&dependencies, "with-dependencies", true, "")
+	f.IntVar(&r.MaxSteps, "max-steps", 0, "")
 	f.BoolVar(&r.RepairDrift, "repair-drift", false, "")
-	f.BoolVar(&r.FailOnRepeat, "fail-on-repeat", false, "stop with an error when a Unit that already ran is to run again")
+	f.BoolVar(&r.FailOnRepeat, "fail-on-repeat", false, "")
 	f.StringVar((*string)(&r.EqualInputs), "equal-inputs", "run", "")
 	f.StringVar(&r.GateCovers, "gate-covers", "step", "")
 	yesFlag(c, &yes)
 	c.MarkFlagsMutuallyExclusive("unit", "partition")
 	reviews.applyFlags(c)
+	f.BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")
 	o.driverFlags(c)
+	for _, name := range []string{"reviewed", "approve", "fail-on-destroy", "repair-drift"} { // a plan would ignore these
+		c.MarkFlagsMutuallyExclusive("dry-run", name)
+	}
 	return c
+}
+
+// planConverge implements converge --dry-run.
+func planConverge(ctx context.Context, c *cobra.Command, e *engine.Engine, r engine.ConvergeRequest) (engine.Outcome, error) {
+	if !r.Authored && len(r.Files) == 0 {
+		return engine.Outcome{}, mistake(c,
+			"--dry-run needs documents to plan\npass --authored or --file, or preview a desired Unit with gitopsctr reconcile --dry-run")
+	}
+	return e.Plan(ctx, engine.PlanRequest{ApplyRequest: r.ApplyRequest, Units: r.Units, WithoutDependencies: r.WithoutDependencies})
 }
 
 // inputFlags adds the flags that select the documents of an apply.
 func inputFlags(c *cobra.Command, r *engine.ApplyRequest) {
 	f := c.Flags()
 	f.StringArrayVarP(&r.Files, "file", "f", nil, "document, or directory of documents, to apply; - is standard input (repeatable)")
-	f.BoolVar(&r.Authored, "authored", false,
-		"apply the environment's own units and stacks directories, with the templates of those Stacks")
+	f.BoolVar(&r.Authored, "authored", false, "")
 	f.StringVar(&r.SourceRevision, "source-revision", "",
-		"read documents and sources from this commit (default: HEAD; for files that it does not have so, the worktree)")
-	f.StringVar(&r.Partition, "partition", "", "own the documents as this partition")
-	f.BoolVar(&r.AllowOlderSource, "allow-older-source", false, "apply the source revision although a newer one is applied")
-	f.BoolVar(&r.LiftHold, "lift-hold", false, "apply although a rollback holds what changes, and lift that hold")
-	f.BoolVar(&r.AllowEmpty, "allow-empty", false, "delete all Units of the partition when there are no documents")
-	f.BoolVar(&r.AllowUnpushed, "allow-unpushed", false,
-		"publish although the remote does not have the commit, or no commit has the documents")
+		"commit to read documents and sources from (default: HEAD, or the working tree if a --file is uncommitted)")
+	f.StringVar(&r.Partition, "partition", "", "")
+	f.BoolVar(&r.AllowOlderSource, "allow-older-source", false, "")
+	f.BoolVar(&r.LiftHold, "lift-hold", false, "")
+	f.BoolVar(&r.AllowEmpty, "allow-empty", false, "")
+	f.BoolVar(&r.AllowUnpushed, "allow-unpushed", false, "")
 }

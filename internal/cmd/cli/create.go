@@ -15,11 +15,12 @@ func newCreate(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "create",
 		Short: "Write a new document into the working tree",
-		Long: `Create writes a commented document, annotated with its schema for editors, where the project keeps documents of that
-kind, and prints its path. It commits nothing. With --dry-run it prints the document and writes nothing.`,
+		Long: `Create writes a commented document to its directory in the project and prints
+the path. The document names its schema, for editor completion. Nothing is
+committed.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return usageError(c, "say what to create: project, environment, unit, stack or stacktemplate")
+			return usageError(c, "specify a kind to create: project, environment, unit, stack or stacktemplate")
 		},
 	}
 	c.AddCommand(newCreateProject(o), newCreateEnvironment(o), newCreateUnit(o), newCreateStack(o), newCreateStackTemplate(o))
@@ -29,7 +30,7 @@ kind, and prints its path. It commits nothing. With --dry-run it prints the docu
 // createFlags adds the flags that all create commands have; replace is what the permission to write over is called.
 func createFlags(c *cobra.Command, r *engine.CreateRequest, replace string) {
 	c.Args = noArgs
-	c.Flags().BoolVar(&r.Replace, replace, false, "write over a document that exists")
+	c.Flags().BoolVar(&r.Replace, replace, false, "overwrite an existing document")
 	c.Flags().BoolVar(&r.Dry, "dry-run", false, "print the document and write nothing")
 }
 
@@ -101,7 +102,7 @@ func newCreateEnvironment(o *globalOptions) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&d.Name, "name", "", "name of the environment (required)")
-	f.StringVar(&d.ChangeGate, "change-gate", "none", "how changes get in: none, or pullRequest")
+	f.StringVar(&d.ChangeGate, "change-gate", "none", "change gate: none or pullRequest")
 	createFlags(c, &r, "force")
 	return c
 }
@@ -112,7 +113,7 @@ func newCreateStackTemplate(o *globalOptions) *cobra.Command {
 	var file string
 	c := &cobra.Command{
 		Use:   "stacktemplate --name NAME [--file FILE]",
-		Short: "Write a StackTemplate: an example, or the document of a file",
+		Short: "Write a StackTemplate from an example or a file",
 		Example: `  gitopsctr create stacktemplate --name service
   gitopsctr create stacktemplate --name service --file service.yaml --or-update`,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -135,7 +136,7 @@ func newCreateStackTemplate(o *globalOptions) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&d.Name, "name", "", "name of the template (required)")
-	f.StringVar(&file, "file", "", "file that holds the template (default: an example is written)")
+	f.StringVar(&file, "file", "", "file to read the template from (default: an example)")
 	createFlags(c, &r, "or-update")
 	return c
 }

@@ -21,7 +21,7 @@ func newCreateUnit(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "unit --environment E --name NAME --driver KIND",
 		Short:   "Write the document of a new Unit",
-		Example: `  gitopsctr create unit --environment dev --name network --driver Terraform --source-path infrastructure/network`,
+		Example: `  gitopsctr create unit -e dev --name network --driver Terraform --source-path infrastructure/network`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "name", "driver"); err != nil {
 				return err
@@ -62,7 +62,7 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "stack --environment E --name NAME --template TEMPLATE",
 		Short:   "Write the document of a new Stack",
-		Example: `  gitopsctr create stack --environment dev --name shop --template service --parameters '{"size": "small", "network-backend": {}, "app-backend": {}}'`,
+		Example: `  gitopsctr create stack -e dev --name shop --template service --parameters '{"size": "small", "network-backend": {}, "app-backend": {}}'`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "name", "template"); err != nil {
 				return err
@@ -87,7 +87,7 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	environmentFlag(c, &d.Environment, "environment that the Stack belongs to (required)")
 	f.StringVar(&d.Name, "name", "", "name of the Stack (required)")
 	f.StringVar(&d.Template, "template", "", "name of its StackTemplate, which need not exist yet (required)")
-	f.StringVar(&units, "units", "", "Units of the template to make, separated by commas (default: all)")
+	f.StringVar(&units, "units", "", "comma-separated Units to include from the template (default: all)")
 	f.StringVar(&parameters, "parameters", "", "values of the template's parameters, as a JSON object")
 	createFlags(c, &r, "or-update")
 	return c

@@ -12,16 +12,16 @@ import (
 func newDelete(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "delete",
-		Short: "Mark a resource for deletion; converge then tears it down",
+		Short: "Mark a resource for deletion by the next converge",
 		Example: `  gitopsctr delete unit app -e dev
-  gitopsctr converge --environment dev --yes`,
+  gitopsctr converge -e dev --yes`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return &engine.UsageError{Message: "delete what? Name a kind of resource: gitopsctr delete unit, stack or stacktemplate"}
+			return &engine.UsageError{Message: "specify a kind to delete: gitopsctr delete unit, stack or stacktemplate"}
 		},
 	}
-	c.AddCommand(newDeleteUnit(o), newDeleteRoot(o, "stack", "Stack", "a Stack and the Units that it owns"),
-		newDeleteRoot(o, "stacktemplate", "StackTemplate", "a StackTemplate; it goes when no Stack uses it any more"))
+	c.AddCommand(newDeleteUnit(o), newDeleteRoot(o, "stack", "Stack", "a Stack and its Units for deletion"),
+		newDeleteRoot(o, "stacktemplate", "StackTemplate", "a StackTemplate for deletion once no Stack uses it"))
 	return c
 }
 
@@ -33,7 +33,7 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 		Use:   use + " NAME [-e ENVIRONMENT] [--uid UID]",
 		Short: "Mark " + what,
 		Example: fmt.Sprintf(`  gitopsctr delete %s core -e dev
-  gitopsctr converge --environment dev --yes`, use),
+  gitopsctr converge -e dev --yes`, use),
 		Args:              oneName,
 		ValidArgsFunction: o.completeName(use + "s"),
 		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
@@ -45,11 +45,11 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 func (o *globalOptions) deleteFlags(c *cobra.Command, r *engine.DeleteRequest, yes *bool) {
 	targetFlags(c, &r.Target, true)
 	f := c.Flags()
-	f.StringVar(&r.Name, "name", "", "name of the resource, for scripts: the same as the argument")
-	f.StringVar(&r.UID, "uid", "", "UID of the resource that is meant: a later one of its name is left alone (default: the one that there is)")
+	f.StringVar(&r.Name, "name", "", "name of the resource, instead of the argument")
+	f.StringVar(&r.UID, "uid", "", "delete the resource only if it has this UID")
 	f.BoolVar(&r.Cancel, "cancel", false, "cancel a deletion that has not finished")
 	yesFlag(c, yes)
-	f.BoolVar(&r.Dry, "dry", false, "check and tell, but publish nothing")
+	f.BoolVar(&r.Dry, "dry-run", false, "")
 }
 
 func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.DeleteRequest, yes *bool) error {
@@ -62,7 +62,7 @@ func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.Delete
 	case len(args) == 1:
 		r.Name = args[0]
 	case r.Name == "":
-		return mistake(c, c.CommandPath()+" needs the name of what is to be deleted")
+		return mistake(c, c.CommandPath()+" needs the name of the resource to delete")
 	}
 	var silence error
 	if r.UID == "" && !r.Dry {
@@ -90,18 +90,20 @@ func newDeleteUnit(o *globalOptions) *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
 		Use:   "unit NAME [-e ENVIRONMENT] [--uid UID]",
-		Short: "Mark a Unit for deletion on the desired ref",
-		Long: `Delete unit marks a Unit on the desired ref; from then on its document is frozen. Converge and reconcile tear it down once no
-other Unit reads from it, record that on the observed ref, and leave a tombstone in its place. Remove the authored document
-as well: an apply that still has it is refused until the Unit is gone.
+		Short: "Mark a Unit for deletion",
+		Long: `Delete unit marks a Unit on the desired branch and freezes its document.
+Converge or reconcile destroys its resources once no other Unit depends on it,
+and leaves a tombstone. Remove the Unit's file too: applying it is refused until
+the deletion finishes.
 
-It tells what it is about to do and asks for it. A script gives --yes, or the UID of the Unit that it means: then another Unit that
-has got the name since is left alone. gitopsctr get unit NAME -o yaml shows the UID.
+The command asks for confirmation. In a script, pass --yes, or --uid to protect
+a newer Unit of the same name. "gitopsctr get unit NAME -o yaml" shows the UID.
 
-A Unit whose driver does not tear down stays until people have removed what it made and say so with --torn-down-by-hand.
+If the driver does not destroy resources, remove them manually and run the
+command again with --torn-down-by-hand.
 
-With --keep-resources the Unit goes at once and what it made stays: no driver runs. That is how a Unit is renamed whose Terraform
-state the new name goes on with: let go of the old name, then converge with the document of the new one.`,
+--keep-resources removes the Unit immediately without running its driver. To
+rename a Terraform Unit, delete the old name with this flag, then converge.`,
 		Example: `  gitopsctr delete unit app -e dev
   gitopsctr delete unit web -e dev --torn-down-by-hand
   gitopsctr delete unit old -e dev --keep-resources`,
@@ -111,9 +113,9 @@ state the new name goes on with: let go of the old name, then converge with the 
 	}
 	o.deleteFlags(c, &r, &yes)
 	c.Flags().BoolVar(&r.TornDownByHand, "torn-down-by-hand", false,
-		"the marked Unit's resources were removed by people: record that and finalize it")
+		"record that the marked Unit's resources were removed manually")
 	c.Flags().BoolVar(&r.KeepResources, "keep-resources", false,
-		"take the Unit from the desired ref and leave everything that it made, for another Unit or for people")
+		"stop managing the Unit without destroying its resources")
 	c.MarkFlagsMutuallyExclusive("torn-down-by-hand", "keep-resources", "cancel")
 	return c
 }

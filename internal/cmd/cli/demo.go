@@ -26,9 +26,10 @@ func newDemo(o *globalOptions) *cobra.Command {
 	var installTofu bool
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "Set up a throw-away repository with a bare remote and converge it, offline",
-		Long: `Demo writes an example repository and a bare remote into a directory of their own, converges its environment dev with the
-terraform or tofu found on PATH, and says where to look. It touches nothing else and needs no network.`,
+		Short: "Deploy an example repository offline",
+		Long: `Demo creates an example repository and a bare remote in a new directory, and
+deploys its dev environment with the terraform or tofu on PATH. It needs no
+network and changes nothing outside that directory.`,
 		Example: `  gitopsctr demo
   gitopsctr demo --dir ./try`,
 		RunE: func(c *cobra.Command, _ []string) error { return o.demo(c, dir, installTofu) },
@@ -76,7 +77,7 @@ The environment dev is converged. Look at what was written:
 
 Then change something (%[1]s/repository/infrastructure/main.tf, say), commit, push, and run:
 
-  %[2]s --repository %[1]s/repository converge --environment dev --authored --source-revision HEAD --yes
+  %[2]s --repository %[1]s/repository converge
 `, dir, self)
 	return err
 }

@@ -23,13 +23,13 @@ func newDependencies(o *globalOptions) *cobra.Command {
 	outputs := []string{"tree", "list", "json", "yaml", "mermaid", "dot"}
 	c := &cobra.Command{
 		Use:   "dependencies --environment E --unit U...",
-		Short: "Show which producers Units need",
-		Long: `Dependencies follows references (fromReceipt, fromArtifact) and the dependsOn of Stacks from the given Units to their
-producers. It reads a commit of the source branch, or with --from the working tree or what the desired ref was resolved
-with. It runs nothing and writes nothing.`,
-		Example: `  gitopsctr dependencies --environment dev --unit app
-  gitopsctr dependencies --environment dev --unit app --list --depth 1
-  gitopsctr dependencies --environment dev --unit shop/web --from desired --output mermaid`,
+		Short: "Show the dependency graph of Units",
+		Long: `Dependencies follows fromReceipt, fromArtifact and dependsOn from the given
+Units to their producers. It reads a source commit, or with --from the working
+tree or the desired branch.`,
+		Example: `  gitopsctr dependencies -e dev --unit app
+  gitopsctr dependencies -e dev --unit app --list --depth 1
+  gitopsctr dependencies -e dev --unit shop/web --from desired -o mermaid`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit"); err != nil {
 				return err
@@ -67,12 +67,12 @@ with. It runs nothing and writes nothing.`,
 	}
 	f := c.Flags()
 	environmentFlag(c, &r.Environment, "name of the environment (required)")
-	f.StringArrayVar(&r.Units, "unit", nil, "Unit to begin at, STACK/UNIT for one of a Stack (repeatable, required)")
-	f.StringVar(&from, "from", string(inspect.FromSource), "what to read: "+strings.Join(inspect.DependencySources(), ", "))
+	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable, required)")
+	f.StringVar(&from, "from", string(inspect.FromSource), "where to read Units from: "+strings.Join(inspect.DependencySources(), ", "))
 	f.StringVar(&r.SourceRevision, "source-revision", "HEAD", "commit to read with --from source")
 	f.IntVar(&r.Depth, "depth", 0, "follow at most this many references (default: all)")
-	f.StringVarP(&output, "output", "o", "tree", "form of the answer: "+strings.Join(outputs, ", "))
-	f.BoolVar(&list, "list", false, "same as --output list: producers first, one a line")
+	f.StringVarP(&output, "output", "o", "tree", "output format: "+strings.Join(outputs, ", "))
+	f.BoolVar(&list, "list", false, "same as --output list: one Unit per line, producers first")
 	f.BoolVar(&json, "json", false, "same as --output json")
 	o.offlineFlag(c)
 	c.MarkFlagsMutuallyExclusive("list", "json", "output")

@@ -20,10 +20,10 @@ import (
 func newDescribe(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "describe",
-		Short: "Tell all that is known of one resource",
+		Short: "Show the details of one resource",
 		Args:  noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return mistake(c, "say what to describe: gitopsctr describe unit NAME")
+			return mistake(c, "specify a resource: gitopsctr describe unit NAME")
 		},
 	}
 	c.AddCommand(newDescribeUnit(o))
@@ -34,7 +34,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 	var t engine.Target
 	c := &cobra.Command{
 		Use:   "unit NAME [-e ENVIRONMENT]",
-		Short: "Tell a Unit's state, what it reads and who reads it, its last changes, its document and its Receipt",
+		Short: "Show a Unit's state, dependencies, history and Receipt",
 		Example: `  gitopsctr describe unit app
   gitopsctr describe unit shop/web -e prod`,
 		Args:              oneName,
@@ -74,16 +74,17 @@ func newHistory(o *globalOptions) *cobra.Command {
 	var complete bool
 	c := &cobra.Command{
 		Use:   "history [UNIT] [-e ENVIRONMENT]",
-		Short: "Tell who changed an environment's desired state, when, and which Units",
-		Long: `History lists the commits of an environment's desired branch, newest first. With a Unit only those that changed its document are told. BY
-is the author of the source commit that a state was made from, where the clone has it.
+		Short: "List the changes to an environment's desired state",
+		Long: `History lists the commits of the desired branch, newest first. Name a Unit to
+list only the commits that changed it. BY is the author of the source commit, if
+the clone has that commit.
 
-Each of these states can be looked at with get --desired-revision and compared with diff --from-revision. Rollback returns to
-one in which all Units worked: --complete tells these alone, one for each promotion or change.`,
+Inspect a revision with "get --desired-revision" or compare it with "diff
+--from-revision". --complete lists the revisions that you can roll back to.`,
 		Example: `  gitopsctr history
   gitopsctr history app -e prod
   gitopsctr history --complete -e prod
-  gitopsctr history --output json`,
+  gitopsctr history -o json`,
 		Args:              oneName,
 		ValidArgsFunction: o.completeName("units"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -115,9 +116,9 @@ one in which all Units worked: --complete tells these alone, one for each promot
 		},
 	}
 	targetFlags(c, &t, false)
-	c.Flags().IntVar(&limit, "limit", 20, "how many changes to tell at most")
+	c.Flags().IntVar(&limit, "limit", 20, "maximum number of changes to list")
 	c.Flags().BoolVar(&complete, "complete", false,
-		"only earlier states in which all Units worked, one for each change: those that a rollback can return to")
+		"list only rollback targets: earlier, fully deployed revisions")
 	o.offlineFlag(c)
 	return c
 }
@@ -145,12 +146,13 @@ func newDiff(o *globalOptions) *cobra.Command {
 	var exitCode bool
 	c := &cobra.Command{
 		Use:   "diff [UNIT...] [-e ENVIRONMENT]",
-		Short: "Compare desired Units with what was applied last, with an earlier state, or with another environment",
-		Long: `Diff compares desired documents as they are on the desired branch. Without flags the old side is each Unit as it was when its driver ran
-last: what a converge without documents would bring about. What the documents in the working tree would change is told by plan.
+		Short: "Compare desired Units across revisions or environments",
+		Long: `Diff compares each Unit on the desired branch with its last deployed version, an
+earlier revision, or another environment. It prints nothing if they are equal.
+To preview changes to your source files, use plan.
 
-Of two environments, what they never have in common is left out: UIDs, owners and resolved inputs. Nothing is printed when there
-is no difference.`,
+A comparison of two environments omits UIDs, owners and resolved inputs, which
+always differ.`,
 		Example: `  gitopsctr diff
   gitopsctr diff app --from-revision 1f2e3d4c5b6a
   gitopsctr diff -e prod --with-environment staging`,
@@ -192,9 +194,9 @@ is no difference.`,
 	}
 	targetFlags(c, &r.Target, false)
 	f := c.Flags()
-	f.StringVar(&r.From, "from-revision", "", "commit of the desired branch that is the old side")
-	f.StringVar(&r.To, "to-revision", "", "commit of the desired branch that is the new side (default: its head)")
-	f.StringVar(&r.With, "with-environment", "", "environment that is the old side")
+	f.StringVar(&r.From, "from-revision", "", "desired commit to compare from")
+	f.StringVar(&r.To, "to-revision", "", "desired commit to compare to (default: the branch head)")
+	f.StringVar(&r.With, "with-environment", "", "environment to compare from")
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when there is a difference", ExitDifferent))
 	c.MarkFlagsMutuallyExclusive("with-environment", "from-revision")
 	o.offlineFlag(c)

@@ -16,7 +16,7 @@ const environmentVariable = "GITOPSCTR_ENVIRONMENT"
 // environmentFlag adds --environment. Where it is not given, the variable stands in, and where a command needs one, the only
 // environment of the project.
 func environmentFlag(c *cobra.Command, p *string, usage string) {
-	usage = strings.ReplaceAll(usage, "(required)", "(default: $"+environmentVariable+", else the only one there is)")
+	usage = strings.ReplaceAll(usage, "(required)", "(default: $"+environmentVariable+", or the only environment)")
 	c.Flags().StringVarP(p, "environment", "e", "", usage)
 }
 
@@ -48,7 +48,7 @@ func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 	if len(names) == 1 {
 		return f.Value.Set(names[0])
 	}
-	how := "say which environment: --environment NAME"
+	how := "specify an environment: --environment NAME"
 	if c.Flags().Lookup("all-environments") != nil {
 		how += ", or --all-environments"
 	}

@@ -14,7 +14,7 @@ func newExec(o *globalOptions) *cobra.Command {
 	var r engine.ExecRequest
 	c := &cobra.Command{
 		Use:   "exec UNIT -- SUBCOMMAND [ARG...]",
-		Short: "Run a terraform or tofu command for one Unit, such as state mv or import",
+		Short: "Run a terraform or tofu command for one Unit",
 		Long: `Exec checks out a Unit at its desired revision, initializes its backend and
 workspace, and runs its tool with the resolved variables. It holds the Unit's
 lease meanwhile, and exits with the tool's exit code.

@@ -20,9 +20,10 @@ func newExplain(o *globalOptions) *cobra.Command {
 	kinds := explainedKinds()
 	return &cobra.Command{
 		Use:   "explain KIND[.FIELD...]",
-		Short: "Explain the fields of a document, as its schema has them",
-		Long: `Explain tells what a field means, its type, and the fields below it. No repository is needed. Of a list or a mapping the fields of
-what it holds are told, and a path goes on with those: OciImages.spec.publish.targets.repository.`,
+		Short: "Describe the fields of a document kind",
+		Long: `Explain prints a field's type, description and subfields. It needs no
+repository. A path continues through lists and mappings without an index or key,
+as in OciImages.spec.publish.targets.repository.`,
 		Example: `  gitopsctr explain Terraform
   gitopsctr explain terraform.spec.source.inputs
   gitopsctr explain Environment.spec.promotion`,
@@ -33,7 +34,7 @@ what it holds are told, and a path goes on with those: OciImages.spec.publish.ta
 		RunE: func(c *cobra.Command, args []string) error {
 			o.started = true
 			if len(args) == 0 {
-				return mistake(c, "say what to explain: one of "+wording.List(slices.Sorted(maps.Keys(kinds))))
+				return mistake(c, "specify a kind to explain: one of "+wording.List(slices.Sorted(maps.Keys(kinds))))
 			}
 			if err := o.checkOutput(); err != nil {
 				return err
@@ -417,13 +418,12 @@ func (s schemaNode) typeNames() []string {
 	return out
 }
 
-// paragraph breaks a text into lines of 100 characters.
+// paragraph breaks text into lines of at most helpWidth characters.
 func paragraph(text, indent string) string {
-	const width = 100
 	var b strings.Builder
 	line := indent
 	for word := range strings.FieldsSeq(text) {
-		if len(line)+1+len(word) > width && line != indent {
+		if len(line)+1+len(word) > helpWidth && line != indent {
 			b.WriteString(line + "\n")
 			line = indent
 		}

@@ -22,30 +22,31 @@ func newGet(o *globalOptions) *cobra.Command {
 	var watch time.Duration
 	c := &cobra.Command{
 		Use:   "get SELECTOR [NAME...] [-e ENVIRONMENT | --all-environments]",
-		Short: "Show documents of the desired and observed refs, and what state they are in",
-		Long: `Get shows Units, Stacks, StackTemplates, Promotions, Receipts and Artifacts of an environment, the candidates that are
-proposed for it, and the Environments themselves. SELECTOR is one of ` + strings.Join(inspect.Selectors(), ", ") + `, or their singular.
+		Short: "List resources and their status",
+		Long: `Get lists resources with their status. SELECTOR is one of these, or its
+singular:
 
-A table shows states: whether evidence is current, what is to run, what waits and why. With -o yaml or json the exact
-persisted document is printed when NAME names one, and a ResourceList with the provenance of each document otherwise.
+` + paragraph(strings.Join(inspect.Selectors(), ", "), "  ") + `
 
-Candidates are shown with their pull requests and whom these wait for, when there is a token for the forge (GH_TOKEN).
+With -o yaml or -o json, one NAME prints the stored document. Otherwise get
+prints a ResourceList with each document's provenance. Candidates include their
+pull requests if a forge token (GH_TOKEN) is set.
 
-Nothing is written and no ref moves. A document that cannot be read does not hide the others: they are printed, the fault
-is told on standard error, and the exit code is 1.`,
+If a document cannot be read, get prints the others, reports the error on
+standard error and exits with 1.`,
 		Example: `  gitopsctr get environments
-  gitopsctr get units --environment dev
-  gitopsctr get unit app --environment dev -o yaml
+  gitopsctr get units -e dev
+  gitopsctr get unit app -e dev -o yaml
   gitopsctr get units app network --no-headers
-  gitopsctr get unit/app receipt/app --environment dev
+  gitopsctr get unit/app receipt/app -e dev
   gitopsctr get units -l gitopsctr.io/partition=core -o name | xargs gitopsctr get -o yaml
   gitopsctr get receipts --all-environments
-  gitopsctr get receipt images --environment dev --artifacts
-  gitopsctr get candidates --environment dev
-  gitopsctr get all --environment dev --desired-revision 1f2e3d4c5b6a
-  gitopsctr get units --environment dev --sort-by RECONCILIATION --watch
-  gitopsctr get units --environment dev -o custom-columns=UNIT:.address.qualifiedName,SOURCE:.spec.source.revision
-  gitopsctr get receipt app --environment dev -o jsonpath='{.status.result.outputs.url}'`,
+  gitopsctr get receipt images -e dev --artifacts
+  gitopsctr get candidates -e dev
+  gitopsctr get all -e dev --desired-revision 1f2e3d4c5b6a
+  gitopsctr get units -e dev --sort-by RECONCILIATION --watch
+  gitopsctr get units -e dev -o custom-columns=UNIT:.address.qualifiedName,SOURCE:.spec.source.revision
+  gitopsctr get receipt app -e dev -o jsonpath='{.status.result.outputs.url}'`,
 		Args:              getArgs,
 		ValidArgsFunction: o.completeGet,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -80,20 +81,20 @@ is told on standard error, and the exit code is 1.`,
 	}
 	f := c.Flags()
 	environmentFlag(c, &q.Environment, "name of the environment")
-	f.BoolVarP(&q.AllEnvironments, "all-environments", "A", false, "look into all environments")
+	f.BoolVarP(&q.AllEnvironments, "all-environments", "A", false, "list resources in all environments")
 	f.StringVar(&q.Producer, "producer", "", "only artifacts of this Unit")
-	f.StringVar(&q.DesiredRef, "desired-ref", "", "desired branch (default: as the Environment or the Project says)")
-	f.StringVar(&q.DesiredRevision, "desired-revision", "", "commit of the desired ref to look at (default: its head)")
-	f.StringVar(&q.ObservedRef, "observed-ref", "", "observed branch (default: as the Environment or the Project says)")
-	f.StringVar(&q.ObservedRevision, "observed-revision", "", "commit of the observed ref to look at (default: its head)")
-	f.StringVarP(&output, "output", "o", "table", "form of the answer: "+strings.Join(inspect.Outputs(), ", "))
+	f.StringVar(&q.DesiredRef, "desired-ref", "", "")
+	f.StringVar(&q.DesiredRevision, "desired-revision", "", "desired commit to read (default: the branch head)")
+	f.StringVar(&q.ObservedRef, "observed-ref", "", "")
+	f.StringVar(&q.ObservedRevision, "observed-revision", "", "observed commit to read (default: the branch head)")
+	f.StringVarP(&output, "output", "o", "table", "output format: "+strings.Join(inspect.Outputs(), ", "))
 	f.BoolVar(&q.AsList, "as-list", false, "print a ResourceList, with provenance, even for one document")
 	f.StringVar(&q.Artifact, "artifact", "", "with a Receipt's name: print the artifact of this name that it describes")
 	f.BoolVar(&q.Artifacts, "artifacts", false, "with a Receipt's name: print all artifacts that it describes")
 	f.StringToStringVarP(&q.Labels, "selector", "l", nil, "only documents with these labels: key=value,key=value")
 	f.StringVar(&q.SortBy, "sort-by", "", "order the rows by this column of the table")
 	f.BoolVar(&q.NoHeaders, "no-headers", false, "print the rows of tables without their headings")
-	f.DurationVarP(&watch, "watch", "w", 0, "look again in this interval (5s by default), and print the answer when it changed, until interrupted")
+	f.DurationVarP(&watch, "watch", "w", 0, "poll at this interval and print changes")
 	f.Lookup("watch").NoOptDefVal = "5s"
 	o.offlineFlag(c)
 	return c
@@ -151,7 +152,7 @@ func getArgs(c *cobra.Command, args []string) error {
 	usage := func(message string) error { return usageError(c, message) }
 	switch {
 	case len(args) == 0:
-		return usage("say what to get: one of " + strings.Join(inspect.Selectors(), ", "))
+		return usage("specify a resource type: one of " + strings.Join(inspect.Selectors(), ", "))
 	}
 	selector, _, _ := strings.Cut(args[0], "/")
 	if err := inspect.CheckSelector(selector); err != nil {
@@ -206,7 +207,7 @@ func chosenEnvironment(c *cobra.Command, q inspect.Query) string {
 
 // offlineFlag adds --offline.
 func (o *globalOptions) offlineFlag(c *cobra.Command) {
-	c.Flags().BoolVar(&o.offline, "offline", false, "do not ask the remote: use its branches as this clone last fetched them")
+	c.Flags().BoolVar(&o.offline, "offline", false, "use the branches that this clone last fetched")
 }
 
 // withEngine opens an engine for a command that only reads and prints by itself.

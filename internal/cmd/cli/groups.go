@@ -11,10 +11,10 @@ var groups = []struct {
 	title    string
 	commands []string
 }{
-	{"Every day:", []string{"init", "validate", "plan", "converge", "status"}},
-	{"Look at what is there:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
+	{"Common commands:", []string{"init", "validate", "plan", "converge", "status"}},
+	{"Inspect:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
 	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "lift-hold", "delete", "exec"}},
-	{"Help after a run that was killed, or a fault:",
+	{"Recover from a failure:",
 		[]string{"recover", "confirm-recovery", "recover-effect-lease", "recover-opaque-unit", "resolve-opaque-unit"}},
 }
 

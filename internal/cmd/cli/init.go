@@ -19,7 +19,7 @@ func newInit(o *globalOptions) *cobra.Command {
 	var noWorkflow bool
 	c := &cobra.Command{
 		Use:   "init",
-		Short: "Write the documents for an existing Terraform repository",
+		Short: "Adopt an existing Terraform repository",
 		Long: `Init finds the Terraform and OpenTofu root modules in the repository. It writes
 gitopsctr.yaml, the Environments, one Unit per state, and a workflow if the
 forge is known. It overwrites nothing, runs nothing and commits nothing.
@@ -59,7 +59,7 @@ contain {environment}, {path} (the root's path), {dir} (its last element) and
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&r.Project, "name", "", "name of the project (default: that of the directory)")
+	f.StringVar(&r.Project, "name", "", "name of the project (default: the directory name)")
 	f.StringVarP(&r.Environment, "environment", "e", "production", "environment of roots for which nothing else names one")
 	f.StringArrayVar(&r.Answers.Environments, "environments", nil, "comma-separated environment `names`")
 	f.StringArrayVar(&r.Answers.Workspaces, "workspace", nil, "`name` of the workspace, such as '{environment}' or default")

@@ -12,12 +12,14 @@ func newLiftHold(o *globalOptions) *cobra.Command {
 	var r engine.LiftRequest
 	c := &cobra.Command{
 		Use:   "lift-hold --environment E",
-		Short: "Let documents change again what a rollback brought back",
-		Long: `A rollback leaves a hold: until it is lifted, no run applies documents that change a Unit which went back, since the next push or
-schedule would else undo the rollback. Lift-hold takes the hold away and changes nothing else; the next apply or converge applies again.
+		Short: "Resume deployments after a rollback",
+		Long: `A rollback places a hold on the Units that it restores, so that the next push or
+scheduled run cannot undo it. Lift-hold removes the hold and changes nothing
+else. The next apply or converge can change those Units again.
 
-apply, converge and promote lift it in the same run with --lift-hold.`,
-		Example: `  gitopsctr lift-hold --environment prod`,
+To lift the hold and publish in one run, pass --lift-hold to apply, converge or
+promote.`,
+		Example: `  gitopsctr lift-hold -e prod`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment"); err != nil {
 				return err

@@ -62,7 +62,7 @@ func invalidValue(e *pflag.InvalidValueError) string {
 	case "stringToString":
 		wants = "key=value"
 	}
-	return fmt.Sprintf("--%s: %q is not what it takes: %s", flag.Name, value, wants)
+	return fmt.Sprintf("--%s: %q is invalid: expected %s", flag.Name, value, wants)
 }
 
 var digits = regexp.MustCompile(`^[0-9]+$`)

@@ -9,28 +9,35 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-// useParameters lets every command know its flags by the names of the Action's inputs too, and takes their help from the table
-// that both faces share. What a command adds in brackets stays.
+// useParameters makes operations accept the Action's input names as flags, and fills in the help that flags share with inputs.
 func useParameters(root *cobra.Command) {
+	root.SetGlobalNormalizationFunc(dryAlias)
 	for _, c := range root.Commands() {
-		if !params.IsOperation(c.Name()) {
-			continue
+		if params.IsOperation(c.Name()) {
+			c.SetGlobalNormalizationFunc(byInput)
 		}
-		c.SetGlobalNormalizationFunc(byInput)
-		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-			in, ok := params.OfFlag(f.Name)
-			if !ok || in.Help == "" {
-				return
-			}
-			added := ""
-			for _, suffix := range []string{" (required)", " (repeatable)", " (repeatable; default: all)"} {
-				if strings.HasSuffix(f.Usage, suffix) && !strings.HasSuffix(in.Help, ")") {
-					added = suffix
-				}
-			}
-			f.Usage = in.Help + added
-		})
+		useSharedHelp(c)
 	}
+}
+
+// useSharedHelp gives each flag without help of its own the help of its input.
+func useSharedHelp(c *cobra.Command) {
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if in, ok := params.OfFlag(f.Name); ok && f.Usage == "" {
+			f.Usage = in.Help
+		}
+	})
+	for _, child := range c.Commands() {
+		useSharedHelp(child)
+	}
+}
+
+// dryAlias accepts --dry for --dry-run.
+func dryAlias(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	if name == "dry" {
+		return "dry-run"
+	}
+	return pflag.NormalizedName(name)
 }
 
 // byInput is the name of the flag that the input of a name is.

@@ -20,19 +20,20 @@ func newPlan(o *globalOptions) *cobra.Command {
 	var dependencies, exitCode, worktree bool
 	c := &cobra.Command{
 		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
-		Short: "Show what applying the documents and converging would change; change nothing",
-		Long: `Plan builds the desired state from the documents in memory and asks the driver of every Unit that would run what it would
-do, producers first. No ref is written, no state is locked and nothing is changed.
+		Short: "Preview the changes that converge would make",
+		Long: `Plan builds the desired state in memory and plans every changed Unit, producers
+first. It writes no branch, takes no state lock and changes no infrastructure.
+By default it reads the environment's documents at HEAD.
 
-A Unit that reads an output of a Unit that is to run first is planned with the value that the producer's plan shows. Where
-that plan does not know the value, the Unit is planned with the value that was recorded last, its plan is called approximate and
-the report names the value; without a last value it is not planned. A dryFallback is used instead where the author wrote one,
-and the report says so.
+A consumer is planned with its producer's planned outputs. If an output is
+unknown until apply, plan uses the reference's dryFallback, or else the last
+recorded value, which makes the plan approximate. With neither, the Unit is not
+planned. The report names each such value.
 
-Without -f the environment's own documents are planned, as HEAD has them. The plan goes to standard output, progress to standard error.
+--candidate previews the effect of merging a pull request into the desired
+branch.
 
-With --candidate the plan is of the desired state that a commit proposes, as a pull request into the desired branch does: what its
-merge and the converge after it would change.`,
+The plan goes to standard output, and progress to standard error.`,
 		Example: `  gitopsctr plan
   gitopsctr plan -e dev --worktree
   gitopsctr plan -e dev --unit app --exit-code
@@ -82,17 +83,16 @@ merge and the converge after it would change.`,
 	inputFlags(c, &r.ApplyRequest)
 	f := c.Flags()
 	f.StringArrayVar(&r.Units, "unit", nil, "only this Unit and its producers (repeatable)")
-	f.BoolVar(&dependencies, "with-dependencies", true,
-		"plan the producers of the --unit or --partition Units too, as far as they are not clean")
-	f.BoolVar(&r.Static, "documents-only", false, "run no driver: only resolve and compare documents")
+	f.BoolVar(&dependencies, "with-dependencies", true, "")
+	f.BoolVar(&r.Static, "documents-only", false, "")
 	f.StringArrayVar(&r.Replace, "replace", nil, "replace the Terraform resource at this address (repeatable)")
-	f.BoolVar(&o.refresh, "refresh", true, "refresh the Terraform state while planning")
-	f.BoolVar(&o.planBuild, "build", false, "build the images that are not published yet, and publish nothing")
-	f.StringVar(&r.ReportDir, "report", "", "directory for each Unit's plan.txt and plan.tfplan (they may hold values in clear)")
-	f.StringVar(&markdown, "markdown", "", "file to write the plan to as a pull-request comment shows it")
+	f.BoolVar(&o.refresh, "refresh", true, "")
+	f.BoolVar(&o.planBuild, "build", false, "")
+	f.StringVar(&r.ReportDir, "report", "", "directory for each Unit's plan.txt and plan.tfplan, which may contain secrets")
+	f.StringVar(&markdown, "markdown", "", "write the plan to this file as Markdown")
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when something would change, or a Unit waits", ExitDifferent))
 	f.StringVar(&r.Candidate, "candidate", "",
-		"commit or branch that proposes a desired state behind a change gate: plan that, not documents")
+		"plan this candidate branch or commit instead of the documents")
 	f.BoolVar(&worktree, "worktree", false, "plan the working tree, including uncommitted and untracked files")
 	c.MarkFlagsMutuallyExclusive("worktree", "source-revision")
 	c.MarkFlagsMutuallyExclusive("worktree", "candidate")

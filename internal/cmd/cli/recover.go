@@ -15,11 +15,13 @@ func newRecoverEffectLease(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "recover-effect-lease --environment E --unit U --uid UID --token TOKEN --confirm-stopped",
 		Short: "Remove the lease of a run that was killed",
-		Long: `While a driver runs, its Unit is leased, so that no two runs change the world for it at once. A run that is killed cannot give
-the lease back, and leases do not expire: whoever knows that the run and everything it started is gone removes the lease with
-this command. Where the run is known to be over, status and the reports of runs that meet the lease print the command with its
-arguments; status --verbose prints it for every lease.`,
-		Example: `  gitopsctr recover-effect-lease --environment dev --unit app --uid d1-48a879f6a746d722c286255c714e4a62 \
+		Long: `An effect lease stops two runs from changing a Unit at once. Leases do not
+expire, so a killed run leaves its Unit locked. Make sure that the run and all
+its processes have stopped, then remove the lease with this command.
+
+Status prints the complete command if the run is known to have ended. "status
+--verbose" prints it for every lease.`,
+		Example: `  gitopsctr recover-effect-lease -e dev --unit app --uid d1-48a879f6a746d722c286255c714e4a62 \
     --token lease-095844698a905fdd774738d8ca5efb88ee2841c2cd1fb97d17d554d1e230fadd --confirm-stopped`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit", "uid", "token"); err != nil {
@@ -36,6 +38,6 @@ arguments; status --verbose prints it for every lease.`,
 	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
 	f.StringVar(&r.UID, "uid", "", "UID in the lease (required)")
 	f.StringVar(&r.Token, "token", "", "token of the lease (required)")
-	f.BoolVar(&stopped, "confirm-stopped", false, "nothing of the run that holds the lease is running any more (required)")
+	f.BoolVar(&stopped, "confirm-stopped", false, "confirm that the run and all its processes have stopped (required)")
 	return c
 }

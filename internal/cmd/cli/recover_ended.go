@@ -12,16 +12,20 @@ func newRecover(o *globalOptions) *cobra.Command {
 	var r engine.RecoverLeasesRequest
 	c := &cobra.Command{
 		Use:   "recover --environment E [--unit U]...",
-		Short: "Release Units that a run which is over still holds",
-		Long: `A run that is killed while a driver works leaves the Unit leased. Recover releases every Unit whose holder is known to be over: the
-forge says so of a workflow run, this machine of its own processes. The next converge does the same for workflow runs, once
-nothing that they started can be at work any more; recover does not wait for that.
+		Short: "Release Units locked by runs that have ended",
+		Long: `A killed run leaves its Units locked by effect leases. Recover releases a lease
+if the forge reports that its workflow run has ended, or if its process on this
+machine is gone. Converge also releases the leases of ended workflow runs, but
+only after a grace period.
 
-Units whose holder may be at work stay held, and the exit code is 0. Where nobody can tell, --confirm-stopped releases the Units
-that are named; a run that the forge knows to be at work keeps them all the same. --confirm-dealt-with is for Units that are held
-because a tool left a state that it could not store.`,
-		Example: `  gitopsctr recover --environment dev
-  gitopsctr recover --environment dev --unit net --confirm-stopped`,
+Leases of runs that may be active are kept, and the exit code is 0. If a run's
+status is unknown, release its Units with --unit and --confirm-stopped. A run
+that the forge reports as active always keeps its leases.
+
+For a Unit that needs state recovery, push the state and pass
+--confirm-dealt-with.`,
+		Example: `  gitopsctr recover -e dev
+  gitopsctr recover -e dev --unit net --confirm-stopped`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment"); err != nil {
 				return err

@@ -15,8 +15,8 @@ func newResolveDesired(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "resolve-desired (--desired-ref R | --environment E) [--desired-revision X]",
 		Short: "Print the full commit of a desired ref",
-		Example: `  gitopsctr resolve-desired --environment dev
-  gitopsctr resolve-desired --environment dev --desired-revision 1f2e3d4c5b6a`,
+		Example: `  gitopsctr resolve-desired -e dev
+  gitopsctr resolve-desired -e dev --desired-revision 1f2e3d4c5b6a`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if t.Environment == "" && t.DesiredRef == "" {
 				return &engine.UsageError{Message: fmt.Sprintf("%s needs --desired-ref or --environment", c.CommandPath())}

@@ -13,23 +13,27 @@ func newRollback(o *globalOptions) *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
 		Use:   "rollback --environment E --to-desired-revision REV --reason TEXT",
-		Short: "Publish an earlier desired state again, as a new commit",
-		Long: `Rollback takes a commit of the desired branch's history that was proven to work, and publishes its content as a new
-commit on top of the present one: history only grows. With --unit or --stack only the named Units and Stacks go back, together with every
-Unit that reads from them. A Stack goes back whole, and with the other Stacks of its template when that was another one then. The reason becomes part of the commit.
+		Short: "Restore an earlier desired state",
+		Long: `Rollback publishes an earlier, fully deployed desired revision as a new commit.
+Without --to-desired-revision, it lists the possible revisions and changes
+nothing.
 
-Without --to-desired-revision nothing is done, and the states that can be returned to are named, as by history --complete.
+--unit and --stack restore only the named Units and Stacks and their consumers.
+A Stack is restored as a whole. If its template has changed, the template's
+other Stacks are restored too.
 
-Rolling back changes no authored file. So that the next push does not undo it, a hold is left: until it is lifted (lift-hold), no run
-applies documents that change a Unit which went back. Documents that were reverted as well are applied as ever.
+Your source files do not change. A hold stops later runs from changing the
+restored Units until you run lift-hold. Documents that you revert to match are
+still applied.
 
-No driver runs: converge makes the published state true. In a workflow the operation rollback does that itself.
-Where the environment has the change gate pullRequest, the result is proposed and takes effect when it is merged.
+No driver runs: run converge next. The Action's rollback operation does both.
+Behind a change gate, the rollback takes effect when its pull request is merged.
 
-Standard output holds the published or proposed commit; with --dry what would be recorded, as JSON.`,
-		Example: `  gitopsctr rollback --environment prod --to-desired-revision 4f2a91c --reason "checkout fails since 12:40"
-  gitopsctr rollback --environment prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry
-  gitopsctr rollback --environment prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
+The published or proposed commit is printed on standard output. --dry-run prints
+the rollback record as JSON instead.`,
+		Example: `  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "checkout fails since 12:40"
+  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
+  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			needed := []string{"environment"}
 			if r.ToDesiredRevision != "" { // else the answer is where one can go back to
@@ -53,11 +57,11 @@ Standard output holds the published or proposed commit; with --dry what would be
 	}
 	targetFlags(c, &r.Target, true)
 	f := c.Flags()
-	f.StringVar(&r.ToDesiredRevision, "to-desired-revision", "", "commit of the desired branch to go back to (required)")
-	f.StringVar(&r.Reason, "reason", "", "why, in one line; it is recorded in the commit (required)")
+	f.StringVar(&r.ToDesiredRevision, "to-desired-revision", "", "desired commit to restore (required)")
+	f.StringVar(&r.Reason, "reason", "", "one-line reason to record in the commit (required)")
 	f.StringArrayVar(&r.Units, "unit", nil, "qualified name of a Unit to roll back with its consumers; repeatable (default: everything)")
 	f.StringArrayVar(&r.Stacks, "stack", nil, "name of a Stack to roll back as a whole; repeatable")
 	yesFlag(c, &yes)
-	f.BoolVar(&r.Dry, "dry", false, "check everything, show what would change, and publish nothing")
+	f.BoolVar(&r.Dry, "dry-run", false, "")
 	return c
 }

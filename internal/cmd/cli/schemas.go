@@ -17,11 +17,11 @@ func newSchemas(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "schemas",
 		Short: "Show or export the JSON Schemas of all documents",
-		Long: `The schemas are part of the program, so editors and checks need no network. Their $id are the addresses that written
-documents name.`,
+		Long: `The schemas are built into gitopsctr, so editors and checks can use them
+offline. Each schema's $id is the URL that generated documents refer to.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return usageError(c, "say what to do: schemas show, or schemas export")
+			return usageError(c, "specify a subcommand: schemas show, or schemas export")
 		},
 	}
 	c.AddCommand(newSchemasShow(o), newSchemasExport(o))
@@ -32,8 +32,9 @@ func newSchemasShow(o *globalOptions) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show API [KIND[/PROFILE]] [PROFILE]",
 		Short: "Print one schema, or list them all",
-		Long: `Show prints the schema of a kind. PROFILE is authored, desired or receipt, for kinds that have several; authored is the
-default. Without arguments it lists what there is. outputs/run and its like are the schemas of what commands print with --output json.`,
+		Long: `Show prints the schema of a kind, or lists all schemas if no kind is given.
+PROFILE is authored (the default), desired or receipt. Schemas under outputs/
+describe the JSON output of commands.`,
 		Example: `  gitopsctr schemas show
   gitopsctr schemas show gitopsctr.io/v1 Project
   gitopsctr schemas show unit.gitopsctr.io/v1 Terraform/receipt`,
@@ -97,12 +98,13 @@ func newSchemasExport(o *globalOptions) *cobra.Command {
 	var check, outputs bool
 	c := &cobra.Command{
 		Use:   "export DIR [--check]",
-		Short: "Write all schemas into a directory, or check that it has them",
-		Long: `Export makes DIR the catalog of schemas: index.json and one file for each schema. Schemas of other versions that lie there
-are removed; a directory that holds JSON files and is no catalog is refused. With --check nothing is written, and the
-exit code is 1 when DIR is not what export would make it.
+		Short: "Write all schemas to a directory",
+		Long: `Export writes index.json and one file per schema to DIR, and removes obsolete
+schemas. It refuses a directory that contains JSON files but no index.json.
+--check writes nothing and exits with 1 if DIR is out of date.
 
-For editors: the YAML extension of VS Code finds them by itself, as each document that create and init write names its schema.`,
+Documents written by create and init name their schema, for editors such as VS
+Code with the YAML extension.`,
 		Example: `  gitopsctr schemas export .schemas
   gitopsctr schemas export .schemas --check
   gitopsctr schemas export output-schemas --outputs`,
@@ -124,7 +126,7 @@ For editors: the YAML extension of VS Code finds them by itself, as each documen
 			return err
 		},
 	}
-	c.Flags().BoolVar(&outputs, "outputs", false, "the schemas of what commands print with --output json, in place of those of documents")
+	c.Flags().BoolVar(&outputs, "outputs", false, "export the schemas of JSON output instead of documents")
 	c.Flags().BoolVar(&check, "check", false, "write nothing; fail when DIR is not up to date")
 	return c
 }

@@ -102,7 +102,7 @@ func (c schemaCatalog) write() error {
 		return err
 	}
 	if len(files) > 0 && !slices.Contains(files, catalogIndex) {
-		return fmt.Errorf("%s holds %s and no %s, so it is no catalog of schemas; name an empty or new directory",
+		return fmt.Errorf("%s holds %s and no %s, so it is not a schema catalog; name an empty or new directory",
 			c.dir, files[0], catalogIndex)
 	}
 	for _, name := range files {

@@ -74,14 +74,14 @@ type globalOptions struct {
 // driverFlags adds the flags of commands that run drivers.
 func (o *globalOptions) driverFlags(c *cobra.Command) {
 	f := c.Flags()
-	f.IntVar(&o.maxParallel, "max-parallel", 0, "how many drivers may run at once (default: the number of CPUs)")
-	f.StringVar(&o.terraform, "terraform", o.io.Getenv("GITOPSCTR_TERRAFORM"),
-		"path of the terraform or tofu binary (default: $GITOPSCTR_TERRAFORM, else the version file in the Unit's source, else PATH)")
-	f.StringVar(&o.terraformVersion, "terraform-version", "", "fetch and use exactly this version of terraform")
-	f.StringVar(&o.opentofuVersion, "opentofu-version", "", "fetch and use exactly this version of OpenTofu")
-	f.DurationVar(&o.lockTimeout, "lock-timeout", 5*time.Minute, "how long terraform waits for a state lock")
-	f.StringSliceVar(&o.driverEnv, "driver-env", names(o.io.Getenv("GITOPSCTR_DRIVER_ENV")),
-		"names of variables that drivers get although they are withheld, such as GITHUB_TOKEN (default: $GITOPSCTR_DRIVER_ENV)")
+	f.IntVar(&o.maxParallel, "max-parallel", 0, "")
+	f.StringVar(&o.terraform, "terraform", o.io.Getenv("GITOPSCTR_TERRAFORM"), "")
+	f.StringVar(&o.terraformVersion, "terraform-version", "", "")
+	f.StringVar(&o.opentofuVersion, "opentofu-version", "", "")
+	f.DurationVar(&o.lockTimeout, "lock-timeout", 5*time.Minute, "")
+	f.StringSliceVar(&o.driverEnv, "driver-env", names(o.io.Getenv("GITOPSCTR_DRIVER_ENV")), "")
+	// The help names the variables, so it does not print their values as a second default.
+	f.Lookup("terraform").DefValue, f.Lookup("driver-env").DefValue = "", "[]"
 	c.MarkFlagsMutuallyExclusive("terraform", "terraform-version", "opentofu-version")
 }
 
@@ -93,11 +93,10 @@ func names(list string) []string {
 func targetFlags(c *cobra.Command, t *engine.Target, candidate bool) {
 	f := c.Flags()
 	environmentFlag(c, &t.Environment, "name of the environment (required)")
-	f.StringVar(&t.DesiredRef, "desired-ref", "", "desired branch (default: as the Environment or the Project says)")
-	f.StringVar(&t.ObservedRef, "observed-ref", "", "observed branch (default: as the Environment or the Project says)")
+	f.StringVar(&t.DesiredRef, "desired-ref", "", "")
+	f.StringVar(&t.ObservedRef, "observed-ref", "", "")
 	if candidate {
-		f.StringVar(&t.CandidateRef, "candidate-ref", "",
-			"candidate branch behind a change gate (default: as the Environment or the Project says)")
+		f.StringVar(&t.CandidateRef, "candidate-ref", "", "")
 	}
 }
 
@@ -182,7 +181,8 @@ func (o *globalOptions) terminal(c *cobra.Command) *report.Terminal {
 	}
 	t := report.NewTerminal(o.io.Err, colour(o.io.Err))
 	t.Quiet, t.Verbose = o.quiet, o.verbose
-	if slices.Contains([]string{"status", "plan", "verify"}, c.Name()) && !o.forPrograms() {
+	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true"
+	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.forPrograms() {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
 	}
 	if o.live() {

@@ -18,19 +18,29 @@ func newStatus(o *globalOptions) *cobra.Command {
 	var exitCode bool
 	c := &cobra.Command{
 		Use:   "status [--environment E]",
-		Short: "Tell every Unit's state and what is next",
-		Long: `Status tells for each Unit of an environment whether it is clean, ready to run, waiting and for what, or only published,
-and why a ready one changed since its last Receipt: commits, files and fields. NEXT is what converge would run first.
-Without --environment it prints the table of all environments.
+		Short: "Show each Unit's state and the next step",
+		Long: `Status shows whether each Unit is clean, ready, waiting or only materialized.
+For a ready Unit it lists the commits, files and fields that changed. NEXT names
+the Units that converge would run first.
 
-The exit code is 0 whatever the states are, unless --exit-code is given.`,
+Without --environment it prints a table of all environments. Flags such as
+--exit-code and --unit select the only environment if there is just one.
+
+Unit states affect the exit code only with --exit-code.`,
 		Example: `  gitopsctr status
-  gitopsctr status --environment dev --unit app --verbose
-  gitopsctr status --environment dev --exit-code || echo "dev is not settled"`,
+  gitopsctr status -e dev --unit app --verbose
+  gitopsctr status -e dev --exit-code || echo "dev is not settled"`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Verbose = o.verbose
 			if r.Environment == "" {
-				return o.statusOfAll(c)
+				flag := slices.IndexFunc(singleEnvironmentFlags, c.Flags().Changed)
+				if flag < 0 {
+					return o.statusOfAll(c)
+				}
+				var err error
+				if r.Environment, err = o.soleEnvironment(c, singleEnvironmentFlags[flag]); err != nil {
+					return err
+				}
 			}
 			r.Units = unitNames(r.Units)
 			settled := true
@@ -50,21 +60,34 @@ The exit code is 0 whatever the states are, unless --exit-code is given.`,
 	f := c.Flags()
 	f.Lookup("environment").Usage = "name of the environment (default: a table of all)"
 	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)")
-	f.StringVar(&r.DesiredRevision, "desired-revision", "", "commit of the desired ref to look at (default: its head)")
-	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when a Unit is to run or waits", ExitDifferent))
-	f.BoolVar(&r.Strict, "strict", false, "hold every document of both refs against its published JSON Schema too")
+	f.StringVar(&r.DesiredRevision, "desired-revision", "", "desired commit to read (default: the branch head)")
+	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d if a Unit is ready or waiting", ExitDifferent))
+	f.BoolVar(&r.Strict, "strict", false, "also validate both branches against the JSON Schemas")
 	o.offlineFlag(c)
 	return c
 }
 
+// singleEnvironmentFlags are the flags of status that do not apply to the table of all environments.
+var singleEnvironmentFlags = []string{"unit", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
+
+// soleEnvironment returns the project's only environment. Its error is not a usage error: scripts expect exit code 1 here.
+func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name string, err error) {
+	err = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
+		names, err := e.Checkout.EnvironmentNames()
+		if err != nil {
+			return err
+		}
+		if len(names) != 1 {
+			return fmt.Errorf("--%s needs --environment: the project has %d environments", flag, len(names))
+		}
+		name = names[0]
+		return nil
+	})
+	return name, err
+}
+
 // statusOfAll prints the table of the environments: status without one.
 func (o *globalOptions) statusOfAll(c *cobra.Command) error {
-	for _, name := range []string{"unit", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"} {
-		if c.Flags().Changed(name) {
-			o.started = true
-			return fmt.Errorf("--%s needs --environment", name)
-		}
-	}
 	q := inspect.Query{Selector: "environments", Output: inspect.Table}
 	switch strings.ToLower(o.output) {
 	case "json":

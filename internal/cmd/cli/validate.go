@@ -20,13 +20,14 @@ func newValidate(o *globalOptions) *cobra.Command {
 	outputs := []string{"text", "json", "yaml", "github", "sarif"}
 	c := &cobra.Command{
 		Use:   "validate [FILE...] [--environment E...]",
-		Short: "Check the authored documents without touching any ref",
-		Long: `Validate checks the documents of the working tree and tells every fault with its file, line, JSON Pointer and remedy. Each
-FILE is checked alone; without FILE and --environment the whole project is, and its documents against each other.`,
+		Short: "Check the documents in the working tree",
+		Long: `Validate reports every error with its file, line, JSON Pointer and remedy. Each
+FILE is checked on its own. Without FILE or --environment, it checks the whole
+project, including references between documents.`,
 		Example: `  gitopsctr validate
-  gitopsctr validate --environment dev
+  gitopsctr validate -e dev
   gitopsctr validate deployment/environments/dev/units/app.yaml
-  gitopsctr validate --output sarif > gitopsctr.sarif`,
+  gitopsctr validate -o sarif > gitopsctr.sarif`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if !slices.Contains(outputs, output) {
@@ -53,9 +54,9 @@ FILE is checked alone; without FILE and --environment the whole project is, and 
 	f := c.Flags()
 	f.StringArrayVarP(&r.Environments, "environment", "e", nil, "check this environment (repeatable; default: all)")
 	f.BoolVar(&r.Portable, "portable", false, "fail on fields that the Python implementation does not have")
-	f.BoolVar(&r.FailFast, "fail-fast", false, "stop at the first fault")
+	f.BoolVar(&r.FailFast, "fail-fast", false, "stop at the first error")
 	f.StringVarP(&output, "output", "o", "text",
-		"form of the answer beside the text on standard error: "+strings.Join(outputs[1:],
-			", ")+"; github is workflow commands, which become annotations")
+		"output format: text, "+strings.Join(outputs[1:],
+			", ")+"; github prints workflow annotations")
 	return c
 }

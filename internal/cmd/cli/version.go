@@ -62,9 +62,9 @@ func (b build) String() string {
 func newVersion(o *globalOptions) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print the version, and the commit that the program was built from",
+		Short: "Print the version and build information",
 		Example: `  gitopsctr version
-  gitopsctr version --output json`,
+  gitopsctr version -o json`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.started = true

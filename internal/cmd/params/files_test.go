@@ -78,42 +78,50 @@ func description(text string) string {
 	return b.String() + line + "\n"
 }
 
-const mark = "<!-- From here on made of internal/cmd/params by its test. -->\n"
+const mark = "<!-- Generated from internal/cmd/params. Do not edit below this line. -->\n"
 
-// page puts the tables behind what people wrote in the page.
+// page appends the input and output tables to the page's introduction.
 func page(old string) string {
 	head, _, _ := strings.Cut(old, mark)
 	b := &strings.Builder{}
-	b.WriteString(head + mark + "\n## Inputs and flags\n\n| input | flag | default | operations | meaning |\n| --- | --- | --- | --- | --- |\n")
-	for _, in := range params.Inputs {
-		flagName := in.FlagName()
-		if flagName != "" {
-			flagName = "`--" + flagName + "`"
-		}
-		value := in.Default
-		if value != "" {
-			value = "`" + value + "`"
-		}
-		fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", in.Name, flagName, value, users(in), in.Text)
+	b.WriteString(head + mark + "\n## Common inputs\n\n")
+	common := func(in params.Input) bool { return in.Name == "environment" || len(in.Users) == len(params.Operations) }
+	inputTable(b, common)
+	b.WriteString("\n## Inputs by operation\n")
+	frequent := []params.Operation{params.Converge, params.Plan, params.Verify, params.Promote, params.Rollback}
+	others := slices.DeleteFunc(slices.Clone(params.Operations), func(op params.Operation) bool { return slices.Contains(frequent, op) })
+	for _, op := range slices.Concat(frequent, others) {
+		fmt.Fprintf(b, "\n### %s\n\n", op)
+		inputTable(b, func(in params.Input) bool { return !common(in) && slices.Contains(in.Users, op) })
 	}
-	b.WriteString("\n## Outputs\n\n| output | meaning |\n| --- | --- |\n")
+	b.WriteString("\n## Compatibility inputs\n\n")
+	inputTable(b, func(in params.Input) bool { return len(in.Users) == 0 })
+	b.WriteString("\n## Outputs\n\n| Output | Description |\n| --- | --- |\n")
 	for _, out := range params.Outputs {
 		fmt.Fprintf(b, "| `%s` | %s |\n", out.Name, out.Text)
 	}
 	return b.String()
 }
 
-func users(in params.Input) string {
-	if len(in.Users) == len(params.Operations) {
-		return "all"
+func inputTable(b *strings.Builder, include func(params.Input) bool) {
+	if !slices.ContainsFunc(params.Inputs, include) {
+		b.WriteString("Takes only the common inputs.\n")
+		return
 	}
-	var names []string
-	for _, op := range params.Operations {
-		if slices.Contains(in.Users, op) {
-			names = append(names, string(op))
+	b.WriteString("| Input | Default | Description |\n| --- | --- | --- |\n")
+	for _, in := range params.Inputs {
+		if !include(in) {
+			continue
 		}
+		value, text := in.Default, in.Text
+		if value != "" {
+			value = "`" + value + "`"
+		}
+		if name := in.FlagName(); name != "" && name != in.Name {
+			text += " CLI: `--" + name + "`."
+		}
+		fmt.Fprintf(b, "| `%s` | %s | %s |\n", in.Name, value, text)
 	}
-	return strings.Join(names, ", ")
 }
 
 // TestNamesAreDeclaredOnce: a name is one input, one output.

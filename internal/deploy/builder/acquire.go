@@ -64,7 +64,7 @@ func readDocument(commit *gitstate.Snapshot, path string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		return nil, errors.New("is no regular file")
+		return nil, errors.New("is not a regular file")
 	}
 	if err := document.CheckSize(path, info.Size()); err != nil {
 		return nil, err

@@ -40,8 +40,8 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 			takeAgain(t, current)
 			return nil
 		}
-		return g.fault("repository", "another repository is not read for a stranger's code: "+in.Request.Untrusted.Reason,
-			"the plan of somebody who may push to this repository reads it")
+		return g.fault("repository", "untrusted code cannot read an external repository: "+in.Request.Untrusted.Reason,
+			"plan from a branch of this repository")
 	}
 	commit, err := g.commit(ctx)
 	var unreachable *transport.FetchError
@@ -141,7 +141,7 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if digest := g.from.Get("documentDigest"); !digest.IsNull() && digest.Str() != found {
 		return g.fault("documentDigest",
 			fmt.Sprintf("%s has the digest %s, not this one: it is another document than was asked for", shown, found),
-			"look at what changed, and write its digest if that is meant")
+			"review the change, then update the digest")
 	}
 	template, err := inlineTemplate(shown, data, t.Name)
 	if err != nil {

@@ -22,7 +22,7 @@ type HeldError struct {
 
 func (e *HeldError) Error() string {
 	return fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: gitopsctr lift-hold --environment %s (the operation lift-hold), "+
-		"or give --lift-hold to apply in the same run", e.Ref, wording.Some(e.Units, 5), e.Hold.Text(), e.Hold.Environment)
+		"or pass --lift-hold to apply in the same run", e.Ref, wording.Some(e.Units, 5), e.Hold.Text(), e.Hold.Environment)
 }
 
 // NotHeld refuses documents that would undo a rollback. Without documents, Build has left such changes out.

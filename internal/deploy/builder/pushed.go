@@ -25,11 +25,11 @@ type UnpushedError struct {
 }
 
 func (e *UnpushedError) Error() string {
-	const publish = "what is published on a shared branch has to be there for everybody"
+	const publish = "other runs could not read the source"
 	if len(e.Files) > 0 {
-		return fmt.Sprintf("no commit has %s as in the worktree: %s; commit, push, and give --source-revision HEAD, or give --allow-unpushed", wording.Some(e.Files, 5), publish)
+		return fmt.Sprintf("no commit has %s as in the worktree: %s; commit and push, or pass --allow-unpushed", wording.Some(e.Files, 5), publish)
 	}
-	return fmt.Sprintf("commit %s is on no branch or tag of %s: %s; push it first, or give --allow-unpushed",
+	return fmt.Sprintf("commit %s is on no branch or tag of %s: %s; push it first, or pass --allow-unpushed",
 		report.Abbreviate(e.Revision), e.Remote, publish)
 }
 
@@ -41,7 +41,7 @@ type EmptyPartitionError struct {
 }
 
 func (e *EmptyPartitionError) Error() string {
-	return fmt.Sprintf("there are no documents in %s, so that all Units of partition %s would be deleted: %s; look whether the paths are right; if that is meant, give --allow-empty (the input allow-empty)",
+	return fmt.Sprintf("there are no documents in %s, so that all Units of partition %s would be deleted: %s; check the paths, or confirm with --allow-empty (the input allow-empty)",
 		wording.OrNone(e.Paths), e.Partition, wording.Some(e.Members, 10))
 }
 

@@ -45,7 +45,7 @@ type SharedError struct {
 }
 
 func (e *SharedError) Error() string {
-	return fmt.Sprintf("Unit %s of environment %s and %s both have %s, and each would destroy what the other makes; %s",
+	return fmt.Sprintf("Unit %s of environment %s and %s both have %s, and each would destroy the other's resources; %s",
 		e.Unit, e.Environment, e.Other, e.Shown, e.Fix)
 }
 
@@ -72,7 +72,7 @@ func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, err
 
 // Fault is that of a document that claims what another Unit has.
 func Fault(m, other *Claimant) error {
-	message := fmt.Sprintf("%s also has %s: each would destroy what the other makes", other, m.Claim.Shown)
+	message := fmt.Sprintf("%s also has %s: each would destroy the other's resources", other, m.Claim.Shown)
 	fix := Remedy(m, other)
 	if m.Authored == nil {
 		return &SharedError{Unit: m.Unit, Environment: m.Environment, Shown: m.Claim.Shown, Other: other.String(), Fix: fix}
@@ -90,7 +90,7 @@ func Remedy(m, other *Claimant) string {
 			other.Environment, other.Unit, other.UID)
 		moved := fmt.Sprintf("%s was renamed to %s, let go of the old name", other.Unit, m.Unit)
 		if other.Environment != m.Environment {
-			moved = fmt.Sprintf("%s was moved from %s to %s, let go of it there", other.Unit, other.Environment, m.Environment)
+			moved = fmt.Sprintf("%s was moved from %s to %s, stop managing it there", other.Unit, other.Environment, m.Environment)
 		}
 		return fmt.Sprintf("if %s, which destroys nothing, and run this again: %s; otherwise %s", moved, command, own)
 	}

@@ -78,7 +78,7 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 func (g *Guard) refusal(me, other *Claimant, teardown bool) error {
 	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), Fix: Remedy(me, other)}
 	if teardown {
-		e.Fix = fmt.Sprintf("nothing was destroyed. To let go of %s and leave everything to %s: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
+		e.Fix = fmt.Sprintf("nothing was destroyed. To stop managing %s and leave everything to %s: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
 			me.Unit, other.Unit, me.Environment, me.Unit, uidOf(g.known[me.Claim.Key], me))
 	}
 	return e

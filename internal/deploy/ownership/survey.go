@@ -21,7 +21,7 @@ func FaultsAt(u *resource.AuthoredUnit, survey driver.Survey) error {
 	for i, f := range survey.Faults {
 		if i == maxFaults {
 			faults = append(faults, &document.Error{File: u.File, Line: 1,
-				Message: fmt.Sprintf("has %d more faults like these", len(survey.Faults)-i), Fix: "correct these first"})
+				Message: fmt.Sprintf("has %d more errors like these", len(survey.Faults)-i), Fix: "correct these first"})
 			break
 		}
 		line, column := u.Spec.Locate(f.Pointer)

@@ -19,7 +19,7 @@ func TestFaultsAtTellsTheFirstOnes(t *testing.T) {
 		survey.Faults[i] = &driver.Error{Pointer: "/x", Detail: "is wrong"}
 	}
 	lines := strings.Split(ownership.FaultsAt(u, survey).Error(), "\n")
-	if last := lines[len(lines)-1]; len(lines) != 101 || last != "a.yaml:1: has 999900 more faults like these; correct these first" {
+	if last := lines[len(lines)-1]; len(lines) != 101 || last != "a.yaml:1: has 999900 more errors like these; correct these first" {
 		t.Errorf("%d lines, the last is %q", len(lines), last)
 	}
 }

@@ -24,7 +24,7 @@ type UnprovenError struct {
 }
 
 func (e *UnprovenError) Error() string {
-	return fmt.Sprintf("%s has not run what this promotion brings: %s; converge %s with it first, or promote by a specification revision that %s has run",
+	return fmt.Sprintf("%s has not deployed the sources in this promotion: %s; converge %s with it first, or promote by a specification revision that %s has run",
 		e.From, strings.Join(e.Units, "; "), e.From, e.From)
 }
 

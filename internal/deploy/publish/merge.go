@@ -23,11 +23,11 @@ type MergeError struct {
 }
 
 func (e *MergeError) Error() string {
-	why := "somebody changed it while merging"
+	why := "it was changed during the merge"
 	if e.Moved {
 		why = "the branch had moved on since the candidate was made"
 	}
-	return fmt.Sprintf("%s at %s is a merge of the candidate %s, but its content is not the candidate's (%s): %s; nobody has reviewed this state, so no driver runs for it: "+
+	return fmt.Sprintf("%s at %s is a merge of the candidate %s, but its content is not the candidate's (%s): %s; this state is unreviewed, so no driver runs for it: "+
 		"make a new candidate on it (promote, apply or rollback again) and merge that one",
 		e.Ref, report.Abbreviate(e.Revision), report.Abbreviate(e.Candidate), strings.Join(e.Paths, ", "), why)
 }

@@ -100,7 +100,7 @@ func (b *Rollback) checkAggregates() error {
 		case a.Metadata.Deletion != nil:
 			return fmt.Errorf("%s is being deleted; finish the deletion with converge first", key)
 		case a.Metadata.UID != c.Metadata.UID:
-			return fmt.Errorf("%s has the UID %s now and had %s then: it is another one of the same name; roll back single Units with --unit", key, a.Metadata.UID, c.Metadata.UID)
+			return fmt.Errorf("%s has the UID %s now and had %s then: it was recreated under the same name; roll back single Units with --unit", key, a.Metadata.UID, c.Metadata.UID)
 		case a.Kind == "Stack":
 			if err := b.checkMembers(key, a.Name); err != nil {
 				return err
@@ -125,7 +125,7 @@ func (b *Rollback) checkMembers(key, stack string) error {
 	}
 	for _, name := range now {
 		if a, c := b.current.Unit(name).Metadata.UID, b.historic.Unit(name).Metadata.UID; a != c {
-			return fmt.Errorf("the Unit %s of %s has the UID %s now and had %s then: it is another one of the same name", name, key, a, c)
+			return fmt.Errorf("the Unit %s of %s has the UID %s now and had %s then: it was recreated under the same name", name, key, a, c)
 		}
 	}
 	return nil

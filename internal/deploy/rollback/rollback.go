@@ -194,7 +194,7 @@ func (b *Rollback) prove(ctx context.Context, p *environment.View) error {
 	if unproven == "" {
 		unproven = reconciled[0]
 	}
-	return fmt.Errorf("the desired state %s was never observed as a whole: no commit of %s holds Receipts for all of its Units (missing first: %s); choose a revision that was fully reconciled",
+	return fmt.Errorf("the desired state %s was never fully deployed: no commit of %s holds Receipts for all of its Units (missing first: %s); choose a revision that was fully reconciled",
 		report.Abbreviate(b.Target.Revision()), b.scope.Refs.Observed, unproven)
 }
 

@@ -112,7 +112,7 @@ func (b *Rollback) takeTemplates(selected map[string]string, add func(name, why 
 		case is == nil || is.Metadata.Deletion != nil:
 			return fmt.Errorf("the Stack %s is being deleted; finish the deletion with converge first", of)
 		case was == nil || was.Metadata.UID != is.Metadata.UID || was.Metadata.Deletion != nil:
-			return fmt.Errorf("the Stack %s did not exist then, or was another one of the same name; choose a later revision", of)
+			return fmt.Errorf("the Stack %s did not exist then, or has been recreated since; choose a later revision", of)
 		}
 		if err := b.checkMembers("Stack "+of, of); err != nil {
 			return err

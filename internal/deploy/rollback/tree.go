@@ -182,7 +182,7 @@ func (b *Rollback) adopt(t tree, name string) error {
 type KindError struct{ Unit, Now, Then string }
 
 func (e *KindError) Error() string {
-	return fmt.Sprintf("Unit %s is of kind %s now and was of kind %s then: a rollback would leave behind what it manages now; "+
+	return fmt.Sprintf("Unit %s is of kind %s now and was of kind %s then: a rollback would orphan its current resources; "+
 		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", e.Unit, e.Now, e.Then)
 }
 
@@ -206,7 +206,7 @@ func (b *Rollback) checkTransition(t tree) error {
 		}
 	}
 	if len(lost) > 0 {
-		return fmt.Errorf("going back to %s would drop what lives now: %s; delete it first (gitopsctr delete), then roll back, or roll back single Units with --unit",
+		return fmt.Errorf("going back to %s would drop a deployed resource: %s; delete it first (gitopsctr delete), then roll back, or roll back single Units with --unit",
 			report.Abbreviate(b.Target.Revision()), wording.List(lost))
 	}
 	return nil

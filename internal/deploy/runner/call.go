@@ -113,7 +113,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	if action == report.Apply || action == report.Destroy {
 		if err := w.noteEffect(t, &u); err != nil {
-			return fmt.Errorf("write down what is about to run: %w", err)
+			return fmt.Errorf("record the pending driver run: %w", err)
 		}
 	}
 	return call(ctx, d, u)

@@ -71,7 +71,7 @@ func imageRemedy(environment, unit string, p observed.ImagePin) string {
 	case p.Producer == "":
 		return "bring it back with gitopsctr reconcile --unit UNIT --reapply in the environment that it came from, or promote what is there now"
 	case p.Outdated():
-		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents (--authored) gives it to %s", p.Producer, p.Now, unit)
+		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", p.Producer, p.Now, unit)
 	}
 	return fmt.Sprintf("bring it back with gitopsctr reconcile --environment %s --unit %s --reapply", environment, p.Producer)
 }

@@ -190,7 +190,7 @@ func (e *Executor) ReportLeasesOf(ctx context.Context, view *environment.View, w
 		}
 		text := e.HeldReason(ctx, view.Scope, l, "")
 		if command := RecoverCommand(view.Environment, l); verbose && !strings.Contains(text, command) {
-			text += "; when you are sure that it is over and nothing of it runs any more: " + command
+			text += "; once the run and all its processes have stopped: " + command
 		}
 		if ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)

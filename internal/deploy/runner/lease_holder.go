@@ -36,15 +36,15 @@ func (e *Executor) HeldReason(ctx context.Context, s *environment.Scope, l *reso
 	case uid != "" && l.UID != uid:
 		who += fmt.Sprintf(", for another Unit of this name (UID %s): another environment on the same branch %s, or an earlier Unit", l.UID, s.Leases.Ref())
 	case local == lease.Abandoned:
-		return fmt.Sprintf("%s, a process that is gone; when nothing of it runs any more: %s", who, RecoverCommand(s.Environment, l))
+		return fmt.Sprintf("%s, a process that is gone; once all its processes have stopped: %s", who, RecoverCommand(s.Environment, l))
 	case local == lease.Running:
 		return who + ", a process that is running on this host; wait for it to end"
 	case known == HolderOver:
-		return fmt.Sprintf("%s, a workflow run that is over; when nothing of it runs any more: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
+		return fmt.Sprintf("%s, a workflow run that is over; once all its processes have stopped: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
 	case known == HolderWorks:
 		return who + ", a workflow run that is under way; wait for it to end"
 	}
-	return fmt.Sprintf("%s; it may be at work, so wait for it to end; if you know that it was killed: gitopsctr status --environment %s --verbose tells how to release the Unit",
+	return fmt.Sprintf("%s; it may still be running, so wait for it to end; if you know that it was killed: gitopsctr status --environment %s --verbose shows how to release the Unit",
 		who, s.Environment)
 }
 

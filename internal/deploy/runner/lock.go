@@ -175,7 +175,7 @@ func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Loc
 		return
 	}
 	if h.lease != nil && effectUnknown(effect) {
-		result.Err += fmt.Sprintf("\nNobody knows what it changed, so the Unit stays leased. When you are sure that nothing of it runs any more: %s", RecoverCommand(s.Environment, h.lease))
+		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", RecoverCommand(s.Environment, h.lease))
 		h.unlock()
 		return
 	}

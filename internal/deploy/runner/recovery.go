@@ -46,13 +46,13 @@ func (e *Executor) holdForRecovery(ctx context.Context, s *environment.Scope, h 
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
 	files := strings.Join(left.Files, ", ")
-	text := "The Unit is held, since another run would not know of what was made."
+	text := "The Unit needs state recovery: another run would create its resources again."
 	if left.Next != "" {
 		text += "\nStore the state: " + left.Next
 	}
 	text += "\nThen release the Unit: " + confirmCommand(s.Environment, t.Unit.Name)
 	if e.Controller.WorkflowURL != "" {
-		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/failures.md. It holds values in clear."
+		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/failures.md. It may contain secrets."
 	}
 	if h.lease != nil {
 		host, err := os.Hostname()
@@ -66,7 +66,7 @@ func (e *Executor) holdForRecovery(ctx context.Context, s *environment.Scope, h 
 		return text
 	}
 	err := e.writeLocalHold(s, t.Unit.Name, t.Unit.Metadata.UID, left)
-	text += "\nThis Project has no effect leases, so only this machine holds the Unit: let no other one run it before that. With spec.effectLease in the Project every machine would."
+	text += "\nThis Project has no effect leases, so the Unit is blocked only on this machine. Do not run it elsewhere until the state is recovered. Set spec.effectLease in the Project to block every machine."
 	if err != nil {
 		text += "\nNot even this machine holds it: " + err.Error()
 	}
@@ -240,7 +240,7 @@ func (e *Executor) ConfirmLocally(s *environment.Scope, unit string) (released b
 	case errors.Is(err, fs.ErrNotExist) && s.Leases != nil:
 		return false, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return false, fmt.Errorf("Unit %s is not held on this machine; this Project has no effect leases, so a hold is known only where it came to be", unit)
+		return false, fmt.Errorf("Unit %s is not held on this machine; this Project has no effect leases, so run this command on the machine where the Unit failed", unit)
 	case err != nil:
 		return false, fmt.Errorf("release Unit %s: %w", unit, err)
 	}

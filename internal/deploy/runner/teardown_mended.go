@@ -145,7 +145,7 @@ func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
 	}
 	if src := t.Unit.Source(); src != nil && s.Configuration.ChangeGate != resource.PullRequestGate {
 		lines = append(lines, fmt.Sprintf(
-			"To destroy it, fix %s and run: gitopsctr converge --environment %s --authored --source-revision HEAD", src.Path, s.Environment))
+			"To destroy it, fix %s and run: gitopsctr converge --environment %s", src.Path, s.Environment))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -74,7 +74,7 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, fault *source.Input
 	}
 	line, column := u.Spec.Locate(at)
 	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + at,
-		Message: what + ", and no apply takes the Unit without", Fix: fix}
+		Message: what + ", and the Unit cannot be applied without it", Fix: fix}
 }
 
 func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {

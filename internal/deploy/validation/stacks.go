@@ -164,8 +164,8 @@ func checkRepository(file string, address *document.Node) error {
 	}
 	if u, err := url.Parse(address.Str()); err == nil && u.User != nil {
 		if _, has := u.User.Password(); has || strings.HasPrefix(u.Scheme, "http") {
-			return fault("holds a user name or password, which everybody who reads this repository would know",
-				"take it out, revoke it, and give it as docs/stacks.md says")
+			return fault("contains a user name or password, visible to every reader of this repository",
+				"remove and revoke it, then pass credentials as described in docs/stacks.md")
 		}
 	}
 	return nil

@@ -54,7 +54,7 @@ func (v *validation) unhashed(files *source.Index, u *resource.AuthoredUnit, s *
 	}
 	line, column := u.Spec.Locate("/source/inputs")
 	v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/inputs",
-		Message: fmt.Sprintf("terraform reads %s in %s, and a change there runs nothing, as the inputs leave it out",
+		Message: fmt.Sprintf("terraform reads %s in %s, but source.inputs excludes it, so changes are not deployed",
 			wording.Some(left, 5), s.Path),
-		Fix: "add it to the inputs, or remove the inputs to take all files"})
+		Fix: "add it to the inputs, or remove source.inputs to include all files"})
 }

@@ -68,7 +68,7 @@ func (s *session) dockerfile() (string, error) {
 	for _, ignore := range []string{s.spec.Dockerfile + ".dockerignore", ".dockerignore"} {
 		if _, err := root.Stat(ignore); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", invalid("/build/dockerfile", fmt.Sprintf("%s cannot be read: %v", ignore, err),
-				"replace the link by the file that it means")
+				"replace the link with its target")
 		}
 	}
 	return filepath.Join(s.unit.SourceDir, s.spec.Dockerfile), nil
@@ -221,7 +221,7 @@ func (s *session) buildInEngine(ctx context.Context, file string) (*image, error
 		s.spec.Local, s.unit.SourceDir)...)
 	err := s.runBuild(ctx, c)
 	for again := 0; again < 5 && lostSibling(err) && ctx.Err() == nil; again++ {
-		_, _ = fmt.Fprintln(s.unit.Log, "The engine lost an image that somebody removes at this moment; building again.")
+		_, _ = fmt.Fprintln(s.unit.Log, "An image was removed from the engine during the build; building again.")
 		err = s.runBuild(ctx, c)
 	}
 	if err != nil {

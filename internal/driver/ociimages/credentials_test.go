@@ -101,7 +101,7 @@ END`)
 		},
 		"of a helper that is a path": {
 			prepare: func(f *fixture, s *server) { f.dockerConfig(`{"credsStore": "../../x"}`) },
-			fails:   "names a credential helper that is no program",
+			fails:   "names a credential helper that is not a program",
 		},
 		"of the job": {
 			prepare: func(f *fixture, s *server) {

@@ -36,7 +36,7 @@ func TestWhatTheInputHashLeavesOutIsWarnedOf(t *testing.T) {
 		"inputs that do not": {`path: app, inputs: ["**/*.go"]`, pinned + "ADD app/main.go app/data.txt /x/\n", lost("app/Dockerfile itself, app/data.txt (line 2)")},
 		"a bind mount":       {"path: app", pinned + "RUN --mount=type=bind,source=tools,target=/t /t/x\n", nil},
 		"of other stages":    {"path: app", pinned + "COPY --from=build /x /y\nADD https://example.com/x /\nCOPY <<EOF /z\nhello\nEOF\n", nil},
-		"an argument":        {"path: app", "ARG VERSION=12\nFROM debian:${VERSION}-slim AS base\nFROM base\nARG DIR\nCOPY $DIR /\n", []string{"app/Dockerfile: a newer debian:12-slim (line 2) builds no new image: a tag is no content"}},
+		"an argument":        {"path: app", "ARG VERSION=12\nFROM debian:${VERSION}-slim AS base\nFROM base\nARG DIR\nCOPY $DIR /\n", []string{"app/Dockerfile: a newer debian:12-slim (line 2) builds no new image: tags are mutable"}},
 		"no Dockerfile":      {"path: app", "FROM scratch\nNONSENSE\n", nil},
 	} {
 		t.Run(name, func(t *testing.T) {

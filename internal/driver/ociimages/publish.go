@@ -258,11 +258,11 @@ func (s *session) push(ctx context.Context, i *image, r registry.Repository, dig
 		return err
 	case got == "":
 		return &driver.Error{Op: "push " + name, Detail: "the registry took the image, but does not have the tag",
-			Fix: "look at the registry's log and its rules for tags, then run again"}
+			Fix: "check the registry's log and tag rules, then run again"}
 	case got != digest:
 		return &driver.Error{Op: "push " + name,
-			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so somebody pushed another image meanwhile", digest, got),
-			Fix:    "run again, which takes the image that is there now"}
+			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the image", digest, got),
+			Fix:    "run again to use the current image"}
 	}
 	return nil
 }

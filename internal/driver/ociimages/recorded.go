@@ -17,9 +17,9 @@ func (s *session) checkRecorded(found []lookup) error {
 		}
 		return &driver.Error{
 			Op: "compare with the Receipt",
-			Detail: fmt.Sprintf("the Receipt of this document recorded %s, but the tag is %s now, so somebody pushed another image under it",
+			Detail: fmt.Sprintf("the Receipt of this document recorded %s, but the tag is %s now, so the image was overwritten",
 				f.target.Repository.At(f.recorded), f.target.Repository.At(f.digest)),
-			Fix: fmt.Sprintf("delete the tag %s, or accept what it is with reconcile --unit %s --reapply --accept-new-result",
+			Fix: fmt.Sprintf("delete the tag %s, or accept its content with reconcile --unit %s --reapply --accept-new-result",
 				f.target.Repository.Tagged(s.spec.Tag), s.unit.QualifiedName),
 		}
 	}

@@ -93,7 +93,7 @@ func (s *settings) set(f document.Field) error {
 		}
 		return nil
 	}
-	return errors.New("is no setting of a build")
+	return errors.New("is not a setting of a build")
 }
 
 func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string)) error {

@@ -81,7 +81,7 @@ func TestPageShowsSettings(t *testing.T) {
 func TestFaultsOfSettings(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"arg: {}\n":               "app/Dockerfile.build.yaml:1:1: /arg: is no setting of a build",
+		"arg: {}\n":               "app/Dockerfile.build.yaml:1:1: /arg: is not a setting of a build",
 		"args: [a]\n":             "/args: is no mapping",
 		"args: {a-b: c}\n":        `/args: "a-b" is no name`,
 		"args: {a: [1]}\n":        "/args: a has no text as its value",

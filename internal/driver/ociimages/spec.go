@@ -62,7 +62,7 @@ func parseSpec(u driver.Unit) (spec, error) {
 	case source.IsNull():
 		return s, invalid("/source", "is missing", "give the Unit a source.path")
 	case !digestPattern.MatchString(hash):
-		return s, invalid("/source/inputHash", fmt.Sprintf("%q is no sha256 digest", hash), "apply the Unit again")
+		return s, invalid("/source/inputHash", fmt.Sprintf("%q is not a sha256 digest", hash), "apply the Unit again")
 	case build.IsNull():
 		return s, invalid("/build", "is missing", "add build with dockerfile and platform")
 	case publish.IsNull():
@@ -122,7 +122,7 @@ func (s *spec) parseBuild(build *document.Node) error {
 	}
 	for platform := range strings.SplitSeq(s.Platform, ",") {
 		if !platformPattern.MatchString(platform) {
-			return invalid("/build/platform", fmt.Sprintf("%q is no platform", platform),
+			return invalid("/build/platform", fmt.Sprintf("%q is not a platform", platform),
 				"write OS/ARCHITECTURE, for example linux/amd64; several, separated by commas, need docker buildx")
 		}
 	}
@@ -161,7 +161,7 @@ func (s *spec) parseTargets(targets *document.Node) error {
 			}
 			if _, ok := registry.ECRRegion(r.Host); s.ECR && !ok {
 				return invalid(at+"/repository",
-					fmt.Sprintf("%s is no ECR registry, but the credential provider aws-ecr serves all registries of the Unit", r.Host),
+					fmt.Sprintf("%s is not an ECR registry, but the credential provider aws-ecr serves all registries of the Unit", r.Host),
 					"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or publish to other registries with another Unit")
 			}
 			s.Registries = append(s.Registries, registryTarget{f.Key, r})
@@ -173,7 +173,7 @@ func (s *spec) parseTargets(targets *document.Node) error {
 			}
 			s.Locals = append(s.Locals, localTarget{f.Key, kind, name})
 		default:
-			return invalid(at+"/type", fmt.Sprintf("%q is no type of target", kind), "use registry, kind or minikube")
+			return invalid(at+"/type", fmt.Sprintf("%q is not a type of target", kind), "use registry, kind or minikube")
 		}
 	}
 	if s.ECR && len(s.Registries) == 0 {

@@ -111,11 +111,11 @@ func recipeWarnings(spec *document.Node, dockerfile string, tree fs.FS) (warning
 
 const (
 	widen    = `let the source have all that the image is made from, for example source: {path: ".", inputs: ["app/**", "shared/**"]}`
-	pinBases = "pin it by digest (IMAGE:TAG@sha256:…), or build anew now and then with gitopsctr reconcile --rebuild"
+	pinBases = "pin it by digest (IMAGE:TAG@sha256:…), or rebuild periodically with gitopsctr reconcile --rebuild"
 )
 
 func movingNote(bases []string) string {
-	return "a newer " + strings.Join(bases, ", ") + " builds no new image: a tag is no content"
+	return "a newer " + strings.Join(bases, ", ") + " builds no new image: tags are mutable"
 }
 
 // recipeNotes are what the input hash leaves out, and the bases that may change.

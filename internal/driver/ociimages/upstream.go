@@ -136,7 +136,7 @@ func (s *session) addLayers(ctx context.Context, base string, to map[v1.Hash]v1.
 		digest, err = "", headErr
 	}
 	if err != nil || digest == "" {
-		s.say("NOTE    the layers of %s are compressed anew: its registry does not give them (%v)", base, err)
+		s.say("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
 		return
 	}
 	i, err := remote.Image(r.Digest(digest), append(s.access.Remote(ctx, r), s.platform()...)...)

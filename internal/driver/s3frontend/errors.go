@@ -17,7 +17,7 @@ func hasCode(err error, codes ...string) bool {
 
 // awsError says what AWS answered and what to do about it.
 func (s *session) awsError(op string, err error) error {
-	e := &driver.Error{Op: op, Detail: err.Error(), Fix: "run again; what was done already is not done twice", Err: err}
+	e := &driver.Error{Op: op, Detail: err.Error(), Fix: "run again; completed steps are skipped", Err: err}
 	var answer smithy.APIError
 	if errors.As(err, &answer) {
 		e.Detail = "AWS answered " + answer.ErrorCode()

@@ -280,7 +280,7 @@ func TestFaultsOfBundles(t *testing.T) {
 	}
 	repository, digest, _ := strings.Cut(good, "@")
 	for uri, want := range map[string]string{
-		f.push(bad): "it is no gzip file",
+		f.push(bad): "it is not a gzip file",
 		f.bundle(map[string]string{"a.html": ""}):         "it has no index.html",
 		repository + "@sha256:" + strings.Repeat("0", 64): "404",
 		repository + ":tag@" + digest:                     "/inputs/bundle",
@@ -332,7 +332,7 @@ func TestBundlesThatAreNone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.reconcile(repository + "@" + digest.String()); err == nil || !strings.Contains(err.Error(), "it is no frontend bundle") {
+	if _, err := f.reconcile(repository + "@" + digest.String()); err == nil || !strings.Contains(err.Error(), "it is not a frontend bundle") {
 		t.Errorf("an image: %v", err)
 	}
 	f.options.Transport = altered{http.DefaultTransport}

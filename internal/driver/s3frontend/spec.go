@@ -63,7 +63,7 @@ func (s *spec) setBundle(uri string) (err error) {
 		return invalid("/inputs/bundle", err.Error(), "write REPOSITORY@sha256:DIGEST, without a tag")
 	}
 	if _, ok := registry.ECRRegion(s.Repository.Host); s.ECR && !ok {
-		return invalid("/inputs/bundle", s.Repository.Host+" is no ECR registry, but the credential provider is aws-ecr",
+		return invalid("/inputs/bundle", s.Repository.Host+" is not an ECR registry, but the credential provider is aws-ecr",
 			"remove pull.credentialProvider, or take a bundle from ECR")
 	}
 	s.URI, s.Digest = uri, uri[at+1:]
@@ -73,7 +73,7 @@ func (s *spec) setBundle(uri string) (err error) {
 func checkURL(text string) error {
 	if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil ||
 		u.RawQuery != "" || u.Fragment != "" {
-		return invalid("/inputs/url", fmt.Sprintf("%q is no address of a site", text),
+		return invalid("/inputs/url", fmt.Sprintf("%q is not a site URL", text),
 			"write https://HOST, without a user, a query or a fragment")
 	}
 	return nil

@@ -60,15 +60,15 @@ func (s *session) checkObservable(p *plan) error {
 	for i, name := range s.spec.Observe {
 		if _, ok := p.declared[name]; !ok {
 			return s.refuseOutput(i, name, "is not declared in the Terraform source",
-				"declare it, or take it out of terraform.observeOutputs; nothing was applied")
+				"declare it, or remove it from terraform.observeOutputs; nothing was applied")
 		}
 		if p.null(name) {
 			return s.refuseOutput(i, name, "is null in this plan, and an output that is null has no value after the apply",
-				"give it a value other than null, or take it out of terraform.observeOutputs; nothing was applied")
+				"give it a value other than null, or remove it from terraform.observeOutputs; nothing was applied")
 		}
 		if p.sensitive(name) && !slices.Contains(allowed, name) {
 			return s.refuseOutput(i, name, "is sensitive, and observing it would commit its value in clear text",
-				fmt.Sprintf("take it out of terraform.observeOutputs, or allow it with the line %q in a .tf file of %s; nothing was applied",
+				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in a .tf file of %s; nothing was applied",
 					"# gitopsctr:observe-sensitive "+name, s.spec.Path))
 		}
 	}
@@ -186,7 +186,7 @@ func (s *session) selectObserved(found map[string]observedOutput) (observed, err
 		x := found[name]
 		if x.value == nil {
 			return nil, s.refuseOutput(i, name, "has no value after the apply",
-				"give it a value other than null, or take it out of terraform.observeOutputs")
+				"give it a value other than null, or remove it from terraform.observeOutputs")
 		}
 		if x.sensitive && !slices.Contains(allowed, name) {
 			return nil, s.refuseOutput(i, name, "is sensitive", "see the plan's message; its value is recorded nowhere")
@@ -206,7 +206,7 @@ func (s *session) warnOfSecret(name string, value *document.Node) {
 	for _, text := range texts.values {
 		if s.driver.options.Mask.String(text) != text {
 			s.warned.line(fmt.Sprintf("Warning: The output %q holds a secret of this run, and observing it commits the value in clear", name))
-			s.warned.line("Mark the output as sensitive, or take it out of terraform.observeOutputs.")
+			s.warned.line("Mark the output as sensitive, or remove it from terraform.observeOutputs.")
 			return
 		}
 	}
@@ -225,5 +225,5 @@ func (s *session) unreadableOutputs(err error) error {
 			Pointer: "/terraform/observeOutputs", Err: large,
 			Fix: "observe a reference to the value instead, an address or a digest; the Unit is applied but not recorded"}
 	}
-	return &driver.Error{Op: s.tool.Name + " output", Detail: "its answer is no JSON object"}
+	return &driver.Error{Op: s.tool.Name + " output", Detail: "its answer is not a JSON object"}
 }

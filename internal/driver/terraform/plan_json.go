@@ -151,7 +151,7 @@ func (p *plan) readOutput(a *answer, name string) error {
 	}
 	doc, err := document.DecodeLenient("plan.json", raw)
 	if err != nil {
-		return fmt.Errorf("the change of the output %q is no JSON object", name) // not wrapped, it may repeat a value
+		return fmt.Errorf("the change of the output %q is not a JSON object", name) // not wrapped, it may repeat a value
 	}
 	p.values[name] = doc.Get("after")
 	change.Before, change.After = nil, nil

@@ -96,7 +96,7 @@ func parseChecks(n *document.Node, observed []string) ([]check, error) {
 		c := check{Output: item.Get("urlOutput").Str(), Path: item.Get("path").Str()}
 		at := fmt.Sprintf("/terraform/checks/%d", i)
 		if kind := item.Get("type").Str(); kind != "http" {
-			return nil, invalid(at+"/type", fmt.Sprintf("%q is no kind of check", kind), `use "http"`)
+			return nil, invalid(at+"/type", fmt.Sprintf("%q is not a kind of check", kind), `use "http"`)
 		}
 		if !slices.Contains(observed, c.Output) {
 			return nil, invalid(at+"/urlOutput", fmt.Sprintf("the output %q is not observed", c.Output),

@@ -161,7 +161,7 @@ func (s *session) effectiveState() (state, error) {
 		err = json.Unmarshal(data, &written)
 	}
 	if err != nil {
-		return st, &driver.Error{Op: s.tool.Name + " init", Detail: "what it wrote about the backend cannot be read", Err: err}
+		return st, &driver.Error{Op: s.tool.Name + " init", Detail: "its backend metadata cannot be read", Err: err}
 	}
 	if written.Backend != nil {
 		st.backend, st.explicit = written.Backend.Type, true
@@ -219,8 +219,8 @@ func (st state) lost() string {
 // lostState refuses a state that is gone after the run: the next run would make every resource again.
 func lostState(why string) *driver.Error {
 	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
-		Detail: why + ": that is a private copy, removed after each run, and the next run would make every resource again",
-		Fix:    "use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a disk that stays"}
+		Detail: why + ": that is a private copy, removed after each run, and the next run would create every resource again",
+		Fix:    "use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a persistent disk"}
 }
 
 // checkMoved refuses to begin with an empty state when the Unit has resources in another one: they would all be made a second time, and
@@ -234,8 +234,8 @@ func (s *session) checkMoved(ctx context.Context, p *plan) error {
 		return nil
 	}
 	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
-		Detail: fmt.Sprintf("what Unit %s made is in %s, and the state that it has now is empty: everything would be made a second time, and nobody would manage the first", s.unit.QualifiedName, from),
-		Fix: fmt.Sprintf("move the state first (terraform init -migrate-state), or take back the new settings; to begin anew and leave what was made as it is: "+
+		Detail: fmt.Sprintf("what Unit %s made is in %s, and the state that it has now is empty: an apply would duplicate the resources and orphan the originals", s.unit.QualifiedName, from),
+		Fix: fmt.Sprintf("move the state first (terraform init -migrate-state), or revert the settings; to start over and orphan the existing resources: "+
 			"gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources", s.unit.Environment,
 			s.unit.QualifiedName, s.unit.UID)}
 }

@@ -140,7 +140,7 @@ func (a *answer) value(what string, limit int64) (*document.Node, int64, error) 
 	wrapped, err := document.DecodeLenient("output.json", append(append([]byte(`{"value":`), raw...), '}'))
 	if err != nil {
 		// Not wrapped: the reader's message may repeat a part of the value.
-		return nil, 0, fmt.Errorf("%s is no JSON value", what)
+		return nil, 0, fmt.Errorf("%s is not a JSON value", what)
 	}
 	return wrapped.Get("value"), int64(len(raw)), nil
 }

@@ -95,7 +95,7 @@ func undeclared(module *config.Module, terraform *document.Node, dir string) []*
 				pointer := "/terraform/variables/" + document.PointerToken(f.Key)
 				faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
 					Detail: fmt.Sprintf("the root module in %s declares no variable %q%s", dir, f.Key, meant(f.Key, names(module.Variables, func(v config.Variable) string { return v.Name }))),
-					Fix:    "declare it there, or take it out of the document"})
+					Fix:    "declare it there, or remove it from the document"})
 			} else if wants := mismatch(v.Type, f.Value); wants != "" {
 				pointer := "/terraform/variables/" + document.PointerToken(f.Key)
 				faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
@@ -109,7 +109,7 @@ func undeclared(module *config.Module, terraform *document.Node, dir string) []*
 			pointer := fmt.Sprintf("/terraform/observeOutputs/%d", i)
 			faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
 				Detail: fmt.Sprintf("the root module in %s declares no output %q%s", dir, name, meant(name, names(module.Outputs, func(o config.Output) string { return o.Name }))),
-				Fix:    "declare it there, or take it out of terraform.observeOutputs"})
+				Fix:    "declare it there, or remove it from terraform.observeOutputs"})
 		}
 	}
 	return faults

@@ -109,11 +109,11 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 		return "", err
 	case digest == "":
 		return "", &driver.Error{Op: "push " + name, Detail: "the registry took the bundle, but does not have the tag",
-			Fix: "look at the registry's log and its rules for tags, then run again"}
+			Fix: "check the registry's log and tag rules, then run again"}
 	case digest != made.Digest():
 		return "", &driver.Error{Op: "push " + name,
-			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so somebody pushed another bundle meanwhile", made.Digest(), digest),
-			Fix:    "run again, which takes the bundle that is there now"}
+			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", made.Digest(), digest),
+			Fix:    "run again to use the current bundle"}
 	}
 	s.say("PUSHED  %s", r.At(digest))
 	return digest, nil
@@ -191,7 +191,7 @@ func (s *session) pack(ctx context.Context, project *os.Root) (string, error) {
 		return "", &driver.Error{Op: "pack the bundle", Detail: "npm run build made no dist",
 			Fix: "let the script build of package.json run vite build, with the default build.outDir"}
 	case err == nil && !info.IsDir():
-		return "", &driver.Error{Op: "pack the bundle", Detail: "dist is no directory",
+		return "", &driver.Error{Op: "pack the bundle", Detail: "dist is not a directory",
 			Fix: "let the script build make a directory, without links"}
 	}
 	dist, err := project.OpenRoot("dist")

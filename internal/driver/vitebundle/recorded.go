@@ -29,9 +29,9 @@ func (s *session) checkRecorded(digest string) error {
 	}
 	return &driver.Error{
 		Op: "compare with the Receipt",
-		Detail: fmt.Sprintf("the Receipt of this document recorded %s, but the tag is %s now, so somebody pushed another bundle under it",
+		Detail: fmt.Sprintf("the Receipt of this document recorded %s, but the tag is %s now, so the bundle was overwritten",
 			r.At(recorded), r.At(digest)),
-		Fix: fmt.Sprintf("delete the tag %s, or accept what it is with reconcile --unit %s --reapply --accept-new-result",
+		Fix: fmt.Sprintf("delete the tag %s, or accept its content with reconcile --unit %s --reapply --accept-new-result",
 			r.Tagged(s.spec.Tag), s.unit.QualifiedName),
 	}
 }

@@ -118,7 +118,7 @@ func TestATagThatMoved(t *testing.T) {
 		t.Errorf("want an error with both digests, got %v", err)
 	}
 	f.accept = true
-	if _, err := f.reconcile(); err == nil || !strings.Contains(err.Error(), "it is no frontend bundle") {
+	if _, err := f.reconcile(); err == nil || !strings.Contains(err.Error(), "it is not a frontend bundle") {
 		t.Errorf("what is no bundle is never accepted, got %v", err)
 	}
 }

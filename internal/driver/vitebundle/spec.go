@@ -41,7 +41,7 @@ func parseSpec(ctx context.Context, u driver.Unit) (spec, error) {
 	case source.IsNull():
 		return s, invalid("/source", "is missing", "give the Unit a source.path")
 	case !digestPattern.MatchString(s.Origin.InputHash):
-		return s, invalid("/source/inputHash", fmt.Sprintf("%q is no sha256 digest", s.Origin.InputHash), "apply the Unit again")
+		return s, invalid("/source/inputHash", fmt.Sprintf("%q is not a sha256 digest", s.Origin.InputHash), "apply the Unit again")
 	case !filepath.IsLocal(s.Path):
 		return s, invalid("/source/path", fmt.Sprintf("%q does not lead into the source", s.Path),
 			"give the directory of package.json, relative to the root of the repository")
@@ -81,7 +81,7 @@ func (*Driver) Check(authored *document.Node) error {
 
 func checkBuild(build *document.Node) error {
 	if version := build.Get("nodeVersion").Str(); version != nodeMajor {
-		return invalid("/build/nodeVersion", fmt.Sprintf("%q is no version that bundles are built with", version), `write "24", in quotes`)
+		return invalid("/build/nodeVersion", fmt.Sprintf("%q is not a supported Node.js version", version), `write "24", in quotes`)
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (s *spec) parsePublish(publish *document.Node) (err error) {
 		return invalid("/publish/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
 	}
 	if _, ok := registry.ECRRegion(s.Repository.Host); s.ECR && !ok {
-		return invalid("/publish/repository", s.Repository.Host+" is no ECR registry, but the credential provider is aws-ecr",
+		return invalid("/publish/repository", s.Repository.Host+" is not an ECR registry, but the credential provider is aws-ecr",
 			"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or remove the credentialProvider")
 	}
 	return nil

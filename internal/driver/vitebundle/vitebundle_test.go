@@ -180,7 +180,7 @@ func TestFaultsOfABuild(t *testing.T) {
 		"a failing build": {func(f *fixture) { f.tool("npm", `[ "$1" != run ] || { echo boom; exit 3; }`) }, []string{"npm run build: exit status 3", "boom"}},
 		"no dist":         {func(f *fixture) { f.tool("npm", "") }, []string{"made no dist", "build.outDir"}},
 		"a link in dist":  {func(f *fixture) { f.tool("npm", "mkdir -p dist && ln -sf /etc/passwd dist/x") }, []string{"x is neither a file nor a directory, but a symbolic link"}},
-		"dist is a link":  {func(f *fixture) { f.tool("npm", "ln -sfn built dist") }, []string{"dist is no directory"}},
+		"dist is a link":  {func(f *fixture) { f.tool("npm", "ln -sfn built dist") }, []string{"dist is not a directory"}},
 		"no lock file":    {func(f *fixture) { _ = os.Remove(filepath.Join(f.source, "web/package-lock.json")) }, []string{"/source/path", "package-lock.json", "npm install"}},
 		"path leads out": {func(f *fixture) {
 			_ = os.RemoveAll(filepath.Join(f.source, "web"))
@@ -198,7 +198,7 @@ func TestFaultsOfABuild(t *testing.T) {
 			if err := remote.Write(tag, image); err != nil {
 				f.t.Fatal(err)
 			}
-		}, []string{"it is no frontend bundle", "delete the tag"}},
+		}, []string{"it is not a frontend bundle", "delete the tag"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -69,7 +69,7 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 				continue
 			}
 		}
-		acts = append(acts, report.Act{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys what it made"})
+		acts = append(acts, report.Act{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys its resources"})
 	}
 	return acts
 }

@@ -99,7 +99,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, er
 		reason := "marked for deletion"
 		switch d, _ := p.candidate.Decision(name); {
 		case slices.Contains(p.blocking, name):
-			reason = "marked for deletion, then made anew from its document"
+			reason = "marked for deletion, then recreated from its document"
 		case d.Disposition == desired.Marked:
 			reason = apply.MarkReason(u, d)
 		}

@@ -85,7 +85,7 @@ func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 	case l.request.FailOnRepeat && record.times > 0:
 		return fmt.Errorf("Unit %s is to run a second time in this run, and --fail-on-repeat is set", name)
 	case record.times > limit:
-		return fmt.Errorf("Unit %s ran %d times without settling: what it reads changes with each run; look for a cycle through %s", name, record.times, wording.OrNone(set.Producers(name)))
+		return fmt.Errorf("Unit %s ran %d times without settling: its inputs change with each run; look for a cycle through %s", name, record.times, wording.OrNone(set.Producers(name)))
 	}
 	return nil
 }

@@ -86,7 +86,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	}
 	branch := svc.Environments.Store.DefaultBranch()
 	if heads[branch] == "" {
-		return apply.Uncovered("the remote does not say which branch has the Project's documents")
+		return apply.Uncovered("the remote has no default branch to read the Project from")
 	}
 	// A commit on any other branch may be anybody's.
 	accepted, err := svc.Environments.Store.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])

@@ -52,8 +52,7 @@ type CandidateContentError struct {
 }
 
 func (e *CandidateContentError) Error() string {
-	return fmt.Sprintf("the content of %s is not what apply, promote, rollback, delete, recover-opaque-unit or resolve-opaque-unit make on %s: it was changed since it was proposed, or what it was made of "+
-		"(documents in no commit of the source branch, other evidence) cannot be told%s; propose it again from a commit of the source branch, and close this one",
+	return fmt.Sprintf("the content of %s cannot be reproduced on %s: it was changed since it was proposed, or its documents or Receipts are unavailable%s; propose it again from a commit of the source branch, and close this one",
 		report.Abbreviate(e.Head), report.Abbreviate(e.Base), e.difference())
 }
 
@@ -84,7 +83,7 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 		return err
 	}
 	if checkedOut != c.Head {
-		return fmt.Errorf("the checked-out commit is %s, and the candidate is %s: check out the head of the pull request (with: ref: its head.sha), not the merge that the forge makes of it",
+		return fmt.Errorf("the checked-out commit is %s, and the candidate is %s: check out the head of the pull request (with: ref: its head.sha), not the forge's merge commit",
 			report.Abbreviate(checkedOut), report.Abbreviate(c.Head))
 	}
 	head, err := svc.Environments.Store.SourceSnapshot(ctx, c.Head)
@@ -123,7 +122,7 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	}
 	branch := svc.Environments.Store.DefaultBranch()
 	if heads[branch] == "" {
-		return nil, nil, fmt.Errorf("the remote does not say which branch has the Project's documents: set its default branch (HEAD)")
+		return nil, nil, fmt.Errorf("the remote has no default branch to read the Project from: set its default branch (HEAD)")
 	}
 	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, heads[branch])
 	if err != nil {
@@ -199,7 +198,7 @@ func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snap
 			return err
 		}
 		if merged.TreeID() != head.TreeID() {
-			return fmt.Errorf("%s merges %s into the accepted state %s, and its content is not that commit's (%s): nobody has reviewed the two together; propose it again on the new state",
+			return fmt.Errorf("%s merges %s into the accepted state %s, and its content is not that commit's (%s): the combination is unreviewed; propose it again on the new state",
 				report.Abbreviate(head.Revision()), report.Abbreviate(merged.Revision()), report.Abbreviate(base),
 				strings.Join(publish.Differing(head, merged), ", "))
 		}

@@ -71,7 +71,7 @@ type RefusedError struct {
 
 func (e *RefusedError) Error() string {
 	if e.Begun {
-		return fmt.Sprintf("%s; what was approved before is done and published, and nothing further was started", e.Cause)
+		return fmt.Sprintf("%s; previously approved work is published, and nothing further was started", e.Cause)
 	}
 	return fmt.Sprintf("%s; no ref was moved and nothing was run", e.Cause)
 }

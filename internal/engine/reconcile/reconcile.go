@@ -163,7 +163,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	}
 	_, hasState := svc.Drivers.Runner.Drivers[kind.Kind].(driver.StateLocator)
 	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 && !hasState {
-		return none, false, fmt.Errorf("Unit %s is of kind %s, which builds nothing that could be built anew; leave --rebuild out", r.Unit, u.Kind)
+		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
 	clean := status.Condition == observed.Clean
 	switch {
@@ -201,7 +201,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return result, false, failure(result)
 	}
 	if view.Desired.Revision() != head {
-		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state may be made true; leave --desired-revision out, or plan with --plan",
+		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state can be deployed; omit --desired-revision, or plan with --plan",
 			view.Desired.Revision(), view.Refs.Desired, head)
 	}
 	act := report.Act{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
@@ -224,9 +224,9 @@ func runReason(status observed.Status, r Request) string {
 	case len(r.Replace) > 0:
 		return "replacing " + strings.Join(r.Replace, ", ")
 	case r.Rebuild:
-		return "to be built anew"
+		return "to be rebuilt"
 	case r.Reapply && status.Condition == observed.Invalid:
-		return "its evidence is written anew: " + status.Reason
+		return "its evidence is rewritten: " + status.Reason
 	case r.Reapply && status.Condition == observed.Clean:
 		return "reapply requested"
 	}

@@ -90,7 +90,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		if released { // the lease of a run that was killed, as any other such lease
 			return "", nil
 		}
-		return "", fmt.Errorf("Unit %s is not held for recovery, but leased by %s; gitopsctr status --environment %s tells what can be done", r.Unit, held.Owner, s.Environment)
+		return "", fmt.Errorf("Unit %s is not held for recovery, but leased by %s; gitopsctr status --environment %s shows the next step", r.Unit, held.Owner, s.Environment)
 	}
 	if err := svc.Runner.RequireOurLease(ctx, s, held); err != nil {
 		return "", err

@@ -52,7 +52,7 @@ func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReques
 		}
 		u, err := resource.UnitFromNode(file, root.Payload)
 		if err != nil {
-			return nil, fmt.Errorf("the document of Unit %s can still not be read; remove what it made, mark it with gitopsctr delete unit, then use resolve-opaque-unit: %w", r.Unit, err)
+			return nil, fmt.Errorf("the document of Unit %s is still unreadable; remove its resources, mark it with gitopsctr delete unit, then use resolve-opaque-unit: %w", r.Unit, err)
 		}
 		if u.Metadata.UID != r.UID || u.Metadata.Name != r.Unit {
 			return nil, fmt.Errorf("the document in %s is that of Unit %s with UID %s; it is not what the root says", file,

@@ -139,7 +139,7 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 	case u == nil:
 		return nil, view.UnknownUnit(r.Name, view.State.Names())
 	case u.Metadata.UID != r.UID:
-		return nil, fmt.Errorf("Unit %s on %s has the UID %s, not %s: it is another Unit of that name; look at it, then name its UID", r.Name, view.Refs.Desired, u.Metadata.UID, r.UID)
+		return nil, fmt.Errorf("Unit %s on %s has the UID %s, not %s: it is another Unit of that name; inspect it, then pass its UID", r.Name, view.Refs.Desired, u.Metadata.UID, r.UID)
 	case u.Metadata.Owner != nil:
 		return nil, fmt.Errorf("Unit %s belongs to the %s %s; delete that, or take the Unit out of it", r.Name,
 			u.Metadata.Owner.Kind, u.Metadata.Owner.Name)
@@ -209,7 +209,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		return fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
 	}
 	if blockers := deletion.Blockers(view.State, r.Name); len(blockers) > 0 {
-		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or change what it reads", r.Name, wording.List(blockers))
+		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
 	evidence, err := deletion.Evidence(view.Observed, u)
 	if err != nil {
@@ -219,7 +219,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		svc.Report.Emit(report.WouldFinalize{Unit: r.Name})
 		return nil
 	}
-	act := report.Act{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "people removed what it made; no driver runs"}
+	act := report.Act{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}
 	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units [
 	case root == nil:
 		return nil, nil, fmt.Errorf("environment %s has no %s %q on %s", view.Environment, r.Kind, r.Name, view.Refs.Desired)
 	case root.Metadata.UID != r.UID:
-		return nil, nil, fmt.Errorf("%s %s on %s has the UID %s, not %s: it is another one of that name; look at it, then name its UID",
+		return nil, nil, fmt.Errorf("%s %s on %s has the UID %s, not %s: it is another one of that name; inspect it, then pass its UID",
 			r.Kind, r.Name, view.Refs.Desired, root.Metadata.UID, r.UID)
 	case root.Metadata.Deletion != nil:
 		return nil, nil, nil

@@ -138,7 +138,7 @@ func rollbackReason(reason string) (string, error) {
 	}, folded))
 	switch n := utf8.RuneCountInString(folded); {
 	case n == 0:
-		return "", fmt.Errorf("the reason is blank; say why the environment is rolled back, the commit records it")
+		return "", fmt.Errorf("the reason is blank; give a reason to record in the rollback commit")
 	case n > maxReason:
 		return "", fmt.Errorf("the reason has %d characters, and the limit is %d; put the details elsewhere and refer to them", n, maxReason)
 	}

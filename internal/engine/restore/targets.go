@@ -112,7 +112,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 
 // noTarget returns the error of a rollback that does not say where to.
 func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
-	text := "a rollback needs the state to go back to: --to-desired-revision, the input rollback-revision"
+	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
 	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
 	switch {
 	case err != nil:

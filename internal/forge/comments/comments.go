@@ -191,7 +191,7 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 			return "", err
 		}
 	}
-	return "", errors.New("somebody else with the same token changes it again and again")
+	return "", errors.New("another run with the same token keeps changing it")
 }
 
 // bear waits after a fault that passes; the next look at the comments shows what became of the request.

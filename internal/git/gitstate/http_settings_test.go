@@ -61,7 +61,7 @@ func TestGitsSettingsOfHTTP(t *testing.T) {
 		"remote.origin.proxy":                   {url: "http://git.test/" + filepath.Base(remote), git: []string{"remote.origin.proxy", atProxy, "http.proxy", "http://127.0.0.1:1"}},
 		"a proxy that asks for a password":      {url: "http://git.test/x.git", git: []string{"http.proxy", proxy.URL}, says: []string{"the proxy " + proxy.URL + " asks for", "http.proxy"}},
 		"a proxy that asks, before https":       {url: "https://git.test/x.git", git: []string{"http.proxy", proxy.URL}, says: []string{"the proxy " + proxy.URL + " asks for"}},
-		"a proxy whose password is wrong there": {url: "https://git.test/x.git", git: []string{"http.proxy", "http://127.0.0.1:port"}, says: []string{"http.proxy is no address"}},
+		"a proxy whose password is wrong there": {url: "https://git.test/x.git", git: []string{"http.proxy", "http://127.0.0.1:port"}, says: []string{"http.proxy is not a proxy URL"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

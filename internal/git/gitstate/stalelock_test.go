@@ -28,13 +28,13 @@ func TestStaleLockIsNamed(t *testing.T) {
 	}
 	_, err := s.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
 	var push *transport.PushError
-	if !errors.As(err, &push) || push.Kind != transport.Locked || !strings.Contains(push.Fix, "remove the lock that one left behind: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
+	if !errors.As(err, &push) || push.Kind != transport.Locked || !strings.Contains(push.Fix, "remove the stale lock: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
 		t.Fatalf("want the lock named, got %v", err)
 	}
 	// Behind a server its age cannot be seen: it is named once it has been in the way for a while.
 	url := serve(t, remote, nil)
 	_, err = open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Races: 2}}).Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
-	if !errors.As(err, &push) || !strings.Contains(push.Fix, "remove the lock that one left behind on the server: ") || !strings.HasSuffix(push.Fix, "b.lock") {
+	if !errors.As(err, &push) || !strings.Contains(push.Fix, "remove the stale lock on the server: ") || !strings.HasSuffix(push.Fix, "b.lock") {
 		t.Errorf("behind a server: want the lock named, got %v", err)
 	}
 	if err := os.Chtimes(lock, time.Now(), time.Now()); err != nil {

@@ -28,7 +28,7 @@ var schemeOf = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
 // parseAddress parses a URL, user@host:path or a path. Its errors never quote the input, which may contain a password.
 func parseAddress(raw string) (address, error) {
 	if strings.ContainsFunc(raw, unicode.IsControl) {
-		return address{}, errors.New("the remote's URL has a control character in it; set it anew with: git remote set-url")
+		return address{}, errors.New("the remote's URL has a control character in it; correct it with: git remote set-url")
 	}
 	if scheme := schemeOf.FindString(raw); scheme != "" {
 		return parseURL(raw, len(scheme))
@@ -54,7 +54,7 @@ func parseURL(raw string, authority int) (address, error) {
 	u, err := url.Parse(raw)
 	if err != nil || !isPort(u.Port()) {
 		return address{}, errors.New("the remote's URL cannot be read: a user name or password in it must be percent-encoded (such as %2F for /), " +
-			"and a port must be a number; set it anew with: git remote set-url")
+			"and a port must be a number; correct it with: git remote set-url")
 	}
 	var a address
 	if rest := raw[authority:]; u.User != nil {

@@ -43,7 +43,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	case errors.As(err, &key) && len(key.Want) > 0:
 		was := key.Want[0]
 		return diagnosis{Auth, fmt.Sprintf("the server's host key is another one than %s:%d has", was.Filename, was.Line),
-			"somebody may be listening in. If the server did get a new key, compare it with what its operator publishes, and replace that line"}, true
+			"the connection may be intercepted. If the server did get a new key, compare it with what its operator publishes, and replace that line"}, true
 	case errors.As(err, &key):
 		return diagnosis{Auth, "the server's host key is in no known_hosts file",
 			"add the key that its operator publishes to ~/.ssh/known_hosts or to the file that GITOPSCTR_SSH_KNOWN_HOSTS names; ssh-keyscan shows the one that it has now"}, true
@@ -55,7 +55,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 		return diagnosis{Auth, "the proxy " + r.proxy() + " asks for a user name and a password",
 			"write them into its address, in HTTPS_PROXY or Git's setting http.proxy: http://user:password@host:port"}, true
 	case status == http.StatusRequestEntityTooLarge:
-		return diagnosis{Quota, "", "the server, or a proxy before it, takes no request as large as this one; raise its limit (nginx: client_max_body_size)"}, true
+		return diagnosis{Quota, "", "the request is too large for the server or its proxy; raise its limit (nginx: client_max_body_size)"}, true
 	case dubious.MatchString(detail):
 		trust := "git config --global --add safe.directory " + dubious.FindStringSubmatch(detail)[1]
 		if r.protocol != "file" {
@@ -65,7 +65,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	case strings.Contains(lower, "must have verified signatures"), strings.Contains(lower, "must have valid signatures"):
 		return diagnosis{Protected, "", "set the signing-key input or GITOPSCTR_SIGNING_KEY, and commit with the email address of the account that owns the key"}, true
 	case strings.Contains(lower, "no space left on device"):
-		return diagnosis{Quota, "", "the server's disk is full; whoever runs it has to make room"}, true
+		return diagnosis{Quota, "", "the server's disk is full; ask its operator to free space"}, true
 	}
 	return diagnosis{}, false
 }

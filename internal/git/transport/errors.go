@@ -164,7 +164,7 @@ func unreachable(err error) string {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &lookup) && lookup.IsNotFound:
-		return fmt.Sprintf("cannot connect to %s: there is no host of this name", lookup.Name)
+		return fmt.Sprintf("cannot connect to %s: host not found", lookup.Name)
 	case errors.As(err, &lookup):
 		return fmt.Sprintf("cannot connect to %s: its name cannot be looked up: %s", lookup.Name, lookup.Err)
 	case errors.As(err, &op) && op.Op == "dial" && op.Addr != nil:

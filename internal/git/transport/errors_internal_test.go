@@ -89,7 +89,7 @@ func TestCauses(t *testing.T) {
 	}{
 		"a repository of another user": {errors.New("unknown error: fatal: detected dubious ownership in repository at '/srv/r.git'"), Denied, "git config --global --add safe.directory /srv/r.git"},
 		"a full disk":                  {errors.New("unpack error: unable to write file: No space left on device"), Quota, "the server's disk is full"},
-		"a lock on the server":         {errors.New("error: cannot lock ref 'refs/heads/b': Unable to create '/srv/r.git/refs/heads/b.lock': File exists."), Moved, "remove the lock that one left behind on the server: /srv/r.git/refs/heads/b.lock"},
+		"a lock on the server":         {errors.New("error: cannot lock ref 'refs/heads/b': Unable to create '/srv/r.git/refs/heads/b.lock': File exists."), Moved, "remove the stale lock on the server: /srv/r.git/refs/heads/b.lock"},
 	} {
 		r := &Remote{shown: "https://git.example.com/x.git", redactor: &redactor{}}
 		if got := r.pushError(t.Context(), "b", tc.err, ""); got.Kind != tc.kind || !strings.Contains(got.Fix, tc.fix) {

@@ -112,7 +112,7 @@ func (x *httpTransport) apply(git map[string]string) error {
 			proxy = "http://" + proxy
 		}
 		if u, err := url.Parse(proxy); err != nil || proxy != "" && u.Host == "" {
-			return errors.New("Git's setting http.proxy is no address of a proxy, such as http://proxy.example.com:3128")
+			return errors.New("Git's setting http.proxy is not a proxy URL, such as http://proxy.example.com:3128")
 		}
 		c := httpproxy.FromEnvironment() // whom it is not used for
 		c.HTTPProxy, c.HTTPSProxy = proxy, proxy

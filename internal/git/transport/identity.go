@@ -23,7 +23,7 @@ func RepositoryIdentity(address, root, home string) (string, error) {
 		return ".", nil
 	case address == "", strings.ContainsAny(address, "\r\n\x00"), strings.HasPrefix(address, "-"),
 		strings.Contains(address, "::"), strings.ContainsAny(address, "?#"):
-		return "", errors.New("is no address of a repository: it must be a URL without query, user@host:path, or a path")
+		return "", errors.New("is not a repository address: it must be a URL without query, user@host:path, or a path")
 	}
 	if !schemeOf.MatchString(address) {
 		if found := scpAddress.FindStringSubmatch(address); found != nil {

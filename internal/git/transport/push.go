@@ -20,7 +20,7 @@ import (
 var errMoved = errors.New("the ref is not where it was expected")
 
 // errNoReport reports that the server did not confirm the result of a push.
-var errNoReport = errors.New("the connection ended before the server told the result")
+var errNoReport = errors.New("the connection ended before the server reported the result")
 
 // Push applies updates atomically and returns nil on success. The server compares each ref with its old value under a
 // lock, so this is a compare-and-swap. Nothing is sent unless the advertised refs also match expect.

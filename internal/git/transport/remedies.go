@@ -48,7 +48,7 @@ var phrases = [...]struct {
 
 // pushRemedies are the default remedies for failed pushes.
 var pushRemedies = map[Kind]string{
-	Moved:        "somebody else published at the same time; run again",
+	Moved:        "another run published at the same time; run again",
 	Protected:    "allow this identity to bypass the ruleset or branch protection of the ref, or configure a ref outside it; a GitHub App token can be given a bypass, the workflow's own token cannot",
 	Denied:       "give the token the permission to write: in a workflow, permissions: contents: write; check also that the repository is not archived",
 	HookDeclined: "a hook of the server refuses the push with these words",

@@ -52,6 +52,6 @@ func (r *Remote) lockedBy(detail string, now time.Time) (fix string, stale bool)
 		where = ""
 		age = fmt.Sprintf(", which is %s old", old.Round(time.Second))
 	}
-	return fmt.Sprintf("when no Git process works in that repository any more, remove the lock that one left behind%s: %s%s",
+	return fmt.Sprintf("once no Git process is running in that repository, remove the stale lock%s: %s%s",
 		where, found[1], age), stale
 }

@@ -87,7 +87,7 @@ func TestListRefuses(t *testing.T) {
 		"through another":      {map[string]string{"u/a.yaml": "→ ../l/x.yaml", "l": "→ /etc"}, `u/a.yaml: l is a symbolic link to "/etc", which leads out of the repository`},
 		"nowhere":              {map[string]string{"u/a.yaml": "→ b.yaml"}, `u/a.yaml: is a symbolic link to "b.yaml", which does not exist`},
 		"round":                {map[string]string{"u/a.yaml": "→ b.yaml", "u/b.yaml": "→ a.yaml"}, "which leads round in a circle"},
-		"into itself":          {map[string]string{"u/a/b": "→ ../../u"}, "u/a/b: is a symbolic link to a directory that it is in itself"},
+		"into itself":          {map[string]string{"u/a/b": "→ ../../u"}, "u/a/b: is a symbolic link to its own parent directory"},
 		"not UTF-8":            {map[string]string{"u/caf\xe9.yaml": ""}, `"u/caf\xe9.yaml": has a name that is not UTF-8; rename it`},
 		"directory, not UTF-8": {map[string]string{"u/caf\xe9/x.yaml": ""}, `"u/caf\xe9": has a name that is not UTF-8; rename it`},
 		"nested repository":    {map[string]string{"u/sub/.git/HEAD": "", "u/sub/a.yaml": ""}, "u/sub: is a repository of its own"},

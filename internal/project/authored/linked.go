@@ -76,7 +76,7 @@ func (t *Tree) ReadFile(name string) ([]byte, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() {
-		return nil, &document.Error{File: name, Message: "is " + kindOf(info.Mode()) + " and no regular file",
+		return nil, &document.Error{File: name, Message: "is " + kindOf(info.Mode()) + " and not a regular file",
 			Fix: "put a file in its place"}
 	}
 	if info.Sys() != nil { // a file on disk: its size costs nothing
@@ -194,7 +194,7 @@ func (t *Tree) target(asked, link string, links *int) (string, error) {
 		}
 		return &document.Error{File: asked, Message: fmt.Sprintf("%sis a symbolic link to %q, which %s", shown, text, message), Fix: fix}
 	}
-	leaves := fault("leads out of the repository", "replace the link by what it leads to, or by a relative link within the repository")
+	leaves := fault("leads out of the repository", "replace the link with its target, or with a relative link within the repository")
 	if *links++; *links > maxLinks {
 		return "", fault("leads round in a circle", "correct or remove the link")
 	}

@@ -40,7 +40,7 @@ type Listing struct {
 }
 
 // ErrNoDocument is for a file that is named as a document and has another suffix.
-var ErrNoDocument = errors.New("is no document: its name must end in .yaml, .yml or .json")
+var ErrNoDocument = errors.New("is not a document: its name must end in .yaml, .yml or .json")
 
 // List finds the documents at or below a path, in directories of any depth and through links. All faults come joined:
 // links that cannot be followed, names that are not UTF-8, repositories within the repository. A path that does not exist
@@ -86,7 +86,7 @@ func (l *lister) directory(dir string, above []string) {
 		return
 	}
 	if slices.Contains(above, at) {
-		l.fault(dir, "is a symbolic link to a directory that it is in itself", "remove the link")
+		l.fault(dir, "is a symbolic link to its own parent directory", "remove the link")
 		return
 	}
 	entries, err := l.tree.ReadDir(dir)
@@ -133,7 +133,7 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	case mode&fs.ModeIrregular != 0:
 		l.submodule(file)
 	case isDocument && !mode.IsRegular():
-		l.fault(file, "is "+kindOf(mode)+" and no regular file", "put a file in its place")
+		l.fault(file, "is "+kindOf(mode)+" and not a regular file", "put a file in its place")
 	case isDocument:
 		l.Documents = append(l.Documents, file)
 	case !strings.HasPrefix(entry.Name(), ".") && !strings.EqualFold(path.Ext(entry.Name()), ".md"):

@@ -101,7 +101,7 @@ func TestReadRefuses(t *testing.T) {
 		{"a file that the commit has not", "none.yaml", "none.yaml: file does not exist in the source revision", true},
 		{"a file outside of the commit", outside, "so it is not in the source revision", true},
 		{"standard input beside a commit", "-", "standard input cannot be read together with --source-revision", true},
-		{"a file that is no document", "notes.txt", "is no document", false},
+		{"a file that is no document", "notes.txt", "is not a document", false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

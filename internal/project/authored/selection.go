@@ -158,7 +158,7 @@ func (s *selector) place(arg, absolute string) (selected, error) {
 	case inside:
 		return selected{shown: rel, tree: s.Tree, path: rel}, nil
 	case s.Committed:
-		return selected{}, &SelectionError{fmt.Sprintf("%s lies outside the repository %s, so it is not in the source revision; name a path inside", arg, s.Root)}
+		return selected{}, &SelectionError{fmt.Sprintf("%s is outside the repository %s, so it is not in the source revision; name a path inside", arg, s.Root)}
 	}
 	info, err := os.Stat(real)
 	if err != nil {

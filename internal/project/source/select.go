@@ -59,7 +59,7 @@ func (e *InputError) Error() string {
 	case errors.Is(e.Err, ErrNoMatch):
 		return s + " in the source revision; correct the pattern, or remove it"
 	case errors.Is(e.Err, ErrLeavesTree):
-		return s + "; replace the link by the file that it means, or leave it out of the inputs"
+		return s + "; replace the link with its target, or leave it out of the inputs"
 	case errors.Is(e.Err, ErrSubmodule):
 		return s + "; its files cannot be hashed: copy them into the repository, or leave it out of the inputs"
 	case errors.Is(e.Err, ErrLFS):

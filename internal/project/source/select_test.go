@@ -105,7 +105,7 @@ func TestSelectErrors(t *testing.T) {
 func TestInputErrorSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	err := &InputError{Index: 2, Pattern: "*.tf", File: "u/x.tf", Err: ErrLeavesTree}
-	want := `"*.tf": "u/x.tf": symbolic link leads out of the source tree; replace the link by the file that it means, or leave it out of the inputs`
+	want := `"*.tf": "u/x.tf": symbolic link leads out of the source tree; replace the link with its target, or leave it out of the inputs`
 	if got := err.Error(); got != want {
 		t.Errorf("\nwant %s\ngot  %s", want, got)
 	}

@@ -85,7 +85,7 @@ func DecodeContext(file, environment string, data []byte) (*Context, error) {
 	}
 	for _, f := range n.Fields() {
 		if f.Key != "promotionDocument" && !slices.Contains(contextKeys, f.Key) {
-			return nil, fault(f.Key, "is not a member of a projection context")
+			return nil, fault(f.Key, "is not a field of a projection context")
 		}
 	}
 	c := &Context{Environment: n.Get("environment").Str(), ProjectFile: n.Get("projectFile").Str(),

@@ -101,7 +101,7 @@ func stacks(state *observed.State) ([]*observed.Root, error) {
 func Pending(m resource.Metadata, blockers []string) string {
 	reason := fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", m.UID, m.Deletion.Generation)
 	if len(blockers) > 0 {
-		reason += "; still needed by " + wording.List(blockers) + ": delete that first, or change what it reads"
+		reason += "; still needed by " + wording.List(blockers) + ": delete that first, or remove its reference"
 	}
 	return reason
 }

@@ -20,7 +20,7 @@ type IncompatibleStackError struct {
 }
 
 func (e *IncompatibleStackError) Error() string {
-	return fmt.Sprintf("%s: the Stack %s changes what %s/%s depends on while %s waits (%s), and would never get on; "+
+	return fmt.Sprintf("%s: the Stack %s changes what %s/%s depends on while %s waits (%s), which would deadlock; "+
 		"apply the change without that of the dependencies, converge, and then change the dependencies", e.File, e.Stack,
 		e.Stack, e.Unit, e.Waits, e.Reason)
 }

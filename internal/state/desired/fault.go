@@ -64,7 +64,7 @@ func (in *unitInput) typeFault(err error) error {
 		placed.Line, placed.Column = in.doc.position(e.Pointer)
 		if r, below := covering(references, e.Pointer); r != nil {
 			placed.Message = fmt.Sprintf("%s: the value is %s", e.Message, in.origin(r, below))
-			placed.Fix = "change what stands there, or read another value"
+			placed.Fix = "change that value, or reference another one"
 		}
 		out = append(out, &placed)
 	}

@@ -29,24 +29,24 @@ spec:
 	}{
 		{
 			name: "a scalar of another type", bucket: "{fromReceipt: {unit: net, pointer: /outputs/host}}", config: config, outputs: `{"host":7}`,
-			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not an integer: the value is /outputs/host of the Receipt of Unit net; change what stands there, or read another value`,
+			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not an integer: the value is /outputs/host of the Receipt of Unit net; change that value, or reference another one`,
 		},
 		{
 			name: "deep inside a value that was read as a whole", bucket: "b", config: "fromReceipt: {unit: net, pointer: /outputs/host}",
 			outputs: `{"host":{"schema":1,"apiBase":false,"auth":{"mode":"cognito","issuer":"i","clientId":"c"}}}`,
-			want:    `site.yaml:10:5: /spec/inputs/runtimeConfig/apiBase: must be a string, not a boolean: the value is /outputs/host/apiBase of the Receipt of Unit net; change what stands there, or read another value`,
+			want:    `site.yaml:10:5: /spec/inputs/runtimeConfig/apiBase: must be a string, not a boolean: the value is /outputs/host/apiBase of the Receipt of Unit net; change that value, or reference another one`,
 		},
 		{
 			name: "null where a value is needed", bucket: "{fromReceipt: {unit: net, pointer: /outputs/gone}}", config: config, outputs: `{"gone":null}`,
-			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not null: the value is /outputs/gone of the Receipt of Unit net; change what stands there, or read another value`,
+			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not null: the value is /outputs/gone of the Receipt of Unit net; change that value, or reference another one`,
 		},
 		{
 			name: "the Environment", bucket: "{fromEnvironment: {}}", config: config, outputs: `{}`,
-			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not a mapping: the value is the Environment document; change what stands there, or read another value`,
+			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not a mapping: the value is the Environment document; change that value, or reference another one`,
 		},
 		{
 			name: "a dryFallback", bucket: "{fromReceipt: {unit: none, dryFallback: [x]}}", config: config, outputs: `{}`, dry: true,
-			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not a list: the value is the dryFallback of fromReceipt none; change what stands there, or read another value`,
+			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not a list: the value is the dryFallback of fromReceipt none; change that value, or reference another one`,
 		},
 		{
 			name: "an authored value is at one end only", bucket: "b", config: "{schema: 2, apiBase: /api, auth: {mode: cognito, issuer: i, clientId: c}}", outputs: `{}`,

@@ -99,7 +99,7 @@ func (b *builder) writePayload(in *unitInput, payload Payload) (*document.Node, 
 	var files []resource.InputFile
 	for _, path := range slices.Sorted(maps.Keys(payload.Files)) {
 		if !fs.ValidPath(path) || path == "." {
-			return nil, fmt.Errorf("Unit %s: its %s driver rendered a file at %q, which is no path below the payload",
+			return nil, fmt.Errorf("Unit %s: its %s driver rendered a file at %q, which is not a path inside the payload",
 				in.name, in.doc.Kind(), path)
 		}
 		content := payload.Files[path]

@@ -97,7 +97,7 @@ func TestRenderingFails(t *testing.T) {
 	}{
 		{"a fault of the document has its place", recordedRenderer{err: &document.Error{Pointer: "/spec/materialize/type", Message: "no such chart"}}, "cm.yaml:6:17: /spec/materialize/type: no such chart"},
 		{"no files", recordedRenderer{}, "Unit cm: its KubernetesManifests driver rendered no files"},
-		{"a file that leaves the payload", recordedRenderer{payload: Payload{Files: map[string][]byte{"../../units/net.yaml": nil}}}, "no path below the payload"},
+		{"a file that leaves the payload", recordedRenderer{payload: Payload{Files: map[string][]byte{"../../units/net.yaml": nil}}}, "not a path inside the payload"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -72,7 +72,7 @@ func (c *referenceChecker) visit(r *expression.Reference) error {
 func (c *referenceChecker) producer(r *expression.Reference) {
 	gvk := resource.GVK{APIVersion: r.APIVersion, Kind: r.ArtifactKind}
 	if r.Kind == expression.FromArtifact && !isArtifact(gvk) {
-		c.report(r, "kind", fmt.Sprintf("%s is no installed artifact type", gvk),
+		c.report(r, "kind", fmt.Sprintf("%s is not a supported artifact type", gvk),
 			"use ContainerImages or FrontendBundle of "+resource.ArtifactAPI)
 		return
 	}

@@ -64,9 +64,9 @@ func TestCheckReferences(t *testing.T) {
 		{in: artifact("vit", "frontend", "FrontendBundle", "/images"), strict: "known there: apiVersion, bundle, kind, metadata, producer"},
 		{in: artifact("img", "charts", "ContainerImages", "''"), apply: `makes no artifact "charts"`},
 		{in: artifact("img", "containers", "FrontendBundle", "''"), apply: `makes no artifact "containers" of type artifact.gitopsctr.io/v1/FrontendBundle`},
-		{in: artifact("nobody", "containers", "Charts", "''"), apply: "is no installed artifact type"},
+		{in: artifact("nobody", "containers", "Charts", "''"), apply: "is not a supported artifact type"},
 		{in: "{fromReceipt: {unit: nobody, dryFallback: " + receipt("net", "/nope") + "}}", strict: "fromReceipt net /nope can never be resolved"},
-		{in: "{fromReceipt: {unit: nobody, dryFallback: {a: [" + artifact("nobody", "x", "Charts", "''") + "]}}}", strict: "is no installed artifact type"},
+		{in: "{fromReceipt: {unit: nobody, dryFallback: {a: [" + artifact("nobody", "x", "Charts", "''") + "]}}}", strict: "is not a supported artifact type"},
 		{in: "{fromPromotion: {pointer: /metadata}}"},
 	} {
 		u := authoredDocument(t, "app.yaml", terraformUnit("app", "v: "+tt.in)).Unit

@@ -219,7 +219,7 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 
 // finishFirst is the way out when a document is there of what is being deleted. A converge with documents is refused as an apply is.
 func (p *projector) finishFirst() string {
-	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it anew"
+	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it again"
 }
 
 func rootPath(collection, name string, f document.Format) string {
@@ -329,7 +329,7 @@ func (p *projector) canReturn(file, stackName string, u stack.Unit, uid string) 
 	fault := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/spec/units", Message: message, Fix: fix}
 	}
-	again := "give the Unit another name, or delete the Stack and apply it anew"
+	again := "give the Unit another name, or delete the Stack and apply it again"
 	current := p.State.Unit(name)
 	switch {
 	case current != nil && current.Kind != u.Kind:

@@ -105,7 +105,7 @@ func (l unitLookup) Promotion(unit string, inferred bool) (expression.Evidence, 
 		return expression.Evidence{}, err
 	}
 	if inferred && u.Kind != l.kind {
-		return expression.Evidence{}, fmt.Errorf("in environment %s the Unit %q is a %s, this one is a %s, and the same place need not mean the same in both; give the pointer into its spec",
+		return expression.Evidence{}, fmt.Errorf("in environment %s the Unit %q is a %s, this one is a %s, and their fields may differ in meaning; give the pointer into its spec",
 			l.promotion.Environment, unit, u.Kind, l.kind)
 	}
 	return expression.Evidence{Document: u.Spec, Fingerprint: blob}, nil

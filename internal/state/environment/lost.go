@@ -37,8 +37,8 @@ func (e *LostDesiredError) Error() string {
 	if e.NewestIsKnownToClone {
 		why = "where this clone saw it last"
 	}
-	return fmt.Sprintf("the branch %s does not exist, but %s has evidence of its commits %s: it was deleted, and this is no new environment; "+
-		"restore it (%s): %s; only if nothing of %s is deployed any more, delete %s too and begin anew",
+	return fmt.Sprintf("the branch %s does not exist, but %s has evidence of its commits %s: it was deleted, and this is not a new environment; "+
+		"restore it (%s): %s; only if nothing of %s is deployed any more, delete %s too and start over",
 		e.DesiredRef, e.ObservedRef, report.Some(known, 5), why, push, e.Environment, e.ObservedRef)
 }
 

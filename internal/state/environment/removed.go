@@ -105,9 +105,9 @@ func (r *Repository) removed(ctx context.Context, name string, missing *missingE
 	} else {
 		restore, file = r.restoreFromPin(ctx, state, files)
 	}
-	fix := "bring it back to go on with them, or to delete them"
+	fix := "restore it to manage or delete them"
 	if restore != "" {
-		fix = fmt.Sprintf("to go on with them, bring it back: %s; to destroy what they made, bring it back as well, and remove it again after this: %s", restore, ending(name, last, state))
+		fix = fmt.Sprintf("to keep managing them, restore it: %s; to destroy their resources, restore it and run this before removing it again: %s", restore, ending(name, last, state))
 	}
 	return &document.Error{File: cmp.Or(file, missing.fault.File), Fix: fix, Message: fmt.Sprintf(
 		"environment %q has no document any more, but its Units are still deployed: %s (%s)", name,

@@ -123,7 +123,7 @@ func (s *Scope) UnknownUnit(name string, known []string) error {
 
 // NoDesired is the error that the environment has no desired branch yet.
 func (s *Scope) NoDesired() error {
-	return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored --source-revision HEAD)",
+	return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored)",
 		s.Environment, s.Refs.Desired, s.Environment)
 }
 

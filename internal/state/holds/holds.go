@@ -124,7 +124,7 @@ func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
 		if heads, err := store.Fetch(ctx, Ref(h.Desired)); err == nil && heads[Ref(h.Desired)] == nil {
 			return nil // somebody else has just lifted it
 		}
-		return fmt.Errorf("the hold on %s was changed meanwhile; look at it again: %w", h.Environment, err)
+		return fmt.Errorf("the hold on %s was changed by another run; check its status: %w", h.Environment, err)
 	}
 	return err
 }

@@ -104,7 +104,7 @@ func recordLift(ctx context.Context, store *gitstate.Store, h *Hold) (recorded b
 		if other, err := Read(current); other == nil {
 			return nil, err // another run has lifted it
 		}
-		return nil, fmt.Errorf("the hold on %s was changed meanwhile; look at it again", h.Environment)
+		return nil, fmt.Errorf("the hold on %s was changed by another run; check its status", h.Environment)
 	})
 	return err == nil, err
 }

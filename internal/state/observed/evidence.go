@@ -88,7 +88,7 @@ func (e *Evidence) current(name string) (*Receipt, *Unit, error) {
 func (e *Evidence) Artifact(ref *expression.Reference) (expression.Evidence, error) {
 	wanted := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
 	if !isArtifact(wanted) {
-		return expression.Evidence{}, fmt.Errorf("%s is no installed artifact type", wanted)
+		return expression.Evidence{}, fmt.Errorf("%s is not a supported artifact type", wanted)
 	}
 	receipt, producer, err := e.current(ref.Unit)
 	if err != nil {

@@ -115,7 +115,7 @@ func (s *State) nextDesired(before *State, differences []gitstate.Difference, to
 // readUnit reads a changed document of a Unit.
 func (s *State) readUnit(name string, d gitstate.Difference) error {
 	if !d.Mode.IsRegular() {
-		return &document.Error{File: d.Path, Message: "is no regular file", Fix: "remove it from the desired ref"}
+		return &document.Error{File: d.Path, Message: "is not a regular file", Fix: "remove it from the desired ref"}
 	}
 	if other := s.units[name]; other != nil {
 		return duplicate(other, &Unit{Path: d.Path})

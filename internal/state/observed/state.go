@@ -164,7 +164,7 @@ func (s *State) loadUnits() error {
 			continue
 		}
 		if !f.Mode.IsRegular() { // whatever its name is: Units may lie behind it
-			return &document.Error{File: f.Path, Message: "is no regular file", Fix: "remove it from the desired ref"}
+			return &document.Error{File: f.Path, Message: "is not a regular file", Fix: "remove it from the desired ref"}
 		}
 		if other := s.units[name]; other != nil {
 			return &resource.DuplicateRepresentationError{Paths: []string{other.Path, f.Path}}

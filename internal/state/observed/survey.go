@@ -92,10 +92,10 @@ func (v *Survey) eachFile(family Family, plane Plane, collection string, visit f
 		switch {
 		case name == "":
 		case !ok:
-			v.fault(family, name, plane, &document.Error{File: f.Path, Message: fmt.Sprintf("%q is no qualified name", name),
+			v.fault(family, name, plane, &document.Error{File: f.Path, Message: fmt.Sprintf("%q is not a qualified name", name),
 				Fix: "rename or remove the file"})
 		case !f.Mode.IsRegular():
-			v.fault(family, name, plane, &document.Error{File: f.Path, Message: "is no regular file", Fix: "remove it from the ref"})
+			v.fault(family, name, plane, &document.Error{File: f.Path, Message: "is not a regular file", Fix: "remove it from the ref"})
 		default:
 			visit(name, f.Path, f.Blob)
 		}

@@ -26,7 +26,7 @@ type Keeper struct {
 type ConflictError struct{ Ref, Revision, Want string }
 
 func (e *ConflictError) Error() string {
-	return fmt.Sprintf("the branch %s is at %s, not at %s as its name says: somebody moved it; put it back, or delete it", e.Ref, e.Revision, e.Want)
+	return fmt.Sprintf("the branch %s is at %s, not at %s as its name requires; reset or delete it", e.Ref, e.Revision, e.Want)
 }
 
 // ForPublication returns the refs to push atomically with a commit of a desired or candidate branch: missing pins, the

@@ -197,7 +197,7 @@ func check(ctx context.Context, s *registry.Session, r registry.Repository, dige
 	}
 	return &driver.Error{
 		Op: "verify the signature of " + r.At(digest), Detail: "none of those that GITOPSCTR_REQUIRE_SIGNED_IMAGES names has signed it",
-		Fix: "find out who pushed it; if it is the right one, sign it with cosign sign, or build it anew with a run that signs",
+		Fix: "find out who pushed it; if it is the right one, sign it with cosign sign, or rebuild it with signing enabled",
 	}
 }
 

@@ -170,7 +170,7 @@ func Find(ctx context.Context, s *registry.Session, r registry.Repository, diges
 	}
 	switch {
 	case got.MediaType != types.OCIManifestSchema1:
-		return fail(fmt.Sprintf("it is no frontend bundle, but of media type %q", got.MediaType))
+		return fail(fmt.Sprintf("it is not a frontend bundle: it has media type %q", got.MediaType))
 	case len(got.Manifest) > maxManifest || json.Unmarshal(got.Manifest, &m) != nil:
 		return fail("its manifest cannot be read")
 	case m.ArtifactType != ArtifactType && (m.ArtifactType != "" || string(m.Config.MediaType) != ArtifactType):
@@ -178,7 +178,7 @@ func Find(ctx context.Context, s *registry.Session, r registry.Repository, diges
 		if kind == "" {
 			kind = string(m.Config.MediaType)
 		}
-		return fail(fmt.Sprintf("it is no frontend bundle, but of type %q", kind))
+		return fail(fmt.Sprintf("it is not a frontend bundle: it has type %q", kind))
 	}
 	for _, l := range m.Layers {
 		if l.Annotations[titleKey] != ArchiveName {

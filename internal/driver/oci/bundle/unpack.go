@@ -110,7 +110,7 @@ func each(ctx context.Context, file string, do func(*tar.Header, io.Reader) erro
 	defer func() { _ = f.Close() }()
 	compressed, err := gzip.NewReader(f)
 	if err != nil {
-		return fmt.Errorf("it is no gzip file: %w", err)
+		return fmt.Errorf("it is not a gzip file: %w", err)
 	}
 	archive := tar.NewReader(compressed)
 	for {
@@ -122,7 +122,7 @@ func each(ctx context.Context, file string, do func(*tar.Header, io.Reader) erro
 			return drain(compressed)
 		}
 		if err != nil {
-			return fmt.Errorf("it is no tar archive, or damaged: %w", err)
+			return fmt.Errorf("it is not a valid tar archive: %w", err)
 		}
 		if err := do(h, archive); err != nil {
 			return err

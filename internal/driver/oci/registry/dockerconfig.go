@@ -127,7 +127,7 @@ func askHelper(ctx context.Context, env []string, helper string, r Repository) (
 	program := "docker-credential-" + helper
 	if !helperName.MatchString(helper) {
 		return login{}, false, credentialError(r.Host,
-			"the docker configuration names a credential helper that is no program", "correct credHelpers or credsStore in it", nil)
+			"the docker configuration names a credential helper that is not a program", "correct credHelpers or credsStore in it", nil)
 	}
 	server := r.Host
 	if hubHost(server) == dockerHub {

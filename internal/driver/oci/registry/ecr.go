@@ -79,7 +79,7 @@ func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 	}
 	token, err := base64.StdEncoding.DecodeString(aws.ToString(out.AuthorizationData[0].AuthorizationToken))
 	if err != nil {
-		return fail("AWS returned an authorization that is no base64", nil)
+		return fail("AWS returned an authorization that is not base64", nil)
 	}
 	username, password, _ := strings.Cut(string(token), ":")
 	if password == "" {

@@ -74,7 +74,7 @@ func (s *Session) Head(ctx context.Context, r Repository, name string) (string, 
 	}
 	if cause := context.Cause(ctx); errors.Is(ctx.Err(), context.DeadlineExceeded) && !errors.Is(cause, context.Canceled) {
 		return "", &driver.Error{Op: "look up " + r.Tagged(name), Detail: r.Host + " gave " + cause.Error(), Err: err,
-			Fix: "look at the registry's state and at proxies and firewalls on the way to it (HTTPS_PROXY, NO_PROXY), then run again"}
+			Fix: "check the registry, proxies and firewalls (HTTPS_PROXY, NO_PROXY), then run again"}
 	}
 	return "", s.Error("look up "+r.Tagged(name), r, err)
 }
@@ -116,7 +116,7 @@ func (s *Session) Error(op string, r Repository, err error) error {
 		case http.StatusTooManyRequests:
 			e.Fix = "the registry limits requests; run again later"
 		default:
-			e.Fix = "look at the registry's state and run again"
+			e.Fix = "check the registry and run again"
 		}
 	case errors.As(err, &request):
 		e.Detail, e.Fix = request.Err.Error(), unreachable(r, request.Err)

@@ -130,7 +130,7 @@ func ReadSettings(name string, data []byte) (map[string]string, error) {
 	b := &Backend{Settings: map[string]string{}, Unknown: map[string]bool{}}
 	b.read("", file.Body)
 	if len(b.Unknown) > 0 {
-		return nil, fmt.Errorf("%s: a setting is no literal value", name)
+		return nil, fmt.Errorf("%s: a setting is not a literal value", name)
 	}
 	return b.Settings, nil
 }
