@@ -66,7 +66,7 @@ type StateLocator interface {
 }
 
 // A Checker finds faults in an authored spec that its schema lets pass and that would only show when the driver runs
-// (chapter G, 9). The error is an *Error with a Pointer. Parts that are not written yet are no faults.
+// (chapter G, 6). The error is an *Error with a Pointer. Parts that are not written yet are no faults.
 type Checker interface {
 	Check(authored *document.Node) error
 }

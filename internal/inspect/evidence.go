@@ -12,7 +12,7 @@ import (
 )
 
 // An artifact that is missing or altered makes its producer INVALID: what reads from it waits, the Unit itself is a failure of
-// the run, which goes on with all others, and reconcile --reapply writes the evidence anew (specification README, decision 13).
+// the run, which goes on with all others, and reconcile --reapply writes the evidence anew (chapter D, 3.1).
 
 // invalidEvidence says what is wrong with a Unit's evidence and what to do.
 func invalidEvidence(state *observed.State, status observed.Status) string {

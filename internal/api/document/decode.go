@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Decode reads one document; the suffix of file selects the format. It is strict (chapter A 12.1): besides what is not
+// Decode reads one document; the suffix of file selects the format. It is strict (chapter A 2): besides what is not
 // well-formed it refuses duplicate keys, keys that are not strings, numbers that are not finite, dates, binary values, sets,
 // ordered maps, unknown tags, values that contain themselves, several documents, and anything but a mapping at the top.
 // Every plain YAML scalar that remains means what chapter A 2 says. The error is an *Error with position and pointer.

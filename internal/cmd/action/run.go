@@ -236,7 +236,7 @@ func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
 	s.all.Problems = append(s.all.Problems, problems...)
 }
 
-// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1; the README's decision 6).
+// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1).
 func verdict(done Result, failOn FailOn) int {
 	if done.Run.Result == report.RunFailed || len(forbidden(done, failOn)) > 0 {
 		return exitFailed

@@ -11,7 +11,7 @@ import (
 
 // What a Unit's outcome depends on may lie outside of its inputs: local Terraform modules above source.path, targets of links.
 // The input hash does not cover it, by its format. So where such parts are there, their content is compared between the revision
-// that a Unit is pinned to and the one of the run, and a difference moves the revision (decision 14). Only content ids are
+// that a Unit is pinned to and the one of the run, and a difference moves the revision (chapter B, 3.4). Only content ids are
 // compared, and only for Units that have such parts.
 
 // LinkTargets are the targets of links outside of a Unit's source.

@@ -12,7 +12,7 @@ import (
 )
 
 // Recorded gives an apply the promotion that the target's desired ref records, so that a Unit with fromPromotion
-// resolves as it did when it was promoted, instead of waiting for the next promotion (chapter F, section 10, item 2). It
+// resolves as it did when it was promoted, instead of waiting for the next promotion (chapter F, 3.4). It
 // asks once per version of the Promotion document and only when a document reads from it.
 type Recorded struct {
 	wanted    bool

@@ -56,7 +56,7 @@ func (e *UncleanError) Error() string {
 
 // Pin reads and pins the source: the chosen desired commit, and the observed commit that proves it. For the desired
 // head this is the observed head. For an older desired commit it is the newest observed commit under which it was clean
-// (chapter F, 3.1 steps 5 to 7, and "Do better" 4).
+// (chapter F, 3.1 steps 5 to 7).
 func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs resource.Refs, revision string) (*Source, error) {
 	s := &Source{Environment: environment, Refs: refs, Observed: gitstate.EmptySnapshot()}
 	heads, err := r.Store.Fetch(ctx, refs.Desired, refs.Observed)

@@ -16,7 +16,7 @@ import (
 
 // LeasesOver finds the leases that forbid to change the named Units, by Unit. A lease counts when its holder works on this
 // environment: a branch may serve several, whose Units have the same names and even the same UIDs, so that only the
-// history of the desired branch tells whose lease it is. Leases of other environments never block (chapter D, 6.7, quirk).
+// history of the desired branch tells whose lease it is. Leases of other environments never block (chapter D, 6.7).
 //
 // heads hold the lease branch, as the publication pins it.
 func (e *Executor) LeasesOver(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
@@ -62,7 +62,7 @@ func (e *Executor) LeaseIsOurs(ctx context.Context, desired *gitstate.Snapshot, 
 
 // effectEnded tells whether it is recorded that the effect behind a lease has ended, so that a run which was stopped before
 // it released the lease needs nobody's help: the Receipt's controller carries the lease's token, or the Unit has a
-// tombstone (chapter D, 7.6 and 13.3).
+// tombstone (chapter D, 6.3 and 7.6).
 func (e *Executor) effectEnded(ctx context.Context, desired *gitstate.Snapshot, controller *document.Node,
 	l *resource.EffectLease) (bool, error) {
 	if controller.Get("lease").Str() == l.Token {

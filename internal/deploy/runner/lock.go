@@ -167,7 +167,7 @@ func deployed(head *gitstate.Snapshot, u *observed.Unit) (bool, error) {
 
 // unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed
 // nobody knows what it did, or still does elsewhere; then the lease stays and the result says how to recover it (chapter D,
-// 6.6 and specification README, decision 7).
+// 6.6).
 func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Lock, t Task, effect error, result *report.UnitResult) {
 	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
 		result.Err += "\n" + e.Masker.String(e.holdForRecovery(ctx, s, h, t, left))

@@ -73,7 +73,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			change.Edits = append(change.Edits, inventory...)
 			sound := existing != nil && existing.UnitBlob == t.Unit.Blob
 			if sound && len(existing.Artifacts) > 0 {
-				// Evidence that somebody changed proves nothing any more: it is written anew (specification README, decision 13).
+				// Evidence that somebody changed proves nothing any more: it is written anew (chapter D, 4.3).
 				if sound, err = holdsArtifacts(current, t.Unit.Name, existing); err != nil {
 					return nil, err
 				}
@@ -127,7 +127,7 @@ func (e *Executor) controllerRevision(ctx context.Context) string {
 }
 
 // revisionHolding finds the commit to record as the one that held the Unit: the present head of the desired ref when it still holds
-// the same document, else the commit that the run worked on (specification README, decision 2).
+// the same document, else the commit that the run worked on (chapter D, 5).
 func revisionHolding(head *gitstate.Snapshot, t Task) (revision string, moved bool) {
 	if head != nil && head.BlobID(t.Unit.Path) == t.Unit.Blob {
 		return head.Revision(), false

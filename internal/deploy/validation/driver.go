@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// CheckDriver asks the Unit's driver for faults that would else show only when it runs (chapter G, 9).
+// CheckDriver asks the Unit's driver for faults that would else show only when it runs (chapter G, 6).
 func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
 	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
 	if checker, ok := drivers[u.Kind].(driver.Checker); ok && err == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// artifactImports warns of imports of a Stack that change nothing (chapter E 14, 7): nobody reads the artifact, or it is read of a
+// artifactImports warns of imports of a Stack that change nothing (chapter E, 8): nobody reads the artifact, or it is read of a
 // Unit that the environment has.
 func (v *validation) artifactImports(environment string, s *resource.AuthoredStack, units []stack.Unit) {
 	entries := s.Spec.Get("artifactImports")

@@ -17,7 +17,7 @@ import (
 )
 
 // stacks checks the Stacks of an environment and returns their Units by qualified name. Stacks and templates do not count as
-// documents in the VALID line (docs/spec/h-inspection.md, section 13).
+// documents in the VALID line.
 func (v *validation) stacks(environment string) map[string]stackUnit {
 	owned := map[string]stackUnit{}
 	v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {

@@ -123,7 +123,7 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 const maxReason = 1000
 
 // rollbackReason makes one line of the reason. The commit message carries it as a trailer: a line of its own could pass for
-// another trailer (chapter F, "Do better" 7).
+// another trailer (chapter F, 4.1).
 func rollbackReason(reason string) (string, error) {
 	if !utf8.ValidString(reason) {
 		return "", fmt.Errorf("the reason is not valid UTF-8 text; write it again")

@@ -304,7 +304,7 @@ func (b *builder) carryPayload(name string) {
 }
 
 // writeBlocks records the blocks: those of this apply's Units as just decided, those of others as they were. A block whose
-// Unit is neither among the documents nor on the desired ref is dropped (chapter B, Do better 6).
+// Unit is neither among the documents nor on the desired ref is dropped (chapter B, section 6).
 func (b *builder) writeBlocks() error {
 	data, err := b.candidate.Blocks.Encode()
 	if data != nil {

@@ -10,7 +10,7 @@ import (
 
 // A Promotion serves fromPromotion: the desired Units of the environment that is promoted from, at the promoted commit
 // (chapter F, 3.3). Promote gives the commit that it promotes; an apply gives the one that the desired ref's Promotion
-// document records (chapter F, section 10, item 2).
+// document records (chapter F, 3.4).
 type Promotion struct {
 	// Environment is the name of the source environment.
 	Environment string

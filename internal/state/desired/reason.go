@@ -9,8 +9,8 @@ import (
 )
 
 // reason is the text to store in the Unit's block: the stored one while the Unit waits for the same producer for the same
-// kind of cause, so that two implementations do not rewrite each other's words with a commit each time (specification
-// README, decision 4). Nothing else is ever read out of that text.
+// kind of cause, so that two implementations do not rewrite each other's words with a commit each time (chapter B,
+// section 6). Nothing else is ever read out of that text.
 func (b *builder) reason(in *unitInput) string {
 	if in.refused != nil {
 		return in.refusedBy
@@ -34,8 +34,8 @@ func saysSame(stored string, wait *expression.Unavailable) bool {
 }
 
 // The kinds of cause that a stored reason can be told apart by. Evidence that is missing, stale, or of a producer that is not
-// selected is one kind: the reference calls a missing Receipt stale once there is an observed ref (specification README,
-// corrections).
+// selected is one kind: the reference calls a missing Receipt stale once there is an observed ref (chapter B,
+// section 6).
 type causeKind uint8
 
 const (

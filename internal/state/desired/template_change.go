@@ -26,7 +26,7 @@ type StackChange struct {
 	Asked bool
 }
 
-// TemplateChanges are those of the request, sorted by template (chapter E 14, 4).
+// TemplateChanges are those of the request, sorted by template (chapter E, 7.4).
 func (p *Projection) TemplateChanges() []TemplateChange {
 	changes := map[string]*TemplateChange{}
 	var out []TemplateChange

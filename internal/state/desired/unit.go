@@ -120,7 +120,7 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 }
 
 // keepRevision pins the Unit to the revision that it has, unless parts of the source differ that the input hash does not cover, such
-// as local modules above source.path: then the Unit has changed, and only its revision says so (decision 14).
+// as local modules above source.path: then the Unit has changed, and only its revision says so (chapter B, 3.4).
 func (b *builder) keepRevision(ctx context.Context, in *unitInput, revision string) error {
 	var changed []string
 	if b.Beside != nil && revision != b.SourceRevision {

@@ -29,7 +29,7 @@ type Store struct {
 }
 
 // A SharedBranchError refuses a lease branch that is also the desired or observed one: every lease would move the very
-// head that its holder has to compare with, so that no effect could ever start (chapter D, 13.9).
+// head that its holder has to compare with, so that no effect could ever start (chapter D, 6.1).
 type SharedBranchError struct{ Ref, Role string }
 
 func (e *SharedBranchError) Error() string {

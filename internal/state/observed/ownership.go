@@ -49,7 +49,7 @@ func (v *Survey) owner(m resource.Metadata) (*Root, error) {
 }
 
 // CheckAddress checks that a Unit lies where its owner binds it (chapter H, 4.1). A Unit that its Stack no longer declares is bound
-// by nobody until its deletion is over; its place is told by its owner and its name (chapter E, "Do better" 1).
+// by nobody until its deletion is over; its place is told by its owner and its name (chapter E, 7.4).
 func (v *Survey) CheckAddress(u *Unit) error {
 	if u.Metadata.Owner == nil {
 		return nil

@@ -44,7 +44,7 @@ type Status struct {
 }
 
 // Status classifies a Unit by its qualified name; the first rule of chapter D, 2.1 that holds decides. Evidence that is not
-// what its Receipt says makes the Unit Invalid (specification README, decision 13). An error means that a document cannot be read.
+// what its Receipt says makes the Unit Invalid (chapter D, 2.1). An error means that a document cannot be read.
 func (s *State) Status(name string) (Status, error) {
 	s.statusMu.Lock()
 	known, ok := s.statuses[name]

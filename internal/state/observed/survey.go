@@ -22,7 +22,7 @@ const (
 )
 
 // A Survey is what can be read of an environment's planes, and what cannot. Operations refuse a ref with one broken
-// document (Load); a person who looks for it wants to see the others (chapter H 13, 5).
+// document (Load); a person who looks for it wants to see the others (chapter H, 2.1).
 type Survey struct {
 	*State
 	// Stacks and Templates are the desired roots by name.
