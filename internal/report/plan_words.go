@@ -20,8 +20,8 @@ func errorLine(text string) string {
 	return firstLine(text)
 }
 
-// digestLine is a changed line of a document whose value is a digest or a commit.
-var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64})["']?\s*$`)
+// digestLine is a changed line of a document whose value is a digest, a commit or the ID of a future Receipt.
+var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
 
 // sameButDigests reports whether a diff changes only digests and revisions.
 func sameButDigests(diff string) bool {

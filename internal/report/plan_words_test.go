@@ -30,3 +30,13 @@ func TestDiffsOfDigestsOnly(t *testing.T) {
 		}
 	}
 }
+
+func TestFutureReceiptIsNotAChangeToReview(t *testing.T) {
+	t.Parallel()
+	const old = "-  network: 1a05900dc7bad591ab74911481cbbc30ca5da5f9\n"
+	for value, want := range map[string]bool{"(known after apply)": true, "(known after apply of network)": false} {
+		if got := sameButDigests(old + "+  network: " + value + "\n"); got != want {
+			t.Errorf("%s: want %v, got %v", value, want, got)
+		}
+	}
+}
