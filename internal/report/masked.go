@@ -87,6 +87,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
 	u.Details, u.CheckOutput = maskedNotes(u.Details, hide), hide(u.CheckOutput)
 	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
+	u.Approval = hide(u.Approval)
 	u.Changes.OutputNames = slices.Clone(u.Changes.OutputNames)
 	for i, name := range u.Changes.OutputNames {
 		u.Changes.OutputNames[i] = hide(name)
