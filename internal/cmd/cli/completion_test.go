@@ -11,11 +11,15 @@ import (
 // TestFlagsThatNameSomethingComplete: a flag with a value completes, or takes files, or what only the person knows.
 func TestFlagsThatNameSomethingComplete(t *testing.T) {
 	t.Parallel()
-	files := []string{"dir", "environments-path", "event", "file", "markdown", "report", "repository", "source-path", "terraform"}
+	files := []string{
+		"dir", "environments-path", "event", "file", "markdown", "report", "repository", "source-path", "terraform",
+		"backend-config", "exclude", "out", "remote-state", "reviewed", "var-file",
+	}
 	own := []string{
 		"artifact", "base", "candidate-ref-template", "deletion-generation", "depth", "desired-ref-template", "driver-env", "head", "limit", "lock-timeout",
 		"max-parallel", "max-steps", "name", "observed-ref-template", "observed-revision", "opentofu-version", "parameters", "partition", "reason", "remote",
 		"selector", "sort-by", "terraform-version", "token", "uid", "units", "watch",
+		"approve", "environments", "plan-check", "replace", "var", "workspace",
 	}
 	walk(rootCommand(), func(c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
