@@ -269,7 +269,7 @@ inputs:
       What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports
       the difference, off compares nothing. Set it on the step that plans and on every step that deploys. Needs
       pull-requests read.
-    default: off
+    default: "off"
   reviewed-plan-author:
     description: >-
       Account that posts the plan comments, such as my-app[bot]. The job's own token and the user of github-token are

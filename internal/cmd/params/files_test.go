@@ -57,7 +57,7 @@ func actionFile(old string) string {
 }
 
 func quoted(value string) string {
-	if value == "" || value == "true" || value == "false" {
+	if value == "" || value == "true" || value == "false" || value == "off" { // YAML 1.1 reads a plain off as false
 		return `"` + value + `"`
 	}
 	return value
