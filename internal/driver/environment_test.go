@@ -35,7 +35,7 @@ func TestNoToolIsGivenWhatChangesTheJob(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
 		"GITHUB_TOKEN": "", "GH_TOKEN": "", "ACTIONS_ID_TOKEN_REQUEST_TOKEN": "", "MY_VARIABLE": "",
-		"GITHUB_ENV": "never given", "INPUT_GITHUB_TOKEN": "never given", "GITOPSCTR_TOKEN": "never given", "a b": "no name", "": "no name", "INPUT_*": "no name",
+		"GITHUB_ENV": "never given", "INPUT_GITHUB_TOKEN": "never given", "GITOPSCTR_TOKEN": "never given", "a b": "not a valid environment variable name", "": "not a valid environment variable name", "INPUT_*": "not a valid environment variable name",
 	} {
 		err := driver.CheckAllowed([]string{"PATH", name})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

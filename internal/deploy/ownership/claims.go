@@ -88,7 +88,7 @@ func Remedy(m, other *Claimant) string {
 	if other.Desired && other.Authored == nil && other.UID != "" {
 		command := fmt.Sprintf("gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
 			other.Environment, other.Unit, other.UID)
-		moved := fmt.Sprintf("%s was renamed to %s, let go of the old name", other.Unit, m.Unit)
+		moved := fmt.Sprintf("%s was renamed to %s, stop managing the old name", other.Unit, m.Unit)
 		if other.Environment != m.Environment {
 			moved = fmt.Sprintf("%s was moved from %s to %s, stop managing it there", other.Unit, other.Environment, m.Environment)
 		}

@@ -40,7 +40,7 @@ func (e *Executor) HeldReason(ctx context.Context, s *environment.Scope, l *reso
 	case local == lease.Running:
 		return who + ", a process that is running on this host; wait for it to end"
 	case known == HolderOver:
-		return fmt.Sprintf("%s, a workflow run that is over; once all its processes have stopped: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
+		return fmt.Sprintf("%s, a workflow run that has ended; once all its processes have stopped: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
 	case known == HolderWorks:
 		return who + ", a workflow run that is under way; wait for it to end"
 	}
