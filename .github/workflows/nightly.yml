@@ -20,6 +20,10 @@ jobs:
             run: go test -tags faults -timeout 80m -v ./test/faults -soak 10m -chaos 20m
           - name: model
             run: go test -timeout 80m ./test/model -run TestModel -sequences 2000
+          - name: model
+            run: go test -timeout 80m ./test/model -sequences 2000 -seed "$(date +%s)"
+          - name: estate
+            run: bash hack/estate.sh
           - name: fuzz
             run: bash hack/fuzz.sh 3m
           # Only root can start buildkitd.
