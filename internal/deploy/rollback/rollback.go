@@ -206,8 +206,8 @@ func (b *Rollback) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache 
 	}
 	for _, name := range reconciled {
 		u := state.Unit(name)
-		receipt, err := state.Receipt(name)
-		if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
+		receipt, _ := state.Receipt(name) // Deployed returns the same error
+		if deployed, err := state.Deployed(name, u.Blob); err != nil || !deployed {
 			return name, nil //nolint:nilerr // a Receipt of old that cannot be read proves nothing
 		}
 		if state.CheckArtifacts(u, receipt) != nil {
