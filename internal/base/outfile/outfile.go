@@ -156,7 +156,7 @@ func in(path string, trees []string, do place) (err error) {
 	if err != nil {
 		return err
 	}
-	return inheritOwner(path, func() error { return do.at(path, trees) })
+	return InheritOwner(path, func() error { return do.at(path, trees) })
 }
 
 func (do place) at(path string, trees []string) (err error) {

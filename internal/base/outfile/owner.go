@@ -16,9 +16,9 @@ import (
 // inheriting stops a write from inheriting root from a directory that a concurrent write has only just created.
 var inheriting sync.Mutex
 
-// inheritOwner calls write, which creates an absolute path. If the process is root, the new file and its new parents get the
+// InheritOwner calls write, which creates an absolute path. If the process is root, the new file and its new parents get the
 // owner of the nearest directory that already existed.
-func inheritOwner(path string, write func() error) error {
+func InheritOwner(path string, write func() error) error {
 	if os.Geteuid() != 0 {
 		return write()
 	}

@@ -104,10 +104,17 @@ func (e *Executor) writeLocalHold(s *environment.Scope, unit, uid string, left *
 	if err != nil {
 		return err
 	}
-	if err := outfile.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
-	}
-	return outfile.Write(path, append(data, '\n'), 0o600)
+	return writePrivate(path, append(data, '\n'))
+}
+
+// writePrivate writes a file that only its owner can read. It follows links, because a home directory may be a Git clone.
+func writePrivate(path string, data []byte) error {
+	return outfile.InheritOwner(path, func() error {
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			return err
+		}
+		return os.WriteFile(path, data, 0o600)
+	})
 }
 
 // readLocalHold reads why this machine holds a Unit, nil when it does not.

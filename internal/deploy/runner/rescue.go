@@ -91,7 +91,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 		return report.Problem{}, errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")
 	}
 	kept := filepath.Join(n.Keep, "killed-"+now.UTC().Format("20060102T150405.000000000Z")+"."+unsavedState)
-	if err := copyPrivate(state, kept); err != nil {
+	if err := outfile.InheritOwner(kept, func() error { return copyPrivate(state, kept) }); err != nil {
 		return report.Problem{}, err
 	}
 	next := fmt.Sprintf("git checkout %s, init in %s with the Unit's backend, and terraform state push %s", n.Commit, n.Path, kept)
@@ -99,7 +99,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 	if n.Hold != "" {
 		data, err := json.MarshalIndent(localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}, "", "  ")
 		if err == nil {
-			err = errors.Join(outfile.MkdirAll(filepath.Dir(n.Hold), 0o700), outfile.Write(n.Hold, append(data, '\n'), 0o600))
+			err = writePrivate(n.Hold, append(data, '\n'))
 		}
 		if err != nil {
 			return report.Problem{}, err
@@ -114,7 +114,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 
 // copyPrivate copies a file to a new one that only its owner can read.
 func copyPrivate(from, to string) error {
-	if err := outfile.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
 	in, err := os.Open(from)
@@ -122,7 +122,7 @@ func copyPrivate(from, to string) error {
 		return err
 	}
 	defer func() { _ = in.Close() }()
-	out, err := outfile.CreateNew(to, 0o600)
+	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
