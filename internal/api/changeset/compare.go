@@ -44,25 +44,19 @@ func Compare(plan []Resource, reviewed []Change, redact Redactor) []Difference {
 
 func (r Resource) unreviewed(shown []Change, redact Redactor) []string {
 	var paths []string
-	attributes := r.attributes()
-	for _, path := range slices.Sorted(maps.Keys(attributes)) {
-		value, redacted := attributes[path], redactPath(path, redact)
-		if !slices.ContainsFunc(shown, func(c Change) bool { return c.allows(path, value) || c.allows(redacted, value) }) {
-			paths = append(paths, strings.TrimPrefix(redacted, "/"))
+	for _, path := range slices.Sorted(maps.Keys(r.attributes())) {
+		if !slices.ContainsFunc(shown, func(c Change) bool { return c.allows(r.After, path, redact) }) {
+			paths = append(paths, strings.TrimPrefix(redactPath(path, redact), "/"))
 		}
 	}
 	return paths
 }
 
-// allows reports whether the change sets an attribute to this value, or leaves the attribute or one of its parents open.
-func (c Change) allows(path string, v Value) bool {
-	if c.Attributes[path].matches(v) {
+// allows reports whether the change has a matching pattern for an attribute of a resource, or for one of its parents.
+func (c Change) allows(resource Value, path string, redact Redactor) bool {
+	value := resource.at(path)
+	if c.Attributes[path].matches(value) || c.Attributes[redactPath(path, redact)].matches(value) {
 		return true
 	}
-	for path != "" {
-		if path = path[:strings.LastIndexByte(path, '/')]; c.Attributes[path].Any {
-			return true
-		}
-	}
-	return false
+	return path != "" && c.allows(resource, path[:strings.LastIndexByte(path, '/')], redact)
 }

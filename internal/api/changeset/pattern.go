@@ -56,7 +56,7 @@ func (p Pattern) matches(v Value) bool {
 	case p.Items != nil:
 		return len(p.Items) == len(v.items) && p.matchesItems(v.items)
 	}
-	return v.Known() && p.Digest == digestOf(v)
+	return p.Digest != "" && v.Known() && p.Digest == digestOf(v)
 }
 
 func (p Pattern) matchesFields(fields map[string]Value) bool {

@@ -81,6 +81,19 @@ func (v Value) null() bool         { return v.objectOrNull() && v.fields == nil 
 func (v Value) objectOrNull() bool { return v.scalar == nil && v.items == nil && !v.unknown }
 func (v Value) block() bool        { return len(v.items) == 1 && len(v.items[0].fields) > 0 }
 
+// at returns the part of the value at the path of an attribute.
+func (v Value) at(path string) Value {
+	keys, _ := document.ParsePointer(path) // diff builds valid pointers
+	for _, key := range keys {
+		if v.block() {
+			v = v.items[0]
+		} else {
+			v = v.fields[key]
+		}
+	}
+	return v
+}
+
 func (v Value) contains(matches func(Value) bool) bool {
 	for _, field := range v.fields {
 		if field.contains(matches) {

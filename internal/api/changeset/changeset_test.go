@@ -1,0 +1,188 @@
+package changeset
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+var redact = strings.NewReplacer("hunter/2", "***", "hunter/3", "***").Replace
+
+// stored returns a plan as it comes back from a comment.
+func stored(t *testing.T, plan ...Resource) []Change {
+	t.Helper()
+	var unit Unit
+	for _, r := range plan {
+		unit.Changes = append(unit.Changes, r.Change(redact))
+	}
+	record := NewRecord("dev")
+	record.Units["app"] = unit
+	packed, _, err := record.Pack(1 << 20)
+	if err == nil {
+		record, err = Unpack(packed)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return record.Units["app"].Changes
+}
+
+func TestCompare(t *testing.T) {
+	parse := func(text string, unknown ...string) Value {
+		n, err := document.Decode("value.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ValueOf(n, unknown...)
+	}
+	const old = "{size: 1, tags: {a: x}}"
+	change := func(action Action, before, after string, unknown ...string) []Resource {
+		return []Resource{{Address: "db", Action: action, Before: parse(before), After: parse(after, unknown...)}}
+	}
+	update := func(after string, unknown ...string) []Resource { return change(Update, old, after, unknown...) }
+	resize, retag, both := update("{size: 2, tags: {a: x}}"), update("{size: 1, tags: {a: z}}"), update("{size: 2, tags: {a: z}}")
+	rules := update("{rules: [{port: 22, from: '?'}, {port: 443, from: all}]}", "/rules/0/from")
+	for name, c := range map[string]struct {
+		reviewed, plan []Resource
+		want           string
+	}{
+		"fewer attributes":           {both, resize, ""},
+		"two pull requests":          {slices.Concat(resize, retag), both, ""},
+		"another attribute":          {resize, both, "update db: unreviewed value for tags/a"},
+		"another value":              {resize, update("{size: 3, tags: {a: x}}"), "update db: unreviewed value for size"},
+		"another type":               {resize, update("{size: '2', tags: {a: x}}"), "update db: unreviewed value for size"},
+		"a removed attribute":        {resize, update("{size: 2}"), "update db: unreviewed value for tags/a"},
+		"reverted drift":             {resize, change(Update, "{size: 1, tags: {a: q}}", "{size: 2, tags: {a: x}}"), "update db: unreviewed value for tags/a"},
+		"unknown at review":          {update(old, "/tags"), retag, ""},
+		"unknown only at apply":      {resize, update(old, "/size"), "update db: unreviewed value for size"},
+		"unknown forces replacement": {update(old, ""), change(Replace, old, old), "replace db: not in the reviewed plan"},
+		"replacement is not needed":  {change(Replace, old, "{size: 2, tags: {a: x}}"), resize, ""},
+		"replacement is resumed":     {change(Replace, old, old), change(Create, "{}", old), ""},
+		"replacement is no deletion": {change(Replace, old, old), change(Destroy, old, "{}"), "destroy db: not in the reviewed plan"},
+		"a set is sorted again":      {rules, update("{rules: [{port: 443, from: all}, {port: 22, from: vpn}]}"), ""},
+		"one pattern, two elements":  {rules, update("{rules: [{port: 22, from: all}, {port: 22, from: vpn}]}"), "update db: unreviewed value for rules"},
+		"a known list is reordered":  {update("{args: [a, b]}"), update("{args: [b, a]}"), "update db: unreviewed value for args"},
+		"large numbers are exact":    {update("{size: 9007199254740992}"), update("{size: 9007199254740993}"), "update db: unreviewed value for size"},
+	} {
+		if got := fmt.Sprint(Compare(c.plan, stored(t, c.reviewed...), redact)); got != "["+c.want+"]" {
+			t.Errorf("%s: want [%s], got %s", name, c.want, got)
+		}
+	}
+}
+
+func TestRecordsDoNotDependOnSecrets(t *testing.T) {
+	plan := func(marked, known string) Resource {
+		secret := String(marked).Sensitive()
+		return Resource{Address: "user[" + known + "]", Action: Create, After: Object(map[string]Value{
+			"password": secret,
+			"list":     List(String("a"), secret, Object(map[string]Value{known: String("b")})),
+			"keys":     Object(map[string]Value{marked: String("c")}).Sensitive(),
+			"url":      String("postgres://app:" + known + "@db"),
+			known:      String("d"),
+		})}
+	}
+	if diff := cmp.Diff(stored(t, plan("1234", "hunter/2")), stored(t, plan("56", "hunter/3"))); diff != "" {
+		t.Errorf("the record tells two secrets apart:\n%s", diff)
+	}
+}
+
+func TestPackOmitsTheLargestUnit(t *testing.T) {
+	g := generator{rand.New(rand.NewPCG(1, 1))}
+	record := NewRecord("dev")
+	record.Units["large"], record.Units["small"] = Unit{Changes: stored(t, g.plan(500)...)}, Unit{Changes: stored(t, g.plan(1)...)}
+	packed, omitted, err := record.Pack(1000)
+	if err != nil || len(packed) > 1000 || !slices.Equal(omitted, []string{"large"}) {
+		t.Fatalf("got %d bytes without %v: %v", len(packed), omitted, err)
+	}
+	if got, err := Unpack(packed); err != nil || len(got.Units) != 1 || len(got.Units["small"].Changes) != 1 {
+		t.Errorf("want only the small Unit, got %v: %v", got, err)
+	}
+}
+
+var actions = []Action{Create, Update, Replace, Destroy, Forget, Move, Import, Run}
+
+type generator struct{ *rand.Rand }
+
+func (g generator) plan(size int) []Resource {
+	plan := make([]Resource, size)
+	for i := range plan {
+		plan[i] = Resource{Address: fmt.Sprint("r", i), Action: actions[g.IntN(len(actions))], Before: g.resolve(g.object(3)), After: g.object(3)}
+	}
+	return plan
+}
+
+func (g generator) object(depth int) Value {
+	fields := map[string]Value{}
+	for range g.IntN(4) {
+		fields[[]string{"a", "b", "c/~", "", "hunter/2"}[g.IntN(5)]] = g.value(depth - 1)
+	}
+	return Object(fields)
+}
+
+func (g generator) value(depth int) Value {
+	switch n := g.IntN(10); {
+	case n == 0:
+		return Unknown()
+	case n == 1:
+		return g.value(depth - 1).Sensitive()
+	case n < 4 && depth > 0:
+		return g.object(depth)
+	case n < 7 && depth > 0:
+		items := make([]Value, g.IntN(4))
+		for i := range items {
+			items[i] = g.value(depth - 1)
+		}
+		return List(items...)
+	}
+	return String([]string{"x", "y", "hunter/2"}[g.IntN(3)])
+}
+
+// resolve gives the unknown parts of a value arbitrary values.
+func (g generator) resolve(v Value) Value {
+	if v.unknown {
+		resolved := g.resolve(g.value(2))
+		resolved.sensitive = v.sensitive
+		return resolved
+	}
+	v.fields, v.items = maps.Clone(v.fields), slices.Clone(v.items)
+	for _, key := range slices.Sorted(maps.Keys(v.fields)) {
+		v.fields[key] = g.resolve(v.fields[key])
+	}
+	for i, item := range v.items {
+		v.items[i] = g.resolve(item)
+	}
+	return v
+}
+
+func TestRandomPlans(t *testing.T) {
+	for seed := range uint64(500) {
+		g := generator{rand.New(rand.NewPCG(seed, 0))}
+		plan := g.plan(1 + g.IntN(5))
+		reviewed := stored(t, plan...)
+		expect := func(name string, want int, plan ...Resource) {
+			if got := Compare(plan, reviewed, redact); len(got) != want {
+				t.Fatalf("seed %d, %s: want %d differences, got %v", seed, name, want, got)
+			}
+		}
+		expect("the same plan", 0, plan...)
+		expect("a part of it", 0, plan[g.IntN(len(plan)):]...)
+		r := plan[0]
+		expect("resolved unknowns", 0, Resource{r.Address, r.Action, r.Before, g.resolve(r.After)})
+		for _, action := range actions {
+			expect("an added resource", 1, append(slices.Clone(plan), Resource{"other", action, r.Before, r.After})...)
+			if lesser := r.Action == Replace && (action == Update || action == Create); action != r.Action && !lesser {
+				expect("an added action", 1, append(slices.Clone(plan), Resource{r.Address, action, r.Before, r.After})...)
+			}
+		}
+		if r.Action != Destroy && r.Action != Forget {
+			expect("an added attribute", 1, Resource{r.Address, r.Action, r.Before, r.After.With("other", g.value(0))})
+		}
+	}
+}

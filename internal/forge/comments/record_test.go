@@ -1,0 +1,50 @@
+package comments
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+)
+
+// fixedComments is a forge that can only list comments.
+type fixedComments struct {
+	Forge
+	list []forge.Comment
+}
+
+func (f fixedComments) Comments(context.Context, int) ([]forge.Comment, error) { return f.list, nil }
+
+func TestRecord(t *testing.T) {
+	plan := func(number int, head, record, visible string) string {
+		text := Text{Key: "dev .", By: Run{SHA: head, ID: 1}, Record: record, Body: func(int) string { return visible }}
+		return noteFor(text, text.render(number, Limit)).Body
+	}
+	const job = "github-actions[bot]"
+	genuine := plan(7, "abc", "DATA", "1 to destroy\n")
+	_, quoted, _ := strings.Cut(genuine, markSuffix)
+	for name, c := range map[string]struct{ author, body, problem string }{
+		"by the job":                {job, genuine, ""},
+		"by a configured author":    {"deploy[bot]", genuine, ""},
+		"other line endings":        {job, strings.TrimSpace(strings.ReplaceAll(genuine, "\n", "\r\n")), ""},
+		"while it is planned again": {job, strings.Replace(genuine, markSuffix, markSuffix+"Outdated"+beforeMark, 1), ""},
+		"by another bot":            {"echo[bot]", genuine, "trusted author"},
+		"by a deleted account":      {"", genuine, "trusted author"},
+		"edited text":               {job, strings.Replace(genuine, "destroy", "create", 1), "edited"},
+		"edited record":             {job, strings.Replace(genuine, "DATA", "MORE", 1), "edited"},
+		"from another pull request": {job, plan(8, "abc", "DATA", "1 to destroy\n"), "edited"},
+		"for an older commit":       {job, plan(7, "old", "DATA", "1 to destroy\n"), "for commit old"},
+		"printed by a tool":         {job, plan(7, "abc", "", quoted), "without reviewed-plan"},
+	} {
+		thread := Thread{Number: 7, Forge: fixedComments{list: []forge.Comment{{ID: 1, Author: c.author, Bot: true, Body: c.body}}}}
+		got, err := thread.Record(t.Context(), "dev .", "abc", "deploy[bot]", "")
+		switch {
+		case c.problem == "" && (got != "DATA" || err != nil):
+			t.Errorf("%s: want the record, got %q: %v", name, got, err)
+		case c.problem != "" && (!errors.Is(err, ErrNoRecord) || !strings.Contains(err.Error(), c.problem)):
+			t.Errorf("%s: want an error with %q, got %q: %v", name, c.problem, got, err)
+		}
+	}
+}

@@ -1,0 +1,49 @@
+package kube
+
+import (
+	"path/filepath"
+	"testing"
+)
+
+func TestReviewedPlanBindsReleasesAndTeardowns(t *testing.T) {
+	r := newRepository(t)
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r.plain("app", configMap("a", "x: one, z: one")+configMap("b", "x: one")+web("one", "", ""), delivery("forceConflicts: true"))
+	r.plain("other", configMap("c", "x: one"), delivery(""))
+	r.preview(0, "--out", file)
+	r.converge(0, "--reviewed", file)
+
+	r.write("app/all.yaml", configMap("a", "x: two, z: one")+web("two", "", ""))
+	r.preview(0, "--out", file)
+	r.edit(configMaps, "a", `{"data": {"z": "hotfix"}}`)
+	r.contains(r.converge(1, "--reviewed", file), "unreviewed value for data/z")
+	r.contains(r.converge(1, "--fail-on-destroy"), "destroy ConfigMap "+r.namespace+"/b")
+	r.contains(r.converge(1, "--plan-check", `! grep -q '"delete"'`), "blocked by plan-check")
+	r.contains(r.value("a", "x")+" "+r.value("a", "z"), "one hotfix")
+	r.wantAlive(configMaps, "b", true)
+
+	r.preview(0, "--out", file)
+	r.drop("other")
+	r.contains(r.converge(1, "--reviewed", file), "/c: not in the reviewed plan")
+	r.contains(r.value("a", "x")+" "+r.value("a", "z"), "two one")
+	r.wantAlive(configMaps, "c", true)
+	r.preview(0, "--out", file)
+	r.converge(0, "--reviewed", file)
+	r.wantAlive(configMaps, "c", false)
+}
+
+func TestReviewedPlanAllowsUnknownValues(t *testing.T) {
+	r := newRepository(t)
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r.plain("base", configMap("base", "x: one"), delivery(""))
+	r.chart("app", doc("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app, annotations: {checksum/config: '{{ sha256sum .Values.tag }}'}}\n"+
+		"data: {x: 'base@"+tag+"'}")+job("migrate", "one", hook("pre-upgrade", 0, ""), ""),
+		"tag: {fromReceipt: {unit: base, pointer: /applied/manifestDigest}}")
+	r.converge(0)
+	before := r.value("app", "x")
+
+	r.plain("base", configMap("base", "x: two"), delivery(""))
+	r.contains(r.preview(0, "--out", file), "x: (known after apply)")
+	r.converge(0, "--reviewed", file)
+	r.lacks(r.value("app", "x"), before, "known after apply")
+}
