@@ -9,6 +9,7 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 need git git
+need jq jq
 need ps procps
 need_terraform
 optional need_tofu

@@ -11,6 +11,8 @@ import (
 type Comment struct {
 	ID        int64
 	Body, URL string
+	// NodeID identifies it in GitHub's GraphQL API; "" on other forges.
+	NodeID string
 	// Author is the login of who wrote it; Bot tells that the forge calls that a bot.
 	Author string
 	Bot    bool
@@ -84,6 +86,6 @@ func (r *Repository) DeleteComment(ctx context.Context, id int64) error {
 }
 
 func commentOf(c *github.IssueComment) Comment {
-	return Comment{ID: c.GetID(), Body: c.GetBody(), URL: c.GetHTMLURL(), Author: c.GetUser().GetLogin(),
+	return Comment{ID: c.GetID(), NodeID: c.GetNodeID(), Body: c.GetBody(), URL: c.GetHTMLURL(), Author: c.GetUser().GetLogin(),
 		Bot: c.GetUser().GetType() == "Bot"}
 }

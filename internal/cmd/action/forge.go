@@ -11,6 +11,7 @@ import (
 // Forge is what the action does on the forge.
 type Forge interface {
 	comments.Forge
+	comments.EditHistory
 	// PullRequestAt is the open pull request whose head is this commit of an owner's branch, 0 for none.
 	PullRequestAt(ctx context.Context, owner, branch, sha string) (int, error)
 	// MergedPullRequest is the pull request that brought a commit into a branch, 0 for none.

@@ -2,10 +2,12 @@ package action
 
 import (
 	"errors"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -20,6 +22,10 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	}
 	values := map[string]string{"dry": "true", "keep-resources": "true", "cancel": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
 		"converge": "false", "documents-only": "true", "shards": "2", "fail-on": "waiting"}
+	values["reviewed"] = filepath.Join(t.TempDir(), "plan.json")
+	if err := review.WriteFile("", values["reviewed"], "", "dev", nil); err != nil {
+		t.Fatal(err)
+	}
 	needed[Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
 	needed[Recover] = map[string]string{"environment": "dev", "unit": "u"}
 	for _, op := range params.Operations {

@@ -119,7 +119,7 @@ func (c *planComments) read(ctx context.Context, number int) (review.PullRequest
 		return pull, err
 	}
 	thread := comments.Thread{Forge: c.forge, Number: number}
-	switch packed, err := thread.Record(ctx, c.key, merged.HeadSHA, c.authors...); {
+	switch packed, err := thread.Record(ctx, c.forge, c.key, merged.HeadSHA, c.authors...); {
 	case errors.Is(err, comments.ErrNoRecord):
 		pull.Problem = err
 	case err != nil:

@@ -30,16 +30,23 @@ func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[revie
 	return func(yield func(reviewedPlan, error) bool) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if first, seen := r.receipts[s.Unit.Name]; seen {
-			s.Receipt = first
-		}
-		r.receipts[s.Unit.Name] = s.Receipt
 		if len(r.policy.Files) > 0 || r.policy.PullRequests == nil {
 			r.fromFiles(s, yield)
 		} else if err := r.fromPullRequests(ctx, s, yield); err != nil {
 			yield(reviewedPlan{}, fmt.Errorf("the search for reviewed plans stopped: %w", err))
 		}
 	}
+}
+
+// initial returns the subject with the Receipt that it had before the operation, in which a Unit may run twice.
+func (r *Reviewer) initial(s Subject) Subject {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if first, seen := r.receipts[s.Unit.Name]; seen {
+		s.Receipt = first
+	}
+	r.receipts[s.Unit.Name] = s.Receipt
+	return s
 }
 
 func (r *Reviewer) fromFiles(s Subject, yield func(reviewedPlan, error) bool) {
@@ -63,12 +70,11 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	}
 	seen := map[int]bool{0: true}
 	for range maxCommits {
-		if deployed != nil && revision == deployed.Revision() {
-			return nil
-		}
 		commit, err := r.commit(ctx, revision)
-		// After a force push the deployed commit is no longer an ancestor, so its date ends the search.
-		if err != nil || deployed != nil && commit.Time().Before(deployed.Time()) {
+		if err != nil {
+			return err
+		}
+		if used, err := r.delivered(ctx, s, revision, deployed); used || err != nil {
 			return err
 		}
 		pull, cached := r.merges[revision]
@@ -87,6 +93,22 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	return fmt.Errorf("only the last %d commits of %s are searched", maxCommits, branch)
 }
 
+// delivered reports whether the Unit's last deployment already included a commit.
+func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed string) (bool, error) {
+	if s.Receipt == nil {
+		return false, nil
+	}
+	// A pull request that only showed a pending change left no desired commit, but the Receipt names its run's commit.
+	if revision == deployed || revision == s.Receipt.Controller.Get("revision").Str() {
+		return true, nil
+	}
+	// A negative answer may need the whole history, so ask first what is true unless the branch was rewritten.
+	if newer, err := r.store.IsAncestor(ctx, deployed, revision); newer || err != nil {
+		return false, err
+	}
+	return r.store.IsAncestor(ctx, revision, deployed)
+}
+
 // offer yields the pull request's plan for a Unit, if it has one, and reports whether to continue.
 func (p PullRequest) offer(name string, yield func(reviewedPlan, error) bool) bool {
 	source := fmt.Sprintf("pull request #%d", p.Number)
@@ -98,8 +120,8 @@ func (p PullRequest) offer(name string, yield func(reviewedPlan, error) bool) bo
 }
 
 // undeployedRange returns the reviewed branch, its commit that is being deployed, and the one that the Unit was last deployed
-// from, which is nil for a new Unit.
-func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head string, deployed *gitstate.Snapshot, err error) {
+// from, which is "" for a new Unit.
+func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head, deployed string, err error) {
 	branch, head = r.policy.SourceBranch, s.SourceRevision
 	if r.scope.Gated() {
 		branch, head = r.scope.Refs.Desired, s.DesiredRevision
@@ -107,14 +129,10 @@ func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head
 		head, err = r.sourceOf(ctx, s.DesiredRevision, "")
 	}
 	if err != nil || s.Receipt == nil {
-		return branch, head, nil, err
+		return branch, head, "", err
 	}
-	last := s.Receipt.DesiredRevision
-	if !r.scope.Gated() {
-		last, err = r.sourceOf(ctx, last, s.Receipt.Controller.Get("revision").Str())
-	}
-	if err == nil {
-		deployed, err = r.store.SourceSnapshot(ctx, last)
+	if deployed = s.Receipt.DesiredRevision; !r.scope.Gated() {
+		deployed, err = r.sourceOf(ctx, deployed, s.Receipt.Controller.Get("revision").Str())
 	}
 	return branch, head, deployed, err
 }

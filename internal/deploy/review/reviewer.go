@@ -29,7 +29,7 @@ type Reviewer struct {
 
 	mu       sync.Mutex
 	planned  map[string]plannedUnit
-	receipts map[string]*observed.Receipt // from before the operation, in which a Unit may run twice
+	receipts map[string]*observed.Receipt // see initial
 	merges   map[string]lookup            // by commit
 }
 
@@ -118,7 +118,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	var verdict Verdict
 	var objections []objection
 	if r.policy.Mode != Off && !s.Repair {
-		switch sources, o := r.compare(ctx, s, p); {
+		switch sources, o := r.compare(ctx, r.initial(s), p); {
 		case o == nil:
 			verdict.Sources = sources
 		case r.policy.Mode == Warn:

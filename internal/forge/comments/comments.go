@@ -131,6 +131,9 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 			return "", err
 		}
 		notes := page.of(text.Key)
+		if text.outcome {
+			notes = t.recordFirst(notes, text.By)
+		}
 		if t.Recreate && begin == nil {
 			notes = t.createdFirst(notes, text.By)
 		}

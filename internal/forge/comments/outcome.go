@@ -3,6 +3,7 @@ package comments
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 )
 
@@ -13,6 +14,16 @@ const outcomeMark = "\n\n" + markPrefix + "outcome" + markSuffix
 func (t *Thread) PutOutcome(ctx context.Context, text Text) (string, error) {
 	text.outcome = true
 	return t.put(ctx, text, nil)
+}
+
+// recordFirst makes the outcome go into the comment whose plan has a record. A copy would hide who wrote and edited it.
+func (t *Thread) recordFirst(notes []note, by Run) []note {
+	i := slices.IndexFunc(notes, func(n note) bool { return n.plan() != "" })
+	if i < 0 || notes[0].by.after(by) || !strings.Contains(notes[i].plan(), recordMark) {
+		return notes
+	}
+	t.Recreate = false
+	return slices.Concat(notes[i:i+1], notes[:i], notes[i+1:])
 }
 
 // A Status summarizes the comment of one environment. It is zero if there is none.

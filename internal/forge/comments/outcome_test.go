@@ -17,7 +17,7 @@ func TestOutcomeKeepsThePlanAndItsRecord(t *testing.T) {
 			f := &slowForge{random: rand.New(rand.NewPCG(1, 2))}
 			thread := func() *Thread {
 				if knowsLogin {
-					return &Thread{Forge: client{f, time.Second}, Number: 7, Pause: pause.For}
+					return &Thread{Forge: client{f, time.Second}, Number: 7, Recreate: true, Pause: pause.For}
 				}
 				return &Thread{Forge: unknown{client{f, time.Second}}, Number: 7, Pause: pause.For}
 			}
@@ -25,16 +25,17 @@ func TestOutcomeKeepsThePlanAndItsRecord(t *testing.T) {
 			if _, err := thread().Put(t.Context(), Text{Key: "dev", By: Run{SHA: "head", ID: 1}, Body: fill("P"), Record: "data"}); err != nil {
 				t.Fatal(err)
 			}
+			posted := f.comments[0].ID
 			for i, letter := range []string{"X", "Y"} {
 				if _, err := thread().PutOutcome(t.Context(), Text{Key: "dev", By: Run{SHA: "merge", ID: int64(2 + i)}, Body: fill(letter)}); err != nil {
 					t.Fatal(err)
 				}
 			}
 			c := f.comments[0]
-			if len(f.comments) != 1 || len(c.Body) > Limit || strings.Contains(c.Body, "X") || !strings.HasSuffix(c.Body, "Y") {
-				t.Errorf("want one comment with the last outcome, got %d, the first of %d bytes", len(f.comments), len(c.Body))
+			if len(f.comments) != 1 || c.ID != posted || len(c.Body) > Limit || strings.Contains(c.Body, "X") || !strings.HasSuffix(c.Body, "Y") {
+				t.Errorf("want only the original comment with the last outcome, got %d, the first of %d bytes", len(f.comments), len(c.Body))
 			}
-			if got, err := thread().Record(t.Context(), "dev", "head", c.Author); got != "data" {
+			if got, err := thread().Record(t.Context(), fixedComments{}, "dev", "head", c.Author); got != "data" {
 				t.Errorf("record = %q, %v", got, err)
 			}
 		})

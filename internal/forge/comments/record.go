@@ -1,6 +1,7 @@
 package comments
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,26 +40,43 @@ func checksum(number int, key, head, body, record string) string {
 	return digest(fmt.Sprintf("%d\n%s\n%s\n%s\n%s", number, key, head, record, visible))
 }
 
-// Record returns the record of the newest plan under a key. The comment must be by a job's own token or one of the authors,
-// for the given head commit, and unchanged.
-func (t *Thread) Record(ctx context.Context, key, head string, authors ...string) (string, error) {
+// An EditHistory lists the accounts that have edited a comment.
+type EditHistory interface {
+	CommentEditors(ctx context.Context, c forge.Comment) ([]string, error)
+}
+
+// Record returns the record of the newest plan under a key. The comment must be for the given head commit, and only
+// a job's own token or one of the authors may have written or edited it.
+func (t *Thread) Record(ctx context.Context, history EditHistory, key, head string, authors ...string) (string, error) {
 	all, err := t.Forge.Comments(ctx, t.Number)
 	if err != nil {
 		return "", err
 	}
-	notes := pageOf(all).keep(func(c forge.Comment) bool {
-		return c.Author != "" && (slices.Contains(jobAuthors, c.Author) || slices.Contains(authors, c.Author))
-	}).of(key)
+	trusted := func(login string) bool {
+		return login != "" && slices.Contains(slices.Concat(jobAuthors, authors), login)
+	}
+	notes := pageOf(all).keep(func(c forge.Comment) bool { return trusted(c.Author) }).of(key)
 	notes = slices.DeleteFunc(notes, func(n note) bool { return n.plan() == "" }) // outcomes that another token posted
 	if len(notes) == 0 {
 		return "", fmt.Errorf("%w: it has no plan comment by a trusted author", ErrNoRecord)
 	}
-	body, rest, found := strings.Cut(notes[0].earlier(), recordMark)
-	line, _, _ := strings.Cut(rest, markSuffix)
-	switch fields := strings.Fields(line); {
+	editors, err := history.CommentEditors(ctx, notes[0].Comment)
+	if err != nil {
+		return "", err
+	}
+	if others := slices.DeleteFunc(editors, trusted); len(others) > 0 {
+		return "", fmt.Errorf("%w: its plan comment was edited by %s", ErrNoRecord, cmp.Or(others[0], "an unknown account"))
+	}
+	return notes[0].record(t.Number, head)
+}
+
+// record returns the note's record after checking it against the text.
+func (n note) record(number int, head string) (string, error) {
+	body, line, found := strings.Cut(n.withoutOutcome().earlier(), recordMark)
+	switch fields := strings.Fields(strings.TrimSuffix(line, markSuffix)); {
 	case !found:
 		return "", fmt.Errorf("%w: its plan failed, is missing or ran without reviewed-plan", ErrNoRecord)
-	case len(fields) != 3 || fields[1] != checksum(t.Number, key, fields[0], body, fields[2]):
+	case len(fields) != 3 || fields[1] != checksum(number, n.key, fields[0], body, fields[2]):
 		return "", fmt.Errorf("%w: its plan comment was edited", ErrNoRecord)
 	case fields[0] != head:
 		return "", fmt.Errorf("%w: its plan is for commit %.12s, but %.12s was merged", ErrNoRecord, fields[0], head)

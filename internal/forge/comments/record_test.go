@@ -17,6 +17,11 @@ type fixedComments struct {
 
 func (f fixedComments) Comments(context.Context, int) ([]forge.Comment, error) { return f.list, nil }
 
+// CommentEditors takes the editors from NodeID.
+func (fixedComments) CommentEditors(_ context.Context, c forge.Comment) ([]string, error) {
+	return strings.Fields(c.NodeID), nil
+}
+
 func TestRecord(t *testing.T) {
 	plan := func(number int, head, record, visible string) string {
 		text := Text{Key: "dev .", By: Run{SHA: head, ID: 1}, Record: record, Body: func(int) string { return visible }}
@@ -25,21 +30,27 @@ func TestRecord(t *testing.T) {
 	const job = "github-actions[bot]"
 	genuine := plan(7, "abc", "DATA", "1 to destroy\n")
 	_, quoted, _ := strings.Cut(genuine, markSuffix)
-	for name, c := range map[string]struct{ author, body, problem string }{
+	posted := note{Comment: forge.Comment{Body: genuine}}
+	outcome := withOutcome([]note{posted}, Text{Key: "dev .", Body: func(int) string { return "Applied" }}, Limit).Body
+	for name, c := range map[string]struct{ accounts, body, problem string }{
 		"by the job":                {job, genuine, ""},
 		"by a configured author":    {"deploy[bot]", genuine, ""},
 		"other line endings":        {job, strings.TrimSpace(strings.ReplaceAll(genuine, "\n", "\r\n")), ""},
 		"while it is planned again": {job, strings.Replace(genuine, markSuffix, markSuffix+"Outdated"+beforeMark, 1), ""},
 		"by another bot":            {"echo[bot]", genuine, "trusted author"},
 		"by a deleted account":      {"", genuine, "trusted author"},
+		"with an outcome":           {job + " " + job, outcome, ""},
+		"recomputed by an editor":   {job + " writer " + job, genuine, "edited by writer"},
+		"appended text":             {job, genuine + "Nothing is destroyed.", "edited"},
 		"edited text":               {job, strings.Replace(genuine, "destroy", "create", 1), "edited"},
 		"edited record":             {job, strings.Replace(genuine, "DATA", "MORE", 1), "edited"},
 		"from another pull request": {job, plan(8, "abc", "DATA", "1 to destroy\n"), "edited"},
 		"for an older commit":       {job, plan(7, "old", "DATA", "1 to destroy\n"), "for commit old"},
 		"printed by a tool":         {job, plan(7, "abc", "", quoted), "without reviewed-plan"},
 	} {
-		thread := Thread{Number: 7, Forge: fixedComments{list: []forge.Comment{{ID: 1, Author: c.author, Bot: true, Body: c.body}}}}
-		got, err := thread.Record(t.Context(), "dev .", "abc", "deploy[bot]", "")
+		author, editors, _ := strings.Cut(c.accounts, " ")
+		thread := Thread{Number: 7, Forge: fixedComments{list: []forge.Comment{{ID: 1, Author: author, NodeID: editors, Bot: true, Body: c.body}}}}
+		got, err := thread.Record(t.Context(), fixedComments{}, "dev .", "abc", "deploy[bot]", "")
 		switch {
 		case c.problem == "" && (got != "DATA" || err != nil):
 			t.Errorf("%s: want the record, got %q: %v", name, got, err)
