@@ -68,6 +68,7 @@ nav:
   - Guides:
       - how-to.md
       - pull-requests.md
+      - reviewed-plans.md
       - change-gates.md
       - promotion.md
       - rollback.md
@@ -132,4 +133,5 @@ nav:
           - spec/h-inspection.md
           - spec/attempts.md
           - spec/unit-settings.md
+          - spec/reviewed-plans.md
           - spec/invariants.md
