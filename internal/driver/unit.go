@@ -61,9 +61,9 @@ type Unit struct {
 	Earlier func(ctx context.Context) map[string]*document.Node
 	// AcceptNewResult tells that a result which differs from Recorded may take its place.
 	AcceptNewResult bool
-	// Beside names the content of what the Unit depends on outside of its source (Dependent), "" when there is nothing of the sort: the
+	// ExternalInputs names the content of what the Unit depends on outside of its source (Dependent), "" when there is nothing of the sort: the
 	// input hash does not cover it. nil is a Unit without source.
-	Beside func(ctx context.Context) (string, error)
+	ExternalInputs func(ctx context.Context) (string, error)
 	// Rebuild tells that what the Unit builds is to be built anew, bases included, although it is there already.
 	// For Terraform it allows starting from an empty state although the Unit has a Receipt.
 	Rebuild bool

@@ -97,8 +97,8 @@ type Engine struct {
 	store *gitstate.Store
 	// environments are the configured ones of the checkout, with their branches.
 	environments *environment.Repository
-	// surveys read sources of Units.
-	surveys *ownership.Surveys
+	// analyzer reads the sources of Units.
+	analyzer *ownership.Analyzer
 
 	// runner calls the drivers.
 	runner *runner.Executor
@@ -163,7 +163,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 			Message: fmt.Sprintf("the source commit %s that %s names is neither on the remote nor in this clone, so it cannot be kept", pin.Revision, pin.Name),
 			Fix:     "push it to a branch again, or apply the template at a commit that is there"})
 	}
-	e.surveys = ownership.NewSurveys(e.environments, c.Drivers)
+	e.analyzer = ownership.NewAnalyzer(e.environments, c.Drivers)
 	store.SetSourceRepositories(e.environments.SourceRepositories)
 	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
 	repository := ""
@@ -176,7 +176,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
-	e.wire(&builder.Reader{Store: store, Environments: e.environments, Surveys: e.surveys, Drivers: c.Drivers, Runner: e.runner,
+	e.wire(&builder.Reader{Store: store, Environments: e.environments, Analyzer: e.analyzer, Drivers: c.Drivers, Runner: e.runner,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
 		Commit: c.Controller.Revision})
 	for _, w := range c.Warnings {

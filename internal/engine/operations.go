@@ -34,7 +34,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		}}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.MayPush, Emit: e.emit}
-	drivers := operation.Drivers{Runner: e.runner, Surveys: e.surveys, MaxParallel: e.MaxParallel}
+	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer, MaxParallel: e.MaxParallel}
 	rollbacks := rollback.Maker{Store: e.store, Runner: e.runner, Emit: e.emit}
 
 	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
@@ -50,7 +50,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
-	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Surveys: e.surveys,
+	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
 		Inspect: e.Inspect, Report: e.report}

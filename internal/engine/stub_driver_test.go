@@ -22,16 +22,16 @@ import (
 type stubDriver struct {
 	plan      func(u driver.Unit) (driver.Plan, error)
 	reconcile func(u driver.Unit) error
-	survey    func() driver.Survey
+	analysis  func() driver.Analysis
 }
 
 func (stubDriver) Kind() string { return "Terraform" }
 
-func (d stubDriver) Survey(driver.Subject) driver.Survey {
-	if d.survey == nil {
-		return driver.Survey{}
+func (d stubDriver) Analyze(driver.Subject) driver.Analysis {
+	if d.analysis == nil {
+		return driver.Analysis{}
 	}
-	return d.survey()
+	return d.analysis()
 }
 
 func (d stubDriver) Plan(_ context.Context, u driver.Unit) (driver.Plan, error) {
@@ -103,8 +103,8 @@ func outcomes(run report.Run) map[string]string {
 	out := map[string]string{}
 	for _, u := range run.Units {
 		out[u.Unit] = string(u.Outcome)
-		if u.Foresight != nil {
-			out[u.Unit] += ", " + string(u.Foresight.Certainty)
+		if u.Forecast != nil {
+			out[u.Unit] += ", " + string(u.Forecast.Certainty)
 		}
 	}
 	return out
@@ -119,7 +119,7 @@ func TestPlanner(t *testing.T) {
 		plan func(u driver.Unit) (driver.Plan, error)
 		want map[string]string
 	}{
-		"every plan foretells its output": {
+		"every plan predicts its output": {
 			func(u driver.Unit) (driver.Plan, error) { return url(u.Name), nil },
 			map[string]string{"net": "planned, exact", "app": "planned, exact with planned outputs", "web": "planned, exact with planned outputs"},
 		},
@@ -184,7 +184,7 @@ func TestSharedClaimIsToldWithoutNews(t *testing.T) {
 	t.Parallel()
 	c := newChain(t, "null")
 	converge := func(claim *driver.Claim) error {
-		e := c.open(t, stubDriver{survey: func() driver.Survey { return driver.Survey{Claim: claim} }}, "")
+		e := c.open(t, stubDriver{analysis: func() driver.Analysis { return driver.Analysis{Claim: claim} }}, "")
 		_, err := e.Converge(t.Context(), ConvergeRequest{ApplyRequest: c.request("HEAD")})
 		return err
 	}

@@ -10,12 +10,12 @@ import (
 )
 
 // Collect answers the query for one environment. The planes that the query does not read are empty ones.
-func (q *Query) Collect(environment string, v *observed.Survey) (List, error) {
+func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 	chosen, err := selected(q.Selector)
 	if err != nil {
 		return List{}, err
 	}
-	c := &collector{Query: q, environment: environment, survey: v}
+	c := &collector{Query: q, environment: environment, scan: v}
 	if q.ReadsObserved() {
 		v.DecodeReceipts()
 	}
@@ -38,7 +38,7 @@ func (q *Query) Collect(environment string, v *observed.Survey) (List, error) {
 type collector struct {
 	*Query
 	environment string
-	survey      *observed.Survey
+	scan        *observed.Scan
 	list        List
 }
 
@@ -69,7 +69,7 @@ func (c *collector) wants(fault observed.Fault) bool {
 }
 
 func (c *collector) family(f Family) {
-	v := c.survey
+	v := c.scan
 	switch f {
 	case observed.UnitFamily:
 		for _, name := range v.Names() {
@@ -143,7 +143,7 @@ func persisted(tree observed.Tree, path string) (*document.Node, error) {
 
 // partition is the PARTITION cell of a resource.
 func (c *collector) partition(m resource.Metadata) string {
-	p, err := c.survey.Partition(m)
+	p, err := c.scan.Partition(m)
 	c.faults(err)
 	return orDash(p)
 }

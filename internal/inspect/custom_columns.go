@@ -38,7 +38,7 @@ func (q *Query) customColumns() ([]customColumn, error) {
 	return all, nil
 }
 
-// customTable prints a row for each document. Beside the document's own members a path finds its address, provenance and inspection, as
+// customTable prints a row for each document. Besides the document's own members a path finds its address, provenance and inspection, as
 // a ResourceList has them.
 func (q *Query) customTable(list List) ([]byte, error) {
 	columns, err := q.customColumns()

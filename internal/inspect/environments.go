@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Authored answers the query for one authored Environment. survey is nil when no rows are asked for.
-func (q *Query) Authored(env *resource.Environment, survey *observed.Survey) List {
+// Authored answers the query for one authored Environment. scan is nil when no rows are asked for.
+func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	if q.Name != "" && q.Name != env.Name {
 		return List{}
 	}
@@ -28,11 +28,11 @@ func (q *Query) Authored(env *resource.Environment, survey *observed.Survey) Lis
 		}
 	}
 	list := List{}
-	if survey != nil {
-		for _, fault := range survey.Faults() {
+	if scan != nil {
+		for _, fault := range scan.Faults() {
 			list.Add(List{Faults: []error{fault.Err}})
 		}
-		cells, err := environmentCells(env.Name, survey)
+		cells, err := environmentCells(env.Name, scan)
 		if err != nil {
 			list.Add(List{Faults: []error{err}})
 		}
@@ -46,7 +46,7 @@ func (q *Query) Authored(env *resource.Environment, survey *observed.Survey) Lis
 }
 
 // environmentCells are the row of an Environment (chapter H, 3.2).
-func environmentCells(name string, v *observed.Survey) ([]string, error) {
+func environmentCells(name string, v *observed.Scan) ([]string, error) {
 	at := func(p observed.Plane) string {
 		if p.Revision == "" {
 			return p.Ref + "@missing"

@@ -28,7 +28,7 @@ type explainer struct {
 
 func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
 	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose,
-		sources: sourceHistory{reader: r, scope: view.Scope, surveys: ownership.NewSurveys(r.Environments, r.Runner.Drivers)}}
+		sources: sourceHistory{reader: r, scope: view.Scope, analyzer: ownership.NewAnalyzer(r.Environments, r.Runner.Drivers)}}
 }
 
 // explain returns the lines below a Unit's READY line; none for other Units.
@@ -69,7 +69,7 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	}
 	files := x.sources.changedFiles(ctx, before, now, current.Unit)
 	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, len(files) > 0,
-		x.sources.surveys.BesideCauses(ctx, x.scope.Environment, prior, current.Unit)))...)
+		x.sources.analyzer.ExternalInputCauses(ctx, x.scope.Environment, prior, current.Unit)))...)
 	if len(files) > 0 {
 		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
 	}

@@ -17,10 +17,10 @@ const mostCommits = 200
 
 // A sourceHistory tells which files and commits changed the inputs of Units. It reads each revision once.
 type sourceHistory struct {
-	reader  *Reader
-	scope   *environment.Scope
-	indexes map[string]*source.Index
-	surveys *ownership.Surveys
+	reader   *Reader
+	scope    *environment.Scope
+	indexes  map[string]*source.Index
+	analyzer *ownership.Analyzer
 }
 
 // changedFiles compares a Unit's inputs at two revisions: "M", "A" or "D", a tab, and the path, sorted by path.

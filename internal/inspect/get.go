@@ -162,7 +162,7 @@ func (g *getter) fetch(ctx context.Context) error {
 
 func (g *getter) collect(ctx context.Context) error {
 	for _, t := range g.targets {
-		survey, err := g.survey(ctx, t)
+		scan, err := g.scan(ctx, t)
 		if missing := (*environment.NotFetchedError)(nil); errors.As(err, &missing) && len(g.targets) > 1 {
 			g.list.Add(List{Faults: []error{err}})
 			continue
@@ -171,7 +171,7 @@ func (g *getter) collect(ctx context.Context) error {
 			return err
 		}
 		if g.OfEnvironments() {
-			g.list.Add(g.Authored(t.environment, survey))
+			g.list.Add(g.Authored(t.environment, scan))
 			continue
 		}
 		if g.Family() == CandidateFamily {
@@ -193,12 +193,12 @@ func (g *getter) collect(ctx context.Context) error {
 		if query.Held, err = g.held(ctx, t); err != nil {
 			return err
 		}
-		list, err := query.Collect(t.environment.Name, survey)
+		list, err := query.Collect(t.environment.Name, scan)
 		if err != nil {
 			return err
 		}
 		if q := query; q.Artifacts && len(list.Items)+len(list.Faults) == 0 {
-			if r, err := survey.Receipt(q.Name); err == nil && r != nil {
+			if r, err := scan.Receipt(q.Name); err == nil && r != nil {
 				g.described = true
 			}
 		}
@@ -227,8 +227,8 @@ func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word
 	return g.reader.heldUnits(ctx, s, desired, observed)
 }
 
-// survey reads the planes of one environment; nil when the query reads none.
-func (g *getter) survey(ctx context.Context, t getTarget) (*observed.Survey, error) {
+// scan reads the planes of one environment; nil when the query reads none.
+func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) {
 	if !g.ReadsDesired() && !g.ReadsObserved() {
 		return nil, nil
 	}
@@ -240,7 +240,7 @@ func (g *getter) survey(ctx context.Context, t getTarget) (*observed.Survey, err
 	if err != nil {
 		return nil, err
 	}
-	return observed.NewSurvey(desired, seen), nil
+	return observed.NewScan(desired, seen), nil
 }
 
 // plane is a ref at its head, or at an older revision that was asked for. A ref that was named must exist.

@@ -12,10 +12,10 @@ import (
 
 func (c *collector) stack(s *observed.Root) {
 	item := Item{Family: observed.StackFamily, Plane: "desired", Path: s.Path, Name: s.Name, Type: resource.CoreAPI + "/Stack"}
-	c.add(c.survey.Desired, item, s.Metadata.Labels, func() []string {
-		_, err := c.survey.TemplateOf(s)
+	c.add(c.scan.Desired, item, s.Metadata.Labels, func() []string {
+		_, err := c.scan.TemplateOf(s)
 		c.faults(err)
-		observation, err := c.survey.StackObservation(s)
+		observation, err := c.scan.StackObservation(s)
 		if err != nil {
 			c.faults(err)
 			observation = invalid
@@ -81,7 +81,7 @@ func each(units []document.Field, separator string, text func(document.Field) st
 func (c *collector) template(t *observed.Root) {
 	item := Item{Family: observed.StackTemplateFamily, Plane: "desired", Path: t.Path, Name: t.Name,
 		Type: resource.CoreAPI + "/StackTemplate"}
-	c.add(c.survey.Desired, item, t.Metadata.Labels, func() []string {
+	c.add(c.scan.Desired, item, t.Metadata.Labels, func() []string {
 		digest := t.Spec.Get("contentDigest").Str()
 		parameters, units := fmt.Sprint(len(t.Spec.Get("parameters").Items())), fmt.Sprint(len(members(t.Spec.Get("unitTemplates"))))
 		partition, references, state := c.partition(t.Metadata), c.references(t), observed.Lifecycle(t.Metadata)
@@ -98,8 +98,8 @@ func (c *collector) template(t *observed.Root) {
 // references are the Stacks that select a template and agree with it.
 func (c *collector) references(t *observed.Root) string {
 	var names []string
-	for name, stack := range c.survey.Stacks {
-		if selected, err := c.survey.TemplateOf(stack); err == nil && selected == t {
+	for name, stack := range c.scan.Stacks {
+		if selected, err := c.scan.TemplateOf(stack); err == nil && selected == t {
 			names = append(names, name)
 		}
 	}

@@ -11,10 +11,10 @@ import (
 const invalid = "INVALID" // in place of a state that cannot be told; a fault says why
 
 func (c *collector) unit(u *observed.Unit) {
-	c.faults(c.survey.CheckAddress(u))
+	c.faults(c.scan.CheckAddress(u))
 	item := Item{Family: observed.UnitFamily, Plane: "desired", Path: u.Path, Name: u.Name, Type: u.GVK().String()}
-	c.add(c.survey.Desired, item, u.Metadata.Labels, func() []string {
-		state, err := c.survey.UnitState(u.Name)
+	c.add(c.scan.Desired, item, u.Metadata.Labels, func() []string {
+		state, err := c.scan.UnitState(u.Name)
 		condition, reason := string(state.Condition), state.Reason
 		if err != nil {
 			c.faults(err)
@@ -35,22 +35,22 @@ func firstLine(err error) string {
 }
 
 func (c *collector) receipt(name string) {
-	r, err := c.survey.Receipt(name)
+	r, err := c.scan.Receipt(name)
 	if err != nil {
 		c.faults(err)
 		return
 	}
-	observation, err := c.survey.Observation(name)
+	observation, err := c.scan.Observation(name)
 	c.faults(err)
 	item := Item{Family: observed.ReceiptFamily, Plane: "observed", Path: r.Path, Name: name, Type: resource.CoreAPI + "/Receipt"}
-	c.add(c.survey.Observed, item, nil, func() []string {
+	c.add(c.scan.Observed, item, nil, func() []string {
 		return []string{name, r.Subject.Kind, c.partitionOf(name), string(observation), fmt.Sprint(len(r.Artifacts))}
 	})
 }
 
 // partitionOf is the PARTITION cell of evidence: that of its Unit.
 func (c *collector) partitionOf(name string) string {
-	u := c.survey.Unit(name)
+	u := c.scan.Unit(name)
 	if u == nil {
 		return "-"
 	}
@@ -58,7 +58,7 @@ func (c *collector) partitionOf(name string) string {
 }
 
 func (c *collector) artifacts() {
-	files, faults := c.survey.Artifacts()
+	files, faults := c.scan.Artifacts()
 	for _, fault := range faults {
 		if c.wants(fault) || c.Name != "" && strings.HasPrefix(c.Name, fault.Name+"/") {
 			c.faults(fault.Err)
@@ -71,7 +71,7 @@ func (c *collector) artifacts() {
 		}
 		item := artifactItem(f)
 		item.Authentication = f.Authentication
-		c.add(c.survey.Observed, item, nil, func() []string {
+		c.add(c.scan.Observed, item, nil, func() []string {
 			partition := "-"
 			if f.Authentication == observed.Current {
 				partition = c.partitionOf(f.Producer)
@@ -90,7 +90,7 @@ func (c *collector) described() (List, error) {
 	if len(c.list.Items) == 0 {
 		return c.list, nil
 	}
-	files, err := c.survey.Described(c.Name)
+	files, err := c.scan.Described(c.Name)
 	if err != nil {
 		return List{}, err
 	}
@@ -100,7 +100,7 @@ func (c *collector) described() (List, error) {
 		f := &files[i]
 		known = append(known, resource.LocalName(f.Name))
 		if c.Artifact == "" || resource.LocalName(f.Name) == c.Artifact {
-			c.add(c.survey.Observed, artifactItem(f), nil, nil)
+			c.add(c.scan.Observed, artifactItem(f), nil, nil)
 		}
 	}
 	if c.Artifact != "" && len(c.list.Items) == 0 {
@@ -113,7 +113,7 @@ func (c *collector) described() (List, error) {
 func (c *collector) promotion(p *observed.PromotionFile) {
 	item := Item{Family: observed.PromotionFamily, Plane: "desired", Path: p.Path, Name: p.Environment,
 		Type: resource.CoreAPI + "/Promotion"}
-	c.add(c.survey.Desired, item, nil, func() []string {
+	c.add(c.scan.Desired, item, nil, func() []string {
 		return []string{p.Environment, p.Environment, "-", shortRevision(p.DesiredRevision),
 			shortRevision(p.ObservedRevision), shortRevision(p.SpecificationRevision)}
 	})

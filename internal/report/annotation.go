@@ -95,11 +95,11 @@ func unitRemark(run Run, u UnitResult) (remark, bool) {
 		}
 		return remark{annotation(level, in+" waits", cmp.Or(u.Reason, "waiting"), u.Position), u.Unit}, true
 	}
-	if u.Foresight == nil {
+	if u.Forecast == nil {
 		return remark{}, false
 	}
 	switch { // of a plan
-	case u.Teardown() && u.Foresight.Remade:
+	case u.Teardown() && u.Forecast.Remade:
 		return remark{annotation(Warning, in+" will be deleted and made anew",
 			"everything that it manages will be destroyed before", u.Position), u.Unit}, true
 	case u.Teardown():
@@ -107,7 +107,7 @@ func unitRemark(run Run, u UnitResult) (remark, bool) {
 	case u.Losses()+u.Changes.Forget > 0:
 		return remark{annotation(Warning, in+" loses resources", u.Changes.String()+": "+u.Reason, u.Position), u.Unit}, true
 	case u.Outcome == Planned:
-		return remark{annotation(Notice, in+" will run", u.foretold()+": "+u.Reason, u.Position), u.Unit}, true
+		return remark{annotation(Notice, in+" will run", u.predicted()+": "+u.Reason, u.Position), u.Unit}, true
 	}
 	return remark{}, false
 }

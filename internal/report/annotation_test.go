@@ -42,7 +42,7 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 		{DocumentOnly, driver.Changes{}, "not planned: new Unit"},
 		{Approximate, driver.Changes{}, "may change: new Unit"},
 	} {
-		run := Run{Operation: "plan", Environment: "dev", Units: []UnitResult{{Unit: "app", Outcome: Planned, Reason: "new Unit", Changes: test.changes, Foresight: &Foresight{Certainty: test.certainty}}}}
+		run := Run{Operation: "plan", Environment: "dev", Units: []UnitResult{{Unit: "app", Outcome: Planned, Reason: "new Unit", Changes: test.changes, Forecast: &Forecast{Certainty: test.certainty}}}}
 		if got := Annotations(run); len(got) != 1 || got[0].Message != test.want {
 			t.Errorf("%s: got %+v, want %q", test.certainty, got, test.want)
 		}

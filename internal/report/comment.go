@@ -132,7 +132,7 @@ func planRow(u UnitResult) string {
 	switch {
 	case u.Outcome == Failed, u.Outcome == Skipped:
 		changes = "**" + string(u.Outcome) + "**"
-	case u.Teardown() && u.Foresight.Remade:
+	case u.Teardown() && u.Forecast.Remade:
 		changes = "❗ deleted and recreated"
 	case u.Teardown():
 		changes = "❗ deleted"
@@ -148,7 +148,7 @@ func planRow(u UnitResult) string {
 	case u.loses():
 		changes = "❗ " + changes
 	}
-	if f := u.Foresight; f != nil && (f.Certainty == Approximate || f.Certainty == WithFallbacks) && u.Outcome == Planned {
+	if f := u.Forecast; f != nil && (f.Certainty == Approximate || f.Certainty == WithFallbacks) && u.Outcome == Planned {
 		changes += " (" + string(f.Certainty) + ")"
 	}
 	return "| " + strings.Join([]string{cellCode(shorten(u.Unit, 300)), changes + refreshNote(u.Changes), why(u)}, " | ") + " |\n"

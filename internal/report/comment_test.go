@@ -18,12 +18,12 @@ import (
 func plannedUnit(name string, c driver.Changes, text string) UnitResult {
 	return UnitResult{
 		Unit: name, Kind: "Terraform", Outcome: Planned, State: Ready, Action: Plan, Changes: c, PlanText: text,
-		Reason: "source inputs changed", Foresight: &Foresight{Certainty: Exact, Changed: true, Diff: "--- units/a.yaml\n+++ units/a.yaml\n@@ -1 +1 @@\n-a: 1\n+a: 2\n"},
+		Reason: "source inputs changed", Forecast: &Forecast{Certainty: Exact, Changed: true, Diff: "--- units/a.yaml\n+++ units/a.yaml\n@@ -1 +1 @@\n-a: 1\n+a: 2\n"},
 	}
 }
 
 func cleanUnit(name string) UnitResult {
-	return UnitResult{Unit: name, Kind: "Terraform", Outcome: Unchanged, State: Clean, Foresight: &Foresight{Certainty: Exact}}
+	return UnitResult{Unit: name, Kind: "Terraform", Outcome: Unchanged, State: Clean, Forecast: &Forecast{Certainty: Exact}}
 }
 
 func planRun(units ...UnitResult) Run {
@@ -77,9 +77,9 @@ func randomPlan(random *rand.Rand) Run {
 		u := plannedUnit(fmt.Sprintf("u%d%s", i, text(3)), driver.Changes{}, text([]int{5, 5000}[random.IntN(20)/19]))
 		u.Outcome = []Outcome{Planned, Planned, Planned, Waiting, Failed, Unchanged}[random.IntN(6)]
 		u.Err, u.Reason = text(20), text(10)
-		u.Foresight.Diff = text(30)
-		u.Foresight.Teardown = random.IntN(20) == 0
-		u.Foresight.Awaited = append(u.Foresight.Awaited, Awaited{text(2), text(2), text(2)})
+		u.Forecast.Diff = text(30)
+		u.Forecast.Teardown = random.IntN(20) == 0
+		u.Forecast.Awaited = append(u.Forecast.Awaited, Awaited{text(2), text(2), text(2)})
 		for range random.IntN(4) {
 			if u.Outcome != Planned {
 				break
@@ -213,7 +213,7 @@ func TestPlanCount(t *testing.T) {
 			plannedUnit("a", driver.Changes{Create: 1}, ""), plannedUnit("b", driver.Changes{Destroy: 1}, ""), UnitResult{Unit: "c", Outcome: Waiting}, cleanUnit("d"), cleanUnit("e")),
 		"1 failed, 1 to change, 1 to run without changes; 2 resources will be replaced": planRun(
 			plannedUnit("a", driver.Changes{Replace: 2}, ""), plannedUnit("b", driver.Changes{}, ""), UnitResult{Unit: "c", Outcome: Failed}),
-		"1 to change; 1 unit will be deleted with all that it manages": planRun(UnitResult{Unit: "a", Outcome: Waiting, Foresight: &Foresight{Teardown: true}}),
+		"1 to change; 1 unit will be deleted with all that it manages": planRun(UnitResult{Unit: "a", Outcome: Waiting, Forecast: &Forecast{Teardown: true}}),
 	} {
 		if got := CountPlan(run).String(); got != want {
 			t.Errorf("want %q, got %q", want, got)

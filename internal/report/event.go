@@ -207,8 +207,8 @@ type UnitResult struct {
 	// Template is the StackTemplate that the Unit is made from and the beginning of its content's digest, "service@1f7829d19124"; ""
 	// for a Unit that no Stack owns.
 	Template string
-	// Foresight is what a plan knows of the Unit; nil outside of plans.
-	Foresight *Foresight
+	// Forecast is what a plan knows of the Unit; nil outside of plans.
+	Forecast *Forecast
 }
 
 // Result of a run.

@@ -86,23 +86,23 @@ Terraform will perform the following actions:
 
 Plan: 1 to add, 0 to change, 0 to destroy.
 `)
-	old := UnitResult{Unit: "old", Kind: "Terraform", Outcome: Waiting, State: Wait, Reason: "deletion pending", Foresight: &Foresight{Certainty: Exact, Teardown: true}}
+	old := UnitResult{Unit: "old", Kind: "Terraform", Outcome: Waiting, State: Wait, Reason: "deletion pending", Forecast: &Forecast{Certainty: Exact, Teardown: true}}
 	return planRun(created, database, old)
 }
 
 func waitingPlan() Run {
-	app := UnitResult{Unit: "app", Kind: "Terraform", Outcome: Waiting, State: Wait, Reason: "waits on network.id (known after apply of network)", Foresight: &Foresight{
+	app := UnitResult{Unit: "app", Kind: "Terraform", Outcome: Waiting, State: Wait, Reason: "waits on network.id (known after apply of network)", Forecast: &Forecast{
 		Certainty: Deferred, Changed: true, Awaited: []Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: "known after apply of network"}}}}
 	site := resized("site")
 	site.Reason = "new Unit"
-	site.Foresight = &Foresight{Certainty: WithFallbacks, Fallbacks: []Fallback{{At: "/spec/terraform/variables/zone", Reference: "fromReceipt network /outputs/zone"}}}
+	site.Forecast = &Forecast{Certainty: WithFallbacks, Fallbacks: []Fallback{{At: "/spec/terraform/variables/zone", Reference: "fromReceipt network /outputs/zone"}}}
 	return planRun(app, resized("network"), site)
 }
 
 func failedPlan() Run {
-	app := UnitResult{Unit: "app", Kind: "Terraform", Outcome: Failed, State: Ready, Action: Plan, Reason: "source inputs changed", Foresight: &Foresight{Certainty: Exact},
+	app := UnitResult{Unit: "app", Kind: "Terraform", Outcome: Failed, State: Ready, Action: Plan, Reason: "source inputs changed", Forecast: &Forecast{Certainty: Exact},
 		Err: "terraform plan: exit status 1\n\nError: Unsupported argument\n\n  on main.tf line 3, in resource \"aws_instance\" \"web\":\n   3:   size = 2\n\nAn argument named \"size\" is not expected here."}
-	site := UnitResult{Unit: "site", Kind: "Terraform", Outcome: Skipped, State: Ready, Reason: "its producer app failed", Foresight: &Foresight{Certainty: Exact}}
+	site := UnitResult{Unit: "site", Kind: "Terraform", Outcome: Skipped, State: Ready, Reason: "its producer app failed", Forecast: &Forecast{Certainty: Exact}}
 	run := planRun(app, cleanUnit("network"), site)
 	run.Result = RunFailed
 	run.Problems = []Problem{
@@ -124,7 +124,7 @@ func manyUnits(n int) Run {
 			u = cleanUnit(u.Unit)
 		case i%7 == 0:
 			u.Outcome, u.State, u.Changes, u.PlanText, u.Reason = Waiting, Wait, driver.Changes{}, "", "waits on network.id (known after apply of network)"
-			u.Foresight = &Foresight{Certainty: Deferred, Awaited: []Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: "known after apply of network"}}}
+			u.Forecast = &Forecast{Certainty: Deferred, Awaited: []Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: "known after apply of network"}}}
 		}
 		run.Units = append(run.Units, u)
 	}
@@ -149,15 +149,15 @@ func largePlan() UnitResult {
 
 // hostilePlan has foreign text wherever a page shows some.
 func hostilePlan() Run {
-	foresight := &Foresight{Certainty: WithFallbacks, Diff: hostile, Awaited: []Awaited{{hostile, hostile, hostile}}, Fallbacks: []Fallback{{hostile, hostile}}}
+	forecast := &Forecast{Certainty: WithFallbacks, Diff: hostile, Awaited: []Awaited{{hostile, hostile, hostile}}, Fallbacks: []Fallback{{hostile, hostile}}}
 	app := plannedUnit("app", driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: hostile, Action: "destroy"}}}, hostile)
 	app.Reason = hostile
 	named := plannedUnit(hostile, driver.Changes{Update: 1}, hostile)
-	named.Foresight = foresight
+	named.Forecast = forecast
 	run := planRun(
 		app, named,
-		UnitResult{Unit: "bad", Outcome: Failed, Err: hostile, Foresight: &Foresight{Certainty: Exact, Diff: hostile}},
-		UnitResult{Unit: "late", Outcome: Waiting, Reason: hostile, Foresight: &Foresight{Certainty: Deferred, Awaited: foresight.Awaited}},
+		UnitResult{Unit: "bad", Outcome: Failed, Err: hostile, Forecast: &Forecast{Certainty: Exact, Diff: hostile}},
+		UnitResult{Unit: "late", Outcome: Waiting, Reason: hostile, Forecast: &Forecast{Certainty: Deferred, Awaited: forecast.Awaited}},
 		cleanUnit("x"+hostile),
 	)
 	run.Environment, run.DesiredRef, run.ObservedRef, run.ObservedRevision = "dev"+hostile, hostile, hostile, hostile

@@ -109,8 +109,8 @@ type jsonUnit struct {
 	Template string `json:"template,omitempty"`
 	// Details are there for ready Units of a status only.
 	Details []jsonNote `json:"details,omitempty"`
-	// Foresight is there for plans only.
-	Foresight *jsonForesight `json:"foresight,omitempty"`
+	// Forecast is there for plans only.
+	Forecast *jsonForecast `json:"foresight,omitempty"`
 }
 
 type jsonChanges struct {
@@ -183,7 +183,7 @@ func jsonUnitOf(u UnitResult) jsonUnit {
 		DeleteWith:  u.DeleteWith,
 		Template:    u.Template,
 		Details:     jsonNotesOf(u.Details),
-		Foresight:   jsonForesightOf(u.Foresight),
+		Forecast:    jsonForecastOf(u.Forecast),
 	}
 }
 

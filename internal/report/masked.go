@@ -104,8 +104,8 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	for i, w := range u.Warnings {
 		u.Warnings[i] = hide(w)
 	}
-	if u.Foresight != nil {
-		f := *u.Foresight
+	if u.Forecast != nil {
+		f := *u.Forecast
 		f.Diff = hide(f.Diff)
 		f.Awaited = slices.Clone(f.Awaited)
 		for i := range f.Awaited {
@@ -115,7 +115,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		for i := range f.Fallbacks {
 			f.Fallbacks[i].Reference = hide(f.Fallbacks[i].Reference)
 		}
-		u.Foresight = &f
+		u.Forecast = &f
 	}
 	return u
 }

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Foresight is what the plan of an environment knows of one Unit before anything runs: how far its plan can be relied on,
+// Forecast is what the plan of an environment knows of one Unit before anything runs: how far its plan can be relied on,
 // what it waits for, and how its desired document would change.
-type Foresight struct {
+type Forecast struct {
 	Certainty Certainty
 	// Awaited are the values that the Unit waits for, when it is Deferred, or that are assumed, when it is Approximate.
 	Awaited []Awaited
@@ -56,27 +56,27 @@ type Fallback struct{ At, Reference string }
 func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace }
 
 // Teardown tells whether the Unit is marked for deletion by the plan.
-func (u UnitResult) Teardown() bool { return u.Foresight != nil && u.Foresight.Teardown }
+func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
 
 // loses tells whether something is lost when the plan is carried out, from the world or from what the Unit manages.
 func (u UnitResult) loses() bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }
 
 // Approximate tells whether the plan was made with last values in place of those that are known only after an apply.
 func (u UnitResult) Approximate() bool {
-	return u.Foresight != nil && u.Foresight.Certainty == Approximate
+	return u.Forecast != nil && u.Forecast.Certainty == Approximate
 }
 
 // Unplanned tells whether the Unit is to run, and no driver said what it would do: it may change nothing, or destroy everything.
 func (u UnitResult) Unplanned() bool {
-	f := u.Foresight
+	f := u.Forecast
 	if f == nil || f.Teardown {
 		return false
 	}
 	return u.Outcome == Planned && f.Certainty == DocumentOnly || u.Outcome == Waiting && f.Certainty == Deferred
 }
 
-// foretold says what a plan knows of the Unit's changes. What nobody could plan, or only with old values, is never "no changes".
-func (u UnitResult) foretold() string {
+// predicted says what a plan knows of the Unit's changes. What nobody could plan, or only with old values, is never "no changes".
+func (u UnitResult) predicted() string {
 	switch {
 	case u.Unplanned():
 		return "not planned"

@@ -63,7 +63,7 @@ func detailTitle(u UnitResult) string {
 	case u.Outcome == Waiting && !u.Unplanned():
 		return "waiting"
 	}
-	text := u.foretold()
+	text := u.predicted()
 	if u.loses() {
 		text = "❗ " + text
 	}
@@ -76,7 +76,7 @@ func detailTitle(u UnitResult) string {
 // body returns the details of one Unit in about share bytes.
 func (p planPage) body(u UnitResult, share int) string {
 	var b strings.Builder
-	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Foresight != nil || u.Changes.Any()) {
+	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Forecast != nil || u.Changes.Any()) {
 		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(u.Template, 300)) + ".\n\n")
 	}
 	if u.Err != "" {
@@ -85,7 +85,7 @@ func (p planPage) body(u UnitResult, share int) string {
 	b.WriteString(changedResources(u, share/4))
 	b.WriteString(externalChanges(u.Changes, share/8))
 	document := ""
-	if f := u.Foresight; f != nil {
+	if f := u.Forecast; f != nil {
 		b.WriteString(assumptions(u, share/8))
 		if f.Diff != "" && !sameButDigests(f.Diff) {
 			document = documentHead + p.block(f.Diff, "diff", share/4)
@@ -121,7 +121,7 @@ func (p planPage) block(text, language string, limit int) string {
 
 // assumptions lists the unknown values and fallbacks of a plan.
 func assumptions(u UnitResult, limit int) string {
-	f := u.Foresight
+	f := u.Forecast
 	var lines []string
 	for _, a := range f.Awaited {
 		value, at, cause := codeSpan(shorten(a.Value, 300)), codeSpan(shorten(a.At, 300)), codeSpan(shorten(a.Cause, 300))

@@ -1,6 +1,6 @@
 package report
 
-type jsonForesight struct {
+type jsonForecast struct {
 	Certainty Certainty      `json:"certainty"`
 	Awaited   []jsonAwaited  `json:"awaited"`
 	Fallbacks []jsonFallback `json:"fallbacks"`
@@ -21,11 +21,11 @@ type jsonFallback struct {
 	Reference string `json:"reference"`
 }
 
-func jsonForesightOf(f *Foresight) *jsonForesight {
+func jsonForecastOf(f *Forecast) *jsonForecast {
 	if f == nil {
 		return nil
 	}
-	out := &jsonForesight{
+	out := &jsonForecast{
 		Certainty: f.Certainty, Changed: f.Changed, Diff: f.Diff, Teardown: f.Teardown, Remade: f.Remade,
 		Awaited: make([]jsonAwaited, len(f.Awaited)), Fallbacks: make([]jsonFallback, len(f.Fallbacks)),
 	}

@@ -71,7 +71,7 @@ func lossesOf(u UnitResult) string {
 		if n := u.Changes.Destroy; n > 0 {
 			what = plural(n, "resource", "resources")
 		}
-		if u.Foresight.Remade {
+		if u.Forecast.Remade {
 			return what + ", the unit is deleted and recreated"
 		}
 		return what + ", the unit is deleted"

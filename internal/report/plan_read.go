@@ -65,8 +65,8 @@ func (u jsonUnit) result() (UnitResult, error) {
 		return UnitResult{}, errors.New("the plan has a unit with an unknown outcome")
 	case min(c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs) < 0:
 		return UnitResult{}, errors.New("the plan has a unit with a negative number of changes")
-	case u.Foresight == nil || !slices.Contains([]Certainty{Exact, ExactPlanned, WithFallbacks, Approximate, Deferred,
-		DocumentOnly}, u.Foresight.Certainty):
+	case u.Forecast == nil || !slices.Contains([]Certainty{Exact, ExactPlanned, WithFallbacks, Approximate, Deferred,
+		DocumentOnly}, u.Forecast.Certainty):
 		return UnitResult{}, errors.New("the plan has a unit of unknown certainty")
 	}
 	out := UnitResult{
@@ -74,8 +74,8 @@ func (u jsonUnit) result() (UnitResult, error) {
 		Producers: u.Producers, Position: Position(u.Position), DeleteWith: u.DeleteWith, Template: u.Template,
 		Changes: driver.Changes{Create: c.Create, Update: c.Update, Replace: c.Replace, Destroy: c.Destroy,
 			Forget: c.Forget, Move: c.Move, Import: c.Import, Outputs: c.Outputs, OutputNames: c.OutputNames, Unrefreshed: c.Unrefreshed},
-		Foresight: &Foresight{Certainty: u.Foresight.Certainty, Changed: u.Foresight.Changed, Diff: u.Foresight.Diff,
-			Teardown: u.Foresight.Teardown, Remade: u.Foresight.Remade},
+		Forecast: &Forecast{Certainty: u.Forecast.Certainty, Changed: u.Forecast.Changed, Diff: u.Forecast.Diff,
+			Teardown: u.Forecast.Teardown, Remade: u.Forecast.Remade},
 	}
 	for _, r := range c.Resources {
 		if !slices.Contains(driver.Actions(), r.Action) {
@@ -86,11 +86,11 @@ func (u jsonUnit) result() (UnitResult, error) {
 	for _, r := range c.External {
 		out.Changes.External = append(out.Changes.External, driver.ResourceChange(r))
 	}
-	for _, a := range u.Foresight.Awaited {
-		out.Foresight.Awaited = append(out.Foresight.Awaited, Awaited{a.Value, a.Pointer, a.Cause})
+	for _, a := range u.Forecast.Awaited {
+		out.Forecast.Awaited = append(out.Forecast.Awaited, Awaited{a.Value, a.Pointer, a.Cause})
 	}
-	for _, f := range u.Foresight.Fallbacks {
-		out.Foresight.Fallbacks = append(out.Foresight.Fallbacks, Fallback{f.Pointer, f.Reference})
+	for _, f := range u.Forecast.Fallbacks {
+		out.Forecast.Fallbacks = append(out.Forecast.Fallbacks, Fallback{f.Pointer, f.Reference})
 	}
 	return out, nil
 }

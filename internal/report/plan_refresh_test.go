@@ -11,10 +11,10 @@ import (
 
 func TestCommentShowsRefreshResults(t *testing.T) {
 	t.Parallel()
-	exact := &report.Foresight{Certainty: report.Exact}
+	exact := &report.Forecast{Certainty: report.Exact}
 	run := report.Run{Operation: "plan", Environment: "dev", Result: report.RunPlanned, Units: []report.UnitResult{
-		{Unit: "app", Outcome: report.Planned, Foresight: exact, Changes: driver.Changes{Unrefreshed: true}},
-		{Unit: "db", Outcome: report.Planned, Foresight: exact, Changes: driver.Changes{
+		{Unit: "app", Outcome: report.Planned, Forecast: exact, Changes: driver.Changes{Unrefreshed: true}},
+		{Unit: "db", Outcome: report.Planned, Forecast: exact, Changes: driver.Changes{
 			Create: 1, External: []driver.ResourceChange{{Address: `user.u["hunter22"]`, Action: "destroy"}}}},
 	}}
 	var stored bytes.Buffer

@@ -132,7 +132,7 @@ func TestConflict(t *testing.T) {
 		}
 	}
 	if len(plan.Warnings) != 1 {
-		t.Errorf("want the plan to foretell it, got %q", plan.Warnings)
+		t.Errorf("want the plan to predict it, got %q", plan.Warnings)
 	}
 	if got := c.value("a", "x"); got != "theirs" {
 		t.Errorf("want nothing forced, got %s", got)

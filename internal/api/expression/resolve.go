@@ -28,7 +28,7 @@ type Evidence struct {
 	Fingerprint string
 	// Imported is the evidence object of an artifact that a Stack imports, nil for an artifact of this environment.
 	Imported *document.Node
-	// Planned tells that the Document holds only what a plan foretells: a member of a member of it is complete, but more of
+	// Planned tells that the Document holds only what a plan predicts: a member of a member of it is complete, but more of
 	// them may come. So a pointer that leads nowhere, or not that deep, waits.
 	Planned bool
 }

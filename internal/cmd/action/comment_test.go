@@ -63,7 +63,7 @@ func (j pullRequestJob) runIn(ctx context.Context, run report.Run, err error) in
 func planOf(environment, unit string) report.Run {
 	return report.Run{Operation: "plan", Environment: environment, Result: report.RunPlanned, Units: []report.UnitResult{{
 		Unit: unit, Kind: "Terraform", Outcome: report.Planned, Action: report.Plan, Changes: driver.Changes{Create: 1}, PlanText: "  + a",
-		Foresight: &report.Foresight{Certainty: report.Exact},
+		Forecast: &report.Forecast{Certainty: report.Exact},
 	}}}
 }
 

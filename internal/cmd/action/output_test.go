@@ -70,9 +70,9 @@ drifted=[]
 			"plan",
 			report.Run{Operation: "plan", Result: report.RunPlanned, Units: []report.UnitResult{
 				{Unit: "a", Outcome: report.Planned, Changes: driver.Changes{Destroy: 1, Replace: 2}},
-				{Unit: "b", Outcome: report.Waiting, Foresight: &report.Foresight{Certainty: report.Deferred}},
-				{Unit: "c", Outcome: report.Planned, Foresight: &report.Foresight{Certainty: report.Exact}},
-				{Unit: "d", Outcome: report.Waiting, Foresight: &report.Foresight{Teardown: true}},
+				{Unit: "b", Outcome: report.Waiting, Forecast: &report.Forecast{Certainty: report.Deferred}},
+				{Unit: "c", Outcome: report.Planned, Forecast: &report.Forecast{Certainty: report.Exact}},
+				{Unit: "d", Outcome: report.Waiting, Forecast: &report.Forecast{Teardown: true}},
 			}},
 			Result{},
 			`reconciled=false

@@ -43,7 +43,7 @@ func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
 func changedUnits(run report.Run) []string {
 	var names []string
 	for _, u := range run.Units {
-		f := u.Foresight
+		f := u.Forecast
 		switch {
 		case u.Outcome == report.Applied, u.Outcome == report.Destroyed,
 			u.Outcome == report.Planned && (f == nil || u.Changes.Any() || f.Changed || f.Certainty == report.DocumentOnly),

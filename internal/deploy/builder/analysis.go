@@ -32,9 +32,9 @@ func (b *Builder) analyze(ctx context.Context) error {
 	if b.cache.analyses != nil || b.Documents.Snapshot == nil {
 		return b.cache.analysisErr
 	}
-	b.cache.analyses = make(map[string]driver.Survey, len(b.Documents.Declarations))
+	b.cache.analyses = make(map[string]driver.Analysis, len(b.Documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	surveys, faults := make([]*driver.Survey, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
+	analyzer, faults := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
 	trees := make([]*source.Index, len(b.Documents.Declarations))
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
@@ -51,13 +51,13 @@ func (b *Builder) analyze(ctx context.Context) error {
 	}
 	parallel.Each(len(trees), func(i int) {
 		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
-			survey := b.Drivers.Survey(d.Kind(), b.subject(d, tree))
-			surveys[i], faults[i] = &survey, ownership.FaultsAt(d.Unit, survey)
+			analysis := b.Drivers.Analyze(d.Kind(), b.subject(d, tree))
+			analyzer[i], faults[i] = &analysis, ownership.FaultsAt(d.Unit, analysis)
 		}
 	})
-	for i, survey := range surveys {
-		if survey != nil {
-			b.cache.analyses[b.Documents.Declarations[i].Name()] = *survey
+	for i, analysis := range analyzer {
+		if analysis != nil {
+			b.cache.analyses[b.Documents.Declarations[i].Name()] = *analysis
 		}
 	}
 	b.cache.analysisErr = errors.Join(faults...)
@@ -68,7 +68,7 @@ func (b *Builder) analyze(ctx context.Context) error {
 // run.
 func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
 	if revision := d.SourceRevision(); revision != "" {
-		x, err := in.Surveys.Index(ctx, revision)
+		x, err := in.Analyzer.Index(ctx, revision)
 		if err != nil {
 			return nil, fmt.Errorf("Unit %s: its source: %w", d.Name(), err)
 		}
@@ -80,7 +80,7 @@ func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source
 
 func (b *Builder) renderer() *runner.Renderer {
 	if b.cache.renderer == nil {
-		b.cache.renderer = b.Runner.NewRenderer(b.Scope.Environment, b.Request.Untrusted, b.Surveys.Index)
+		b.cache.renderer = b.Runner.NewRenderer(b.Scope.Environment, b.Request.Untrusted, b.Analyzer.Index)
 	}
 	return b.cache.renderer
 }
@@ -90,12 +90,12 @@ func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declarat
 	if err := in.Documents.openTree(); err != nil {
 		return nil, err
 	}
-	return in.Surveys.ChangedParts(ctx, in.externalInputs(d, in.Documents.tree), in.Documents.tree, revision)
+	return in.Analyzer.ChangedParts(ctx, in.externalInputs(d, in.Documents.tree), in.Documents.tree, revision)
 }
 
 // externalInputs returns the files outside source.path that a Unit depends on.
 func (in *Inputs) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
-	return append(in.Drivers.Beside(d.Kind(), in.subject(d, tree)), ownership.LinkTargets(tree, d.Unit.Source())...)
+	return append(in.Drivers.ExternalInputs(d.Kind(), in.subject(d, tree)), ownership.LinkTargets(tree, d.Unit.Source())...)
 }
 
 // subject returns a declaration as input for static analysis.

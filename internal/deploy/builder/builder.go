@@ -67,7 +67,7 @@ func (r Request) WholeEnvironment() bool {
 type Reader struct {
 	Store        *gitstate.Store
 	Environments *environment.Repository
-	Surveys      *ownership.Surveys
+	Analyzer     *ownership.Analyzer
 	Drivers      driver.Registry
 	// Runner renders payloads.
 	Runner *runner.Executor
@@ -141,7 +141,7 @@ type cache struct {
 	usable   map[string]bool // by source revision
 	renderer *runner.Renderer
 
-	analyses    map[string]driver.Survey // by Unit; nil until the documents are analyzed
+	analyses    map[string]driver.Analysis // by Unit; nil until the documents are analyzed
 	analysisErr error
 
 	projection   *desired.Projection
@@ -180,7 +180,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if projection != nil {
 		b.reportTemplates(projection)
 	}
-	surveyed := b.startAnalysis(ctx) // beside the build, of which one CPU does the larger part
+	analyzed := b.startAnalysis(ctx) // beside the build, of which one CPU does the larger part
 	input := desired.Input{
 		Project:        b.Scope.Project.Project,
 		Environment:    b.Scope.Configuration,
@@ -188,18 +188,18 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Projection:     projection,
 		Source:         b.Documents.Index,
 		SourceRevision: b.Documents.Revision,
-		Sources:        b.Surveys.Index,
+		Sources:        b.Analyzer.Index,
 		Materializer:   b.renderer(),
 		Hasher:         b.cache.hasher,
 		InputHashes:    b.cache.hashes,
 		State:          view.State,
 		Usable:         b.revisionUsable,
-		Beside:         b.changedExternalInputs,
+		ExternalInputs: b.changedExternalInputs,
 		Partition:      b.Request.Partition,
 
 		FinishesDeletions: b.FinishesDeletions,
 		Runnable: func(d *desired.Declaration, marked bool) error {
-			_ = surveyed() // its faults are told below
+			_ = analyzed() // its faults are told below
 			return b.runnable(d, marked)
 		},
 
@@ -219,7 +219,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		candidate, err = desired.Build(ctx, input)
 		b.cache.last = candidate
 	}
-	if err = errors.Join(err, surveyed()); err != nil && projection != nil {
+	if err = errors.Join(err, analyzed()); err != nil && projection != nil {
 		return nil, desired.Once(err)
 	}
 	if err == nil {

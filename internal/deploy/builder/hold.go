@@ -115,10 +115,10 @@ func (in *Inputs) sameSource(ctx context.Context, d desired.Decision, current *r
 	case next.Revision == current.Revision:
 		return true
 	}
-	tree, err := in.Surveys.Index(ctx, next.Revision)
+	tree, err := in.Analyzer.Index(ctx, next.Revision)
 	if err != nil {
 		return false
 	}
-	changed, err := in.Surveys.ChangedParts(ctx, in.externalInputs(d.Declaration, tree), tree, current.Revision)
+	changed, err := in.Analyzer.ChangedParts(ctx, in.externalInputs(d.Declaration, tree), tree, current.Revision)
 	return err == nil && len(changed) == 0
 }

@@ -31,7 +31,7 @@ type ownershipCheck struct {
 
 // check refuses documents that claim the same thing as another Unit. It runs once per desired head, and reads other environments
 // only for new claims.
-func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Survey) error {
+func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Analysis) error {
 	if len(analyses) == 0 || o.passed[view.Desired.Revision()] {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.Scope.Environment, Run: o.Scope.Environment, Ref: o.Scope.Refs.Desired,
 		Present: o.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
-	return o.Surveys.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
+	return o.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
 		if u := view.State.Unit(name); u != nil {
 			return u.Unit
 		}
@@ -138,7 +138,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 // desired refs.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
-		desiredThere, err := o.Surveys.InOtherEnvironments(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
+		desiredThere, err := o.Analyzer.InOtherEnvironments(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}
@@ -170,14 +170,14 @@ func (o *ownershipCheck) authoredElsewhere() []*ownership.Claimant {
 		for _, file := range documents {
 			group.Go(func() error {
 				data, err := files.ReadFile(file)
-				if err != nil || !o.Surveys.MayClaim(data) {
+				if err != nil || !o.Analyzer.MayClaim(data) {
 					return nil //nolint:nilerr // reported when its environment is applied
 				}
 				u, err := resource.DecodeAuthoredUnit(file, data)
 				if err != nil {
 					return nil //nolint:nilerr // as above
 				}
-				if c := o.Drivers.Survey(u.Kind,
+				if c := o.Drivers.Analyze(u.Kind,
 					driver.Subject{Environment: name, Run: o.Scope.Environment, Spec: u.Spec, Tree: tree}).Claim; c != nil {
 					mu.Lock()
 					defer mu.Unlock()

@@ -86,11 +86,11 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 		return false, nil
 	}
 	src := d.Unit.Source()
-	before, err := b.Surveys.Index(ctx, from)
+	before, err := b.Analyzer.Index(ctx, from)
 	if err != nil {
 		return false, err
 	}
-	now, err := b.Surveys.Index(ctx, to)
+	now, err := b.Analyzer.Index(ctx, to)
 	if err != nil {
 		return false, err
 	}
@@ -111,6 +111,6 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 			return true, nil //nolint:nilerr // reported when the new source is used
 		}
 	}
-	changed, err := b.Surveys.ChangedParts(ctx, b.externalInputs(d, now), now, from)
+	changed, err := b.Analyzer.ChangedParts(ctx, b.externalInputs(d, now), now, from)
 	return len(changed) > 0, err
 }

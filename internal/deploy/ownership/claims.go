@@ -1,4 +1,4 @@
-// Package ownership knows what a Unit alone may manage, and says when two Units would destroy each other's work. Its Surveys read the sources
+// Package ownership knows what a Unit alone may manage, and says when two Units would destroy each other's work. Its Analyzer reads the sources
 // of Units, at any revision, without running anything.
 //
 // What a Unit alone may manage, a Terraform state for example, is its claim. Two Units with one claim destroy each other's

@@ -18,10 +18,10 @@ type backendDriver struct{ asked *int }
 
 func (backendDriver) Kind() string { return "Terraform" }
 
-func (d backendDriver) Survey(s driver.Subject) driver.Survey {
+func (d backendDriver) Analyze(s driver.Subject) driver.Analysis {
 	*d.asked++
 	data, _ := s.Tree.ReadFile("backend")
-	return driver.Survey{Claim: &driver.Claim{Key: string(data)}}
+	return driver.Analysis{Claim: &driver.Claim{Key: string(data)}}
 }
 
 // present is the source of a run.
@@ -43,7 +43,7 @@ func (oneUnit) ReadFile(string) ([]byte, error) { return nil, fs.ErrNotExist }
 func TestClaimsAreOfTheSourceThatIsAskedFor(t *testing.T) {
 	t.Parallel()
 	asked := 0
-	s := NewSurveys(nil, driver.NewRegistry(backendDriver{&asked}))
+	s := NewAnalyzer(nil, driver.NewRegistry(backendDriver{&asked}))
 	unit := &resource.Unit{Kind: "Terraform", Spec: document.NewMap(document.NewField("source",
 		document.NewMap(document.NewField("path", document.NewString("app")), document.NewField("revision", document.NewString(strings.Repeat("a", 40))))))}
 	for i, backend := range []string{"old", "new", "old"} {
@@ -55,6 +55,6 @@ func TestClaimsAreOfTheSourceThatIsAskedFor(t *testing.T) {
 		}
 	}
 	if asked != 2 {
-		t.Errorf("want each source to be surveyed once, got %d surveys", asked)
+		t.Errorf("want each source to be analyzed once, got %d analyses", asked)
 	}
 }

@@ -14,8 +14,8 @@ import (
 // compares with what is on the desired refs of all environments, and with what this run's other Units said: a claim that nobody
 // could read from the documents is known only then.
 type Guard struct {
-	surveys *Surveys
-	scope   *environment.Scope
+	analyzer *Analyzer
+	scope    *environment.Scope
 
 	mu sync.Mutex
 	// known are the claims on the desired refs, by key, nil before they were read. Runs for effect of one run share them.
@@ -25,8 +25,8 @@ type Guard struct {
 }
 
 // NewGuard is for one run on one environment.
-func NewGuard(surveys *Surveys, s *environment.Scope) *Guard {
-	return &Guard{surveys: surveys, scope: s, said: map[string]string{}}
+func NewGuard(analyzer *Analyzer, s *environment.Scope) *Guard {
+	return &Guard{analyzer: analyzer, scope: s, said: map[string]string{}}
 }
 
 // Check refuses a claim that another Unit has. A teardown looks anew, since what it destroys is gone, and minds the Units that
@@ -53,7 +53,7 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 			}
 		}
 		others = staying
-		for _, o := range g.surveys.authoredHere(g.scope) {
+		for _, o := range g.analyzer.authoredHere(g.scope) {
 			if o.Claim.Key == claim.Key {
 				others = append(others, o)
 			}
@@ -96,7 +96,7 @@ func uidOf(all []*Claimant, me *Claimant) string {
 
 // read reads the claims on the desired refs of all environments, this one's included, in one fetch.
 func (g *Guard) read(ctx context.Context, present driver.Tree, dir string) error {
-	all, err := g.surveys.InOtherEnvironments(ctx, g.scope, "", present, dir)
+	all, err := g.analyzer.InOtherEnvironments(ctx, g.scope, "", present, dir)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func (w *Session) prepareSource(ctx context.Context, t Task, u *driver.Unit) err
 		return err
 	}
 	u.Unlike = index.Unlike
-	u.Beside = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
+	u.ExternalInputs = func(ctx context.Context) (string, error) { return w.beside(ctx, t.Unit.Unit) }
 	if err := w.prepare(ctx, *u, src); err != nil {
 		return err
 	}

@@ -49,14 +49,14 @@ func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document
 	return t.Earlier
 }
 
-// beside is driver.Unit.Beside of a desired Unit.
+// beside is driver.Unit.ExternalInputs of a desired Unit.
 func (w *Session) beside(ctx context.Context, u *resource.Unit) (string, error) {
 	index, err := w.checkouts.Index(ctx, u.Source().Revision)
 	if err != nil {
 		return "", err
 	}
 	subject := driver.Subject{Environment: w.scope.Environment, Run: w.scope.Environment, Spec: u.Spec, Tree: index.FileSystem()}
-	parts := w.executor.Drivers.Beside(u.Kind, subject)
+	parts := w.executor.Drivers.ExternalInputs(u.Kind, subject)
 	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
 		parts = append(parts, driver.Part{Path: src.Path})
 	}

@@ -42,6 +42,6 @@ func (w *Session) claimOf(ctx context.Context, u *resource.Unit) *driver.Claim {
 		return nil
 	}
 	environment := w.scope.Environment
-	return w.executor.Drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: environment, Spec: u.Spec,
+	return w.executor.Drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: environment, Spec: u.Spec,
 		Tree: index.FileSystem()}).Claim
 }

@@ -19,17 +19,17 @@ func (v *validation) analyze(u *resource.AuthoredUnit) error {
 		return nil
 	}
 	v.analyzed = true
-	survey := v.drivers.Survey(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.modules})
-	warnings := survey.Warnings
-	if survey.Broken != nil {
-		warnings = append(warnings, survey.Broken)
+	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.modules})
+	warnings := analysis.Warnings
+	if analysis.Broken != nil {
+		warnings = append(warnings, analysis.Broken)
 	}
 	for _, w := range warnings {
 		line, column := u.Spec.Locate(w.Pointer)
 		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
 			Message: w.Detail, Fix: w.Fix})
 	}
-	return ownership.FaultsAt(u, survey)
+	return ownership.FaultsAt(u, analysis)
 }
 
 // run is the environment that the validation is about, "" when there are several.
@@ -60,7 +60,7 @@ func (v *validation) claims() error {
 			if !u.Spec.Path("source", "revision").IsNull() {
 				continue
 			}
-			if c := v.drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: v.run(), Spec: u.Spec,
+			if c := v.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: v.run(), Spec: u.Spec,
 				Tree: v.modules}).Claim; c != nil {
 				all = append(all, &ownership.Claimant{Environment: environment, Unit: name, Kind: u.Kind,
 					Where: u.File, Claim: *c, Authored: u})

@@ -44,7 +44,7 @@ func (v *validation) trackedPaths(u *resource.AuthoredUnit, subject driver.Subje
 	src := u.Source()
 	dir, _ := tree.Real(src.Path)
 	tracked := []string{dir}
-	for _, part := range v.drivers.Beside(u.Kind, subject) {
+	for _, part := range v.drivers.ExternalInputs(u.Kind, subject) {
 		tracked = append(tracked, part.Path)
 	}
 	extra, _ := tree.Select(".", src.ExtraInputs, true) // checked with the other inputs

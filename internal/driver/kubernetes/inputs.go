@@ -13,8 +13,8 @@ import (
 
 var _ driver.Dependent = (*Driver)(nil)
 
-// Beside returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
-func (*Driver) Beside(s driver.Subject) (parts []driver.Part) {
+// ExternalInputs returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
+func (*Driver) ExternalInputs(s driver.Subject) (parts []driver.Part) {
 	how := s.Spec.Get("materialize")
 	var references func(tree fs.FS, dir string) []string
 	switch how.Get("type").Str() {

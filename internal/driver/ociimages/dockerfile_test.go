@@ -45,7 +45,7 @@ func TestWhatTheInputHashLeavesOutIsWarnedOf(t *testing.T) {
 			u := f.unit("{source: {" + test.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
 			tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte(test.dockerfile)}, "app/main.go": {}, "app/data.txt": {}, "shared/lib/x.go": {}, "tools/x": {}}}
 			var got []string
-			for _, w := range ociimages.New(f.Options).Survey(driver.Subject{Spec: u.Spec, Tree: tree}).Warnings {
+			for _, w := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree}).Warnings {
 				got = append(got, w.Detail)
 			}
 			if diff := cmp.Diff(test.want, got); diff != "" {

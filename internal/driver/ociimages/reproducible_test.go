@@ -77,13 +77,13 @@ func TestAnImageForAnotherPlatformIsNotPushed(t *testing.T) {
 	}
 }
 
-// TestSurveyNamesTheBuildContextOutsideOfTheSource: the whole repository, and patterns, are none that could be compared.
-func TestSurveyNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
+// TestAnalyzeNamesTheBuildContextOutsideOfTheSource: the whole repository, and patterns, are none that could be compared.
+func TestAnalyzeNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, nil)
 	tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY app shared/lib go.* /x/\nCOPY . /y\nADD --chown=1 shared/lib /z\nRUN --mount=type=bind,source=tools,target=/t /t/x\n")}}}
 	var got []string
-	for _, part := range ociimages.New(f.Options).Beside(driver.Subject{Spec: f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64}}").Spec, Tree: tree}) {
+	for _, part := range ociimages.New(f.Options).ExternalInputs(driver.Subject{Spec: f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64}}").Spec, Tree: tree}) {
 		got = append(got, part.Name)
 	}
 	if diff := cmp.Diff([]string{"build context shared/lib", "build context tools"}, got); diff != "" {
@@ -91,8 +91,8 @@ func TestSurveyNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
 	}
 }
 
-// TestSurveyNamesTheDockerfileOutsideOfTheSource covers what the image depends on and the input hash does not.
-func TestSurveyNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
+// TestAnalyzeNamesTheDockerfileOutsideOfTheSource covers what the image depends on and the input hash does not.
+func TestAnalyzeNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, nil)
 	for dockerfile, want := range map[string]string{
@@ -104,7 +104,7 @@ func TestSurveyNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
 	} {
 		u := f.unit("{build: {dockerfile: " + dockerfile + ", platform: linux/amd64}}")
 		var got []string
-		for _, part := range ociimages.New(f.Options).Beside(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}) {
+		for _, part := range ociimages.New(f.Options).ExternalInputs(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}) {
 			got = append(got, part.Path)
 		}
 		if strings.Join(got, " ") != want {

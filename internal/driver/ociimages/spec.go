@@ -83,10 +83,10 @@ const shortContent = 16
 func specOf(ctx context.Context, u driver.Unit) (spec, error) {
 	s, err := parseSpec(u)
 	s.HashTag = s.Tag
-	if err != nil || u.Beside == nil {
+	if err != nil || u.ExternalInputs == nil {
 		return s, err
 	}
-	beside, err := u.Beside(ctx)
+	beside, err := u.ExternalInputs(ctx)
 	if err != nil {
 		return s, &driver.Error{Op: "read what the image is made from", Detail: err.Error(), Err: err}
 	}

@@ -101,14 +101,14 @@ func (*Driver) Check(authored *document.Node) error {
 	return nil
 }
 
-// Survey implements driver.Analyzer: each of two Units with one bucket would remove what the other one published.
-func (*Driver) Survey(u driver.Subject) driver.Survey {
+// Analyze implements driver.Analyzer: each of two Units with one bucket would remove what the other one published.
+func (*Driver) Analyze(u driver.Subject) driver.Analysis {
 	bucket := u.Spec.Path("inputs", "bucket")
 	if bucket.IsNull() || bucket.Kind != document.String || bucket.Str() == "" {
-		return driver.Survey{}
+		return driver.Analysis{}
 	}
 	claim := spec{Bucket: bucket.Str()}.claim()
-	return driver.Survey{Claim: &claim}
+	return driver.Analysis{Claim: &claim}
 }
 
 func (s spec) claim() driver.Claim {

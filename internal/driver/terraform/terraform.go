@@ -47,7 +47,7 @@ type Options struct {
 type Driver struct {
 	options   Options
 	tools     *tools
-	modules   config.Reader // what surveys read
+	modules   config.Reader // what analyzer read
 	providers *providerCaches
 	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted

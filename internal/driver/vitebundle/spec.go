@@ -51,8 +51,8 @@ func parseSpec(ctx context.Context, u driver.Unit) (spec, error) {
 		return s, invalid("/publish", "is missing", "add publish with a repository")
 	}
 	s.Tag = "input-" + strings.TrimPrefix(s.Origin.InputHash, "sha256:")
-	if u.Beside != nil { // content that the input hash does not cover needs a tag of its own
-		external, err := u.Beside(ctx)
+	if u.ExternalInputs != nil { // content that the input hash does not cover needs a tag of its own
+		external, err := u.ExternalInputs(ctx)
 		if err != nil {
 			return s, &driver.Error{Op: "read the inputs of the bundle", Err: err}
 		}

@@ -17,15 +17,15 @@ import (
 
 // Drivers gives an operation the means to run drivers.
 type Drivers struct {
-	Runner  *runner.Executor
-	Surveys *ownership.Surveys
+	Runner   *runner.Executor
+	Analyzer *ownership.Analyzer
 	// MaxParallel limits how many drivers run at once.
 	MaxParallel int
 }
 
 // OpenSession prepares the driver calls of one operation in an environment.
 func (d Drivers) OpenSession(s *environment.Scope) (*runner.Session, error) {
-	return d.Runner.NewSession(s, ownership.NewGuard(d.Surveys, s))
+	return d.Runner.NewSession(s, ownership.NewGuard(d.Analyzer, s))
 }
 
 // An Outcome is the result of an operation: its report and the values for outputs.

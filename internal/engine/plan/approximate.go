@@ -59,7 +59,7 @@ func (a assumption) Receipt(unit string) (expression.Evidence, bool) {
 	if receipt, err := a.p.view.State.Receipt(unit); err == nil && receipt != nil {
 		result = receipt.Result
 	}
-	for _, plans := range []map[string]*document.Node{a.p.foretold, a.p.assumed} {
+	for _, plans := range []map[string]*document.Node{a.p.predicted, a.p.assumed} {
 		if known := plans[unit]; known != nil {
 			outputs := result.Get("outputs")
 			if outputs == nil {
@@ -105,7 +105,7 @@ func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
 // tellApproximate logs the Units that were planned with assumed values.
 func (p *planning) tellApproximate(results []report.UnitResult) {
 	for _, r := range results {
-		if r.Foresight != nil && r.Foresight.Certainty == report.Approximate {
+		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
 			p.svc.Report.Emit(report.PlanApproximate{Unit: r.Unit, Reason: r.Reason})
 		}
 	}

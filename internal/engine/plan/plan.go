@@ -79,7 +79,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	svc.Report.Refs(view)
 	p := &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
-		plans: map[string]*unitPlan{}, foretold: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
+		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
 	}
 	a.FinishesDeletions = true
 	run := operation.NewRun("plan", view)
@@ -117,7 +117,7 @@ type planning struct {
 	certain     *desired.Candidate
 	certainNext *observed.State
 	plans       map[string]*unitPlan
-	foretold    map[string]*document.Node // Unit → the result that its plan foretells, as far as it is known
+	predicted   map[string]*document.Node // Unit → the result that its plan predicts, as far as it is known
 	assumed     map[string]*document.Node // the same of approximate plans; nil before these
 	ran         []string
 	declined    error // why a converge would not apply the documents
@@ -128,7 +128,7 @@ type planning struct {
 	running   int
 	done      chan planned
 	tracker   workset.Tracker
-	news      []string // Units of which something is foretold that the candidate does not have yet
+	news      []string // Units of which something is predicted that the candidate does not have yet
 	throttle  workset.Throttle
 }
 
@@ -139,9 +139,9 @@ type unitPlan struct {
 }
 
 type planned struct {
-	unit     string
-	result   report.UnitResult
-	foretold *document.Node
+	unit      string
+	result    report.UnitResult
+	predicted *document.Node
 }
 
 // prepare builds the first candidate and runs the guards of a converge.
@@ -218,7 +218,7 @@ func (p *planning) useOutputs(ctx context.Context) error {
 	return err
 }
 
-// rebuild makes the candidate with what is foretold by now.
+// rebuild makes the candidate with what is predicted by now.
 func (p *planning) rebuild(ctx context.Context) error {
 	base := p.view
 	if p.proposed != nil {
@@ -243,26 +243,26 @@ func (p *planning) rebuild(ctx context.Context) error {
 	return nil
 }
 
-// settle takes in the end of one plan. What it foretells is news, which may make the candidate another one.
+// settle takes in the end of one plan. What it predicts is news, which may make the candidate another one.
 func (p *planning) settle(d planned) {
 	p.running--
 	plan := p.plans[d.unit]
-	plan.running, plan.result = d.foretold != nil, d.result
-	if d.foretold == nil {
+	plan.running, plan.result = d.predicted != nil, d.result
+	if d.predicted == nil {
 		p.tracker.Touch(d.unit)
 		return
 	}
 	if p.assumed != nil { // what is planned for certain does not get to know it
-		p.assumed[d.unit] = d.foretold
+		p.assumed[d.unit] = d.predicted
 	} else {
-		p.foretold[d.unit] = d.foretold
+		p.predicted[d.unit] = d.predicted
 	}
 	p.news = append(p.news, d.unit)
 }
 
-// evidence serves what plans foretell to references.
+// evidence serves what plans predict to references.
 func (p *planning) evidence(unit string) (expression.Evidence, bool) {
-	result := p.foretold[unit]
+	result := p.predicted[unit]
 	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob}, result != nil
 }
 

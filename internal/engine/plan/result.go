@@ -44,7 +44,7 @@ func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 
 // complete adds to a Unit's state what is known of its future.
 func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
-	f := &report.Foresight{Certainty: report.Exact}
+	f := &report.Forecast{Certainty: report.Exact}
 	if plan := p.plans[r.Unit]; plan != nil {
 		state, receipt, revision, position, producers, template := r.State, r.Receipt, r.ReceiptRevision,
 			r.Position, r.Producers, r.Template
@@ -52,12 +52,12 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 		*r = plan.result
 		r.SourceDir = source
 		r.State, r.Receipt, r.ReceiptRevision, r.Position, r.Producers, r.Template = state, receipt, revision, position, producers, template
-		if plan.result.Foresight != nil {
-			f.Certainty = plan.result.Foresight.Certainty
+		if plan.result.Forecast != nil {
+			f.Certainty = plan.result.Forecast.Certainty
 		}
 	}
 	p.completePayload(ctx, r, f.Certainty == report.DocumentOnly)
-	r.Foresight = f
+	r.Forecast = f
 	f.Diff, f.Changed = p.diff(r.Unit)
 	if u := p.next.Unit(r.Unit); u != nil {
 		f.Teardown = u.Metadata.Deletion != nil // now, or by an earlier apply
@@ -99,7 +99,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	case f.Certainty == report.DocumentOnly:
 	case len(d.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
-	case slices.ContainsFunc(r.Producers, func(producer string) bool { return p.foretold[producer] != nil }):
+	case slices.ContainsFunc(r.Producers, func(producer string) bool { return p.predicted[producer] != nil }):
 		f.Certainty = report.ExactPlanned
 	}
 	if r.Outcome == report.Planned && f.Changed {
@@ -110,7 +110,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 
 // completeApproximate says of a plan what it is worth that was made with assumed values, or why there is none.
 func (p *planning) completeApproximate(r *report.UnitResult) {
-	f := r.Foresight
+	f := r.Forecast
 	switch {
 	case f.Certainty == report.DocumentOnly:
 	case r.Outcome == report.Failed && !r.Blocked:
@@ -235,7 +235,7 @@ func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *docume
 	}
 	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
 	if pointer == "" && slices.ContainsFunc(d.Causes,
-		func(cause string) bool { return cause == "source inputs changed" || ownership.IsBeside(cause) }) {
+		func(cause string) bool { return cause == "source inputs changed" || ownership.IsExternal(cause) }) {
 		pointer = "/source"
 		if at := p.changedSource(r.Unit); at.File != "" {
 			r.Position = at

@@ -17,7 +17,7 @@ import (
 )
 
 // startReady starts the plans that nothing holds back, as far as the limit allows. A Unit is held back while a producer,
-// direct or not, is still to be planned: its plan may foretell values that the Unit reads.
+// direct or not, is still to be planned: its plan may predict values that the Unit reads.
 func (p *planning) startReady(ctx context.Context) error {
 	if err := p.tracker.Update(p.units(), p.stateOf); err != nil {
 		return err
@@ -91,8 +91,8 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	if why := p.notAsked(u); why != "" {
 		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Planned,
-			Reason:    t.Reason + "; " + why,
-			Foresight: &report.Foresight{Certainty: report.DocumentOnly}}}
+			Reason:   t.Reason + "; " + why,
+			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
 	p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
@@ -104,7 +104,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		result, plan := p.work.Plan(ctx, t)
 		d := planned{unit: name, result: result}
 		if result.Outcome == report.Planned {
-			d.foretold = foretell(u.Unit, plan, receipt)
+			d.predicted = predict(u.Unit, plan, receipt)
 		}
 		p.done <- d
 	}()
@@ -124,9 +124,9 @@ func (p *planning) notAsked(u *observed.Unit) string {
 	return ""
 }
 
-// foretell returns the Receipt's result that a plan foretells, as far as it is known: the outputs that the plan shows, and,
+// predict returns the Receipt's result that a plan predicts, as far as it is known: the outputs that the plan shows, and,
 // when nothing would change, those of the last Receipt that the Unit still observes. Outputs that are sensitive are in neither.
-func foretell(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
+func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
 	outputs := document.NewMap()
 	if !plan.Changes.Any() && last != nil {
 		if known := last.Result.Get("outputs"); known != nil && known.Kind == document.Map {

@@ -17,15 +17,15 @@ func (p *planning) unknownValues(name string) []string {
 		pointers = append(pointers, ref.At)
 	}
 	for _, wait := range d.Assumed {
-		if !p.predicted(wait.Reference) {
+		if !p.isPredicted(wait.Reference) {
 			pointers = append(pointers, wait.Reference.At)
 		}
 	}
 	return pointers
 }
 
-// predicted reports whether the approximate plan of a producer shows a value as known.
-func (p *planning) predicted(ref *expression.Reference) bool {
+// isPredicted reports whether the approximate plan of a producer shows a value as known.
+func (p *planning) isPredicted(ref *expression.Reference) bool {
 	result := p.assumed[ref.Unit]
 	if ref.Kind != expression.FromReceipt || result == nil || strings.Count(ref.Pointer, "/") < 2 { // "/outputs" may be incomplete
 		return false

@@ -28,7 +28,7 @@ type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
 	Runner       *runner.Executor
-	Surveys      *ownership.Surveys
+	Analyzer     *ownership.Analyzer
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
 }
@@ -246,13 +246,13 @@ func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Req
 	if u == nil || u.Metadata.Deletion != nil {
 		return nil
 	}
-	survey, err := svc.Surveys.SurveyDesired(ctx, view.Environment, view.Environment, u.Unit)
-	if err != nil || survey.Claim == nil {
+	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, view.Environment, view.Environment, u.Unit)
+	if err != nil || analysis.Claim == nil {
 		return nil //nolint:nilerr // without its source it cannot be torn down either
 	}
-	present, err := svc.Surveys.Index(ctx, u.Source().Revision)
+	present, err := svc.Analyzer.Index(ctx, u.Source().Revision)
 	if err == nil {
-		err = ownership.NewGuard(svc.Surveys, view.Scope).Check(ctx, r.Name, report.Destroy, *survey.Claim, present.FileSystem(),
+		err = ownership.NewGuard(svc.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
 			path.Clean(u.Source().Path))
 	}
 	return err

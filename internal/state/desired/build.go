@@ -40,9 +40,9 @@ type Input struct {
 	State *observed.State
 	// Usable tells whether a Unit may keep the source revision that it has (chapter B, 3.4 step 6).
 	Usable func(ctx context.Context, revision string) (bool, error)
-	// Beside tells which parts of the source outside of a document's inputs, on which its outcome depends, differ between a
+	// ExternalInputs tells which parts of the source outside of a document's inputs, on which its outcome depends, differ between a
 	// revision and SourceRevision; nil tells of none.
-	Beside func(ctx context.Context, d *Declaration, revision string) ([]string, error)
+	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
 	// Promotion is what fromPromotion of roots reads from, nil when none is active: such a reference then waits.
 	Promotion *Promotion
 	// Partition is the partition that owns the documents, "" for none.
@@ -65,9 +65,9 @@ type Input struct {
 	Previous *Candidate
 	// Changed are the Units of which Planned tells something else than it did for Previous.
 	Changed []string
-	// Planned returns the result that a producer's plan foretells where its Receipt is missing or stale; nil outside of plans.
+	// Planned returns the result that a producer's plan predicts where its Receipt is missing or stale; nil outside of plans.
 	Planned func(unit string) (expression.Evidence, bool)
-	// Assumed stands in for evidence that is missing, stale or not wholly foretold, so that Units which wait for it have a
+	// Assumed stands in for evidence that is missing, stale or not wholly predicted, so that Units which wait for it have a
 	// document that a plan can be made from; their decisions say so. nil assumes nothing: what is published never holds any.
 	Assumed Assumed
 }

@@ -53,7 +53,7 @@ type life struct {
 	setting
 	names []string
 	dry   bool
-	told  map[string]string // what plans foretell, by Unit
+	told  map[string]string // what plans predict, by Unit
 	state *observed.State
 }
 

@@ -123,9 +123,9 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 // as local modules above source.path: then the Unit has changed, and only its revision says so (chapter B, 3.4).
 func (b *builder) keepRevision(ctx context.Context, in *unitInput, revision string) error {
 	var changed []string
-	if b.Beside != nil && revision != b.SourceRevision {
+	if b.ExternalInputs != nil && revision != b.SourceRevision {
 		var err error
-		if changed, err = b.Beside(ctx, in.doc, revision); err != nil {
+		if changed, err = b.ExternalInputs(ctx, in.doc, revision); err != nil {
 			return fmt.Errorf("Unit %s: compare what lies outside of its inputs with revision %s: %w", in.name, revision, err)
 		}
 	}
@@ -185,7 +185,7 @@ func (b *builder) resolveOnce(in *unitInput) error {
 		known: func(unit string) bool { return b.inputs[unit] != nil || b.State.Unit(unit) != nil }}
 	var lookup expression.Lookup = present
 	if b.Planned != nil {
-		lookup = foretelling{lookup, b.Planned}
+		lookup = predicting{lookup, b.Planned}
 	}
 	if err := b.fill(in, lookup); err != nil || b.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
 		return err

@@ -19,7 +19,7 @@ type ArtifactFile struct {
 }
 
 // Artifacts reads all artifacts and tells what each is worth: as much as the Receipt that describes it (chapter H, 4.2).
-func (v *Survey) Artifacts() ([]ArtifactFile, []Fault) {
+func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 	var faults []Fault
 	worth := map[string]Observation{} // by path
 	broken := map[string]bool{}       // producers
@@ -56,7 +56,7 @@ func (v *Survey) Artifacts() ([]ArtifactFile, []Fault) {
 }
 
 // artifactFiles decodes the artifact documents; a file that cannot be read is a fault.
-func (v *Survey) artifactFiles() ([]ArtifactFile, []Fault) {
+func (v *Scan) artifactFiles() ([]ArtifactFile, []Fault) {
 	var out []ArtifactFile
 	before := len(v.faults)
 	seen := map[string]string{}
@@ -93,7 +93,7 @@ func (v *Survey) artifactFiles() ([]ArtifactFile, []Fault) {
 
 // Described returns the artifacts that a Receipt describes, in the order of its descriptors' names. Only this Receipt's own
 // artifacts have to be sound (chapter H, 5.3).
-func (v *Survey) Described(name string) ([]ArtifactFile, error) {
+func (v *Scan) Described(name string) ([]ArtifactFile, error) {
 	receipt, err := v.Receipt(name)
 	if err != nil {
 		return nil, err

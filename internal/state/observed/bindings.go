@@ -10,7 +10,7 @@ import (
 
 // StackObservation joins the observations of the Units that a Stack binds: the distinct ones, sorted; N/A without Units
 // (chapter H, 4.5).
-func (v *Survey) StackObservation(stack *Root) (string, error) {
+func (v *Scan) StackObservation(stack *Root) (string, error) {
 	var out []string
 	for _, b := range bindings(stack) {
 		observation, err := v.bindingObservation(stack, b.Value)
@@ -26,7 +26,7 @@ func (v *Survey) StackObservation(stack *Root) (string, error) {
 	return strings.Join(slices.Compact(out), ","), nil
 }
 
-func (v *Survey) bindingObservation(stack *Root, b *document.Node) (string, error) {
+func (v *Scan) bindingObservation(stack *Root, b *document.Node) (string, error) {
 	broken := func(why string) (string, error) { return fmt.Sprintf("BROKEN(%s:%s)", b.Get("name").Str(), why), nil }
 	known := false
 	for _, u := range v.byUID[b.Get("uid").Str()] {

@@ -48,7 +48,7 @@ func (s *State) Observation(name string) (Observation, error) {
 }
 
 // Observation is that of State; evidence of a Unit that cannot be read is of unknown standing.
-func (v *Survey) Observation(name string) (Observation, error) {
+func (v *Scan) Observation(name string) (Observation, error) {
 	if v.unreadable[name] {
 		return Unknown, nil
 	}

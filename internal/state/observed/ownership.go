@@ -16,7 +16,7 @@ func Lifecycle(m resource.Metadata) string {
 }
 
 // Partition is the partition of a resource: that of its owner, else its own (chapter H, 4.4).
-func (v *Survey) Partition(m resource.Metadata) (string, error) {
+func (v *Scan) Partition(m resource.Metadata) (string, error) {
 	seen := map[string]bool{}
 	for m.Owner != nil {
 		root, err := v.owner(m)
@@ -33,7 +33,7 @@ func (v *Survey) Partition(m resource.Metadata) (string, error) {
 	return m.Partition(), nil
 }
 
-func (v *Survey) owner(m resource.Metadata) (*Root, error) {
+func (v *Scan) owner(m resource.Metadata) (*Root, error) {
 	var root *Root
 	switch m.Owner.Kind {
 	case "Stack":
@@ -50,7 +50,7 @@ func (v *Survey) owner(m resource.Metadata) (*Root, error) {
 
 // CheckAddress checks that a Unit lies where its owner binds it (chapter H, 4.1). A Unit that its Stack no longer declares is bound
 // by nobody until its deletion is over; its place is told by its owner and its name (chapter E, 7.4).
-func (v *Survey) CheckAddress(u *Unit) error {
+func (v *Scan) CheckAddress(u *Unit) error {
 	if u.Metadata.Owner == nil {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (v *Survey) CheckAddress(u *Unit) error {
 }
 
 // TemplateOf returns the StackTemplate that a Stack selects, and checks that both agree on it (chapter H, 4.5).
-func (v *Survey) TemplateOf(stack *Root) (*Root, error) {
+func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 	ref, identity := stack.Spec.Get("templateRef"), stack.Spec.Path("structuralProjection", "identity")
 	template := v.Templates[ref.Get("name").Str()]
 	fault := func(pointer, message string) (*Root, error) {

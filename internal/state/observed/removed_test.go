@@ -16,18 +16,18 @@ import (
 func TestRemovedUnitHasAnAddress(t *testing.T) {
 	t.Parallel()
 	desired := Plane{Ref: "gitopsctr/desired/lab", Tree: directory("../../../testdata/vectors/e-stacks/13-removed/desired")}
-	survey := NewSurvey(desired, Plane{Ref: "gitopsctr/observed/lab", Tree: gitstate.EmptySnapshot()})
-	for _, f := range survey.Faults() {
+	scan := NewScan(desired, Plane{Ref: "gitopsctr/observed/lab", Tree: gitstate.EmptySnapshot()})
+	for _, f := range scan.Faults() {
 		t.Error(f.Err)
 	}
-	u := survey.Unit("alpha/third")
+	u := scan.Unit("alpha/third")
 	if u == nil || u.Metadata.Deletion == nil {
 		t.Fatalf("alpha/third is not there, or not being deleted: %v", u)
 	}
-	if err := survey.CheckAddress(u); err != nil {
+	if err := scan.CheckAddress(u); err != nil {
 		t.Error(err)
 	}
-	if err := survey.CheckGraph(); err != nil {
+	if err := scan.CheckGraph(); err != nil {
 		t.Error(err)
 	}
 }

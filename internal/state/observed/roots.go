@@ -27,15 +27,15 @@ func (s *State) Stacks() ([]*Root, error) {
 func (s *State) readRoots() *rootSet {
 	set := s.sharedRoots()
 	set.once.Do(func() {
-		v := &Survey{State: s, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: set.known}
+		v := &Scan{State: s, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: set.known}
 		set.known = nil
-		v.surveyRoots(StackFamily, resource.StacksPath, v.Stacks)
+		v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
 		if len(v.faults) > 0 {
 			set.stacksErr = v.faults[0].Err
 		} else {
 			set.stacks = slices.SortedFunc(maps.Values(v.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
 		}
-		v.surveyRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
+		v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
 		if len(v.faults) > 0 {
 			set.err = v.faults[0].Err
 			return

@@ -36,8 +36,8 @@ func (t tree) ReadFile(path string) ([]byte, error) {
 	return nil, fs.ErrNotExist
 }
 
-func survey(desired, seen tree) *observed.Survey {
-	return observed.NewSurvey(observed.Plane{Ref: "desired", Revision: "d", Tree: desired}, observed.Plane{Ref: "observed", Revision: "o", Tree: seen})
+func scan(desired, seen tree) *observed.Scan {
+	return observed.NewScan(observed.Plane{Ref: "desired", Revision: "d", Tree: desired}, observed.Plane{Ref: "observed", Revision: "o", Tree: seen})
 }
 
 const digest = "sha256:db74b627f1b78e7c822fbb22de0cc962745dabdc6d599a2f1b2308eecb966817"
@@ -92,7 +92,7 @@ func TestUnitStates(t *testing.T) {
 		"units/other.yaml": strings.Replace(receipt("other", "KubernetesManifests", strings.Repeat("b", 40)), "{applied: {sourceRevision: x, path: tf}, outputs: {}}",
 			"{applied: {manifestDigest: x, inventory: []}}", 1),
 	}
-	v := survey(desired, seen)
+	v := scan(desired, seen)
 	got := map[string]string{}
 	for _, name := range v.Names() {
 		state, err := v.UnitState(name)
@@ -125,19 +125,19 @@ func TestUnitStates(t *testing.T) {
 func TestConditionsCountOpaqueRoots(t *testing.T) {
 	t.Parallel()
 	desired := tree{"units/a.yaml": unit("a", "", ""), ".gitopsctr/cleanup/units/old.yaml": "x: 1"}
-	counts, err := survey(desired, tree{}).Conditions()
+	counts, err := scan(desired, tree{}).Conditions()
 	if diff := cmp.Diff(map[observed.Condition]int{observed.Ready: 1, observed.Wait: 1}, counts); diff != "" || err != nil {
 		t.Errorf("%v %s", err, diff)
 	}
 	desired[".gitopsctr/cleanup/units/a.yaml"] = "x: 1"
-	if _, err := survey(desired, tree{}).Conditions(); err == nil || !strings.Contains(err.Error(), `"a" has the name of another Unit`) {
+	if _, err := scan(desired, tree{}).Conditions(); err == nil || !strings.Contains(err.Error(), `"a" has the name of another Unit`) {
 		t.Errorf("want an error about the name, got %v", err)
 	}
 }
 
 func TestPartitionIsThatOfTheOwner(t *testing.T) {
 	t.Parallel()
-	v := survey(tree{"units/free.yaml": unit("free", "", "  labels: {gitopsctr.io/partition: mine}\n")}, tree{})
+	v := scan(tree{"units/free.yaml": unit("free", "", "  labels: {gitopsctr.io/partition: mine}\n")}, tree{})
 	v.Stacks["shop"] = &observed.Root{Kind: "Stack", Name: "shop", Path: "stacks/shop.yaml",
 		Metadata: resource.Metadata{Name: "shop", UID: "s-shop", Labels: []resource.Label{{Key: resource.PartitionLabel, Value: "theirs"}}}}
 	v.Stacks["loop"] = &observed.Root{Kind: "Stack", Name: "loop", Path: "stacks/loop.yaml",
@@ -172,7 +172,7 @@ func TestStackObservationNamesWhatIsBroken(t *testing.T) {
 	desired := tree{
 		"units/shop/app.yaml": unit("app", "shop", ""), "units/shop/db.yaml": unit("db", "shop", ""), "units/shop/web.yaml": unit("web", "other", ""),
 	}
-	v := survey(desired, tree{})
+	v := scan(desired, tree{})
 	binding := func(name, digest string) document.Field {
 		return document.NewField(name, document.NewMap(document.NewField("apiVersion", document.NewString(resource.UnitAPI)), document.NewField("kind", document.NewString("Terraform")),
 			document.NewField("name", document.NewString(name)), document.NewField("uid", document.NewString("u-"+name)), document.NewField("desiredDigest", document.NewString(digest))))

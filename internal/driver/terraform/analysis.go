@@ -20,10 +20,10 @@ var (
 	_ driver.Dependent = (*Driver)(nil)
 )
 
-// Survey reads the Unit's document and its root module: what the document lacks or says too much, and where the state is. What is not
+// Analyze reads the Unit's document and its root module: what the document lacks or says too much, and where the state is. What is not
 // literally there is left out.
-func (d *Driver) Survey(s driver.Subject) driver.Survey {
-	var out driver.Survey
+func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
+	var out driver.Analysis
 	terraform := s.Spec.Get("terraform")
 	out.Faults = missingParts(terraform)
 	dir := path.Clean(s.Spec.Path("source", "path").Str())
@@ -181,8 +181,8 @@ func meant(name string, names []string) string {
 
 const mostNames = 8
 
-// Beside are the local modules outside of the Unit's source, directly called or not, and what else these and its own module name there.
-func (d *Driver) Beside(s driver.Subject) []driver.Part {
+// ExternalInputs are the local modules outside of the Unit's source, directly called or not, and what else these and its own module name there.
+func (d *Driver) ExternalInputs(s driver.Subject) []driver.Part {
 	tree, dir := s.Tree, path.Clean(s.Spec.Path("source", "path").Str())
 	if tree == nil || !fs.ValidPath(dir) {
 		return nil

@@ -13,9 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Surveys read the sources of Units without running anything, at any number of revisions; each is read once. It may be used
+// Analyzer reads the sources of Units without running anything, at any number of revisions; each is read once. It may be used
 // concurrently.
-type Surveys struct {
+type Analyzer struct {
 	environments *environment.Repository
 	drivers      driver.Registry
 
@@ -29,19 +29,19 @@ type Surveys struct {
 	here   map[string]*authoredClaims
 }
 
-// NewSurveys returns the surveys of one run.
-func NewSurveys(environments *environment.Repository, drivers driver.Registry) *Surveys {
-	return &Surveys{environments: environments, drivers: drivers, trees: map[string]*source.Index{}, findings: map[desiredFile]finding{},
+// NewAnalyzer returns an Analyzer for one run.
+func NewAnalyzer(environments *environment.Repository, drivers driver.Registry) *Analyzer {
+	return &Analyzer{environments: environments, drivers: drivers, trees: map[string]*source.Index{}, findings: map[desiredFile]finding{},
 		here: map[string]*authoredClaims{}}
 }
 
 // Index is the whole tree of a revision.
-func (s *Surveys) Index(ctx context.Context, revision string) (*source.Index, error) {
+func (s *Analyzer) Index(ctx context.Context, revision string) (*source.Index, error) {
 	return s.Part(ctx, revision, ".")
 }
 
 // Part is one directory of a revision's tree at its place: whoever reads no more of many revisions need not list them whole.
-func (s *Surveys) Part(ctx context.Context, revision, dir string) (*source.Index, error) {
+func (s *Analyzer) Part(ctx context.Context, revision, dir string) (*source.Index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	key := revision + " " + dir
@@ -73,11 +73,11 @@ func (b below) Files(prefix string) []source.File {
 	return b.Tree.Files(prefix)
 }
 
-// SurveyDesired surveys a desired Unit at the revision that it is pinned to.
-func (s *Surveys) SurveyDesired(ctx context.Context, environment, run string, u *resource.Unit) (driver.Survey, error) {
+// AnalyzeDesired analyzes a desired Unit at the revision that it is pinned to.
+func (s *Analyzer) AnalyzeDesired(ctx context.Context, environment, run string, u *resource.Unit) (driver.Analysis, error) {
 	src := u.Source()
 	if s.drivers.Analyzer(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
-		return driver.Survey{}, nil
+		return driver.Analysis{}, nil
 	}
 	dir := path.Clean(src.Path)
 	if locator, ok := s.drivers[u.Kind].(driver.StateLocator); ok && len(locator.StateFiles(u.Spec)) > 0 {
@@ -85,7 +85,7 @@ func (s *Surveys) SurveyDesired(ctx context.Context, environment, run string, u 
 	}
 	x, err := s.Part(ctx, src.Revision, dir)
 	if err != nil {
-		return driver.Survey{}, fmt.Errorf("Unit %s: its source: %w", u.Metadata.Name, err)
+		return driver.Analysis{}, fmt.Errorf("Unit %s: its source: %w", u.Metadata.Name, err)
 	}
-	return s.drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: run, Spec: u.Spec, Tree: x.FileSystem()}), nil
+	return s.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: run, Spec: u.Spec, Tree: x.FileSystem()}), nil
 }

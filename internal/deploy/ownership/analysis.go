@@ -15,13 +15,13 @@ import (
 // maxFaults is how many faults of one document are told: each has to be found in it.
 const maxFaults = 100
 
-// FaultsAt are a survey's faults as faults of an authored document.
-func FaultsAt(u *resource.AuthoredUnit, survey driver.Survey) error {
+// FaultsAt are the errors of an analysis, located in an authored document.
+func FaultsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
 	var faults []error
-	for i, f := range survey.Faults {
+	for i, f := range analysis.Faults {
 		if i == maxFaults {
 			faults = append(faults, &document.Error{File: u.File, Line: 1,
-				Message: fmt.Sprintf("has %d more errors like these", len(survey.Faults)-i), Fix: "correct these first"})
+				Message: fmt.Sprintf("has %d more errors like these", len(analysis.Faults)-i), Fix: "correct these first"})
 			break
 		}
 		line, column := u.Spec.Locate(f.Pointer)
@@ -31,7 +31,7 @@ func FaultsAt(u *resource.AuthoredUnit, survey driver.Survey) error {
 	return errors.Join(faults...)
 }
 
-// A Worktree are the files of a worktree as surveys read them: as they are on disk. Dir tells it from other worktrees.
+// A Worktree are the files of a worktree as static analysis reads them: as they are on disk. Dir tells it from other worktrees.
 type Worktree struct {
 	fs.FS
 	Dir string

@@ -9,39 +9,39 @@ import (
 // An Analyzer reads what a Unit's document and source say before anything runs. It starts nothing and asks nobody; what cannot
 // be read that way is left out.
 type Analyzer interface {
-	Survey(s Subject) Survey
+	Analyze(s Subject) Analysis
 }
 
-// Analyzer is what surveys Units of a kind, nil when nothing does.
+// Analyzer returns the Analyzer of a kind, or nil if it has none.
 func (r Registry) Analyzer(kind string) Analyzer {
 	s, _ := r[kind].(Analyzer)
 	return s
 }
 
-// Survey surveys a Unit of a kind. Kinds that cannot be surveyed have an empty Survey.
-func (r Registry) Survey(kind string, s Subject) Survey {
-	surveyor := r.Analyzer(kind)
-	if surveyor == nil {
-		return Survey{}
+// Analyze analyzes a Unit of a kind. Kinds that cannot be analyzed have an empty Analysis.
+func (r Registry) Analyze(kind string, s Subject) Analysis {
+	analyzer := r.Analyzer(kind)
+	if analyzer == nil {
+		return Analysis{}
 	}
-	return surveyor.Survey(s)
+	return analyzer.Analyze(s)
 }
 
 // A Dependent driver makes something of more than a Unit's source: then a change there is a change of the Unit.
 type Dependent interface {
-	// Beside are the parts of the tree outside of the Unit's source.path that its outcome depends on, which its input hash does not cover.
-	Beside(s Subject) []Part
+	// ExternalInputs are the parts of the tree outside of the Unit's source.path that its outcome depends on, which its input hash does not cover.
+	ExternalInputs(s Subject) []Part
 }
 
-// Beside is that of the driver of a kind; nil where there is nothing of the sort.
-func (r Registry) Beside(kind string, s Subject) []Part {
+// ExternalInputs is that of the driver of a kind; nil where there is nothing of the sort.
+func (r Registry) ExternalInputs(kind string, s Subject) []Part {
 	if d, ok := r[kind].(Dependent); ok {
-		return d.Beside(s)
+		return d.ExternalInputs(s)
 	}
 	return nil
 }
 
-// A Subject is a Unit to survey, authored or desired.
+// A Subject is a Unit to analyze, authored or desired.
 type Subject struct {
 	// Environment is the Unit's; Run is the one that this run is about, "" when it is about several.
 	Environment, Run string
@@ -61,8 +61,8 @@ type Tree interface {
 	Real(path string) (string, bool)
 }
 
-// A Survey is what can be known of a Unit without running it.
-type Survey struct {
+// An Analysis holds the findings about a Unit that need no tool run.
+type Analysis struct {
 	// Faults are what can never work, each with a Pointer below spec.
 	Faults []*Error
 	// Warnings are what can work, but may not be what its author meant, each with a Pointer below spec.

@@ -21,9 +21,9 @@ const (
 	ArtifactFamily      Family = "artifact"
 )
 
-// A Survey is what can be read of an environment's planes, and what cannot. Operations refuse a ref with one broken
+// A Scan lists the readable and the unreadable documents of an environment's branches. Operations refuse a ref with one broken
 // document (Load); a person who looks for it wants to see the others (chapter H, 2.1).
-type Survey struct {
+type Scan struct {
 	*State
 	// Stacks and Templates are the desired roots by name.
 	Stacks, Templates map[string]*Root
@@ -59,34 +59,34 @@ type PromotionFile struct {
 	Path string
 }
 
-// NewSurvey reads the planes. A plane that does not matter is one with the empty tree.
-func NewSurvey(desired, observed Plane) *Survey {
-	v := &Survey{
+// NewScan reads the planes. A plane that does not matter is one with the empty tree.
+func NewScan(desired, observed Plane) *Scan {
+	v := &Scan{
 		State:  &State{Desired: desired, Observed: observed, units: map[string]*Unit{}, receipts: map[string]*receiptFile{}},
 		Stacks: map[string]*Root{}, Templates: map[string]*Root{}, unreadable: map[string]bool{}, byUID: map[string][]*Unit{},
 	}
-	v.surveyUnits()
+	v.checkUnits()
 	if err := v.loadControl(); err != nil {
 		v.Blocks = resource.TransitionBlocks{}
 		v.fault("", "", desired, err)
 	}
-	v.surveyRoots(StackFamily, resource.StacksPath, v.Stacks)
-	v.surveyRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
-	v.surveyPromotion()
+	v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
+	v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
+	v.checkPromotion()
 	v.indexReceipts()
 	v.eachFile(ReceiptFamily, observed, resource.UnitsPath, func(string, string, string) {})
 	return v
 }
 
 // Faults are the documents that could not be read.
-func (v *Survey) Faults() []Fault { return v.faults }
+func (v *Scan) Faults() []Fault { return v.faults }
 
-func (v *Survey) fault(family Family, name string, plane Plane, err error) {
+func (v *Scan) fault(family Family, name string, plane Plane, err error) {
 	v.faults = append(v.faults, Fault{family, name, fmt.Errorf("read %s: %w", plane.Ref, err)})
 }
 
 // eachFile visits the documents of a collection, with a fault for every file whose path is no name.
-func (v *Survey) eachFile(family Family, plane Plane, collection string, visit func(name, path, blob string)) {
+func (v *Scan) eachFile(family Family, plane Plane, collection string, visit func(name, path, blob string)) {
 	for _, f := range plane.Tree.Files(collection) {
 		name, ok := resource.QualifiedNameOf(f.Path, collection)
 		switch {
@@ -102,7 +102,7 @@ func (v *Survey) eachFile(family Family, plane Plane, collection string, visit f
 	}
 }
 
-func (v *Survey) surveyUnits() {
+func (v *Scan) checkUnits() {
 	var units []*Unit
 	v.eachFile(UnitFamily, v.Desired, resource.UnitsPath, func(name, path, blob string) {
 		if other := v.units[name]; other != nil {
@@ -129,7 +129,7 @@ func (v *Survey) surveyUnits() {
 	}
 }
 
-func (v *Survey) surveyRoots(family Family, collection string, found map[string]*Root) {
+func (v *Scan) checkRoots(family Family, collection string, found map[string]*Root) {
 	var roots []*Root
 	v.eachFile(family, v.Desired, collection, func(name, path, blob string) {
 		roots = append(roots, &Root{Name: name, Path: path, Blob: blob})
@@ -181,7 +181,7 @@ func (r *Root) read(family Family, tree Tree) error {
 	return resource.CheckPath(r.Path, r.Name, r.Metadata.Name)
 }
 
-func (v *Survey) surveyPromotion() {
+func (v *Scan) checkPromotion() {
 	exists := func(path string) bool {
 		files := v.Desired.Tree.Files(path)
 		return len(files) == 1 && files[0].Path == path
@@ -205,7 +205,7 @@ func (v *Survey) surveyPromotion() {
 }
 
 // DecodeReceipts decodes all Receipts, several at a time; Receipt then has them at hand.
-func (v *Survey) DecodeReceipts() {
+func (v *Scan) DecodeReceipts() {
 	names := v.ReceiptNames()
 	parallel.Each(len(names), func(i int) {
 		_, _ = v.Receipt(names[i]) // kept, and returned to whoever asks for it

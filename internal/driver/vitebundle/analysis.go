@@ -10,16 +10,16 @@ import (
 
 var _ driver.Analyzer = (*Driver)(nil)
 
-// Survey tells that npm will fail for want of its lock file.
-func (*Driver) Survey(s driver.Subject) driver.Survey {
+// Analyze tells that npm will fail for want of its lock file.
+func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	dir := path.Clean(s.Spec.Path("source", "path").Str())
 	if s.Tree == nil || !fs.ValidPath(dir) {
-		return driver.Survey{}
+		return driver.Analysis{}
 	}
 	if info, err := fs.Stat(s.Tree, path.Join(dir, "package-lock.json")); err != nil || info.IsDir() {
-		return driver.Survey{Broken: noLockFile(dir)}
+		return driver.Analysis{Broken: noLockFile(dir)}
 	}
-	return driver.Survey{}
+	return driver.Analysis{}
 }
 
 func noLockFile(dir string) *driver.Error {

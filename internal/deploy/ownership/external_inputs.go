@@ -24,7 +24,7 @@ func LinkTargets(tree *source.Index, src *resource.AuthoredSource) []driver.Part
 }
 
 // ChangedParts names the parts whose content in a tree is not as it was at a revision.
-func (s *Surveys) ChangedParts(ctx context.Context, parts []driver.Part, tree *source.Index, revision string) ([]string, error) {
+func (s *Analyzer) ChangedParts(ctx context.Context, parts []driver.Part, tree *source.Index, revision string) ([]string, error) {
 	if len(parts) == 0 {
 		return nil, nil
 	}
@@ -41,8 +41,8 @@ func (s *Surveys) ChangedParts(ctx context.Context, parts []driver.Part, tree *s
 	return changed, nil
 }
 
-// BesideCauses are the same for a desired Unit of which an earlier document is known, as far as their revisions can be read.
-func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
+// ExternalInputCauses are the same for a desired Unit of which an earlier document is known, as far as their revisions can be read.
+func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
 	before, now := prior.Source(), current.Source()
 	if before == nil || now == nil || before.Revision == now.Revision || before.Revision == "" {
 		return nil
@@ -51,7 +51,7 @@ func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, c
 	if err != nil {
 		return nil
 	}
-	parts := s.drivers.Beside(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
+	parts := s.drivers.ExternalInputs(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
 		Tree: tree.FileSystem()})
 	parts = append(parts, LinkTargets(tree, &resource.AuthoredSource{Path: now.Path, Inputs: now.Inputs, HasInputs: now.Inputs != nil,
 		ExtraInputs: now.ExtraInputs})...)
@@ -65,8 +65,8 @@ func (s *Surveys) BesideCauses(ctx context.Context, environment string, prior, c
 	return changed
 }
 
-// IsBeside tells whether a cause is of changedParts.
-func IsBeside(cause string) bool {
+// IsExternal tells whether a cause is of changedParts.
+func IsExternal(cause string) bool {
 	return strings.HasSuffix(cause, " changed") &&
 		(strings.HasPrefix(cause, "local module ") || strings.HasPrefix(cause, "link target ") || strings.HasPrefix(cause, "Dockerfile ") ||
 			strings.HasPrefix(cause, "build context ") || strings.HasPrefix(cause, "file ") || strings.HasPrefix(cause, "directory "))

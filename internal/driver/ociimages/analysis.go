@@ -17,26 +17,26 @@ var (
 	_ driver.Dependent = (*Driver)(nil)
 )
 
-// Survey reads the Dockerfile.
-func (*Driver) Survey(s driver.Subject) driver.Survey {
+// Analyze reads the Dockerfile.
+func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	file := path.Clean(s.Spec.Path("build", "dockerfile").Str())
 	if s.Tree == nil || file == "." {
-		return driver.Survey{}
+		return driver.Analysis{}
 	}
-	survey := driver.Survey{Warnings: recipeWarnings(s.Spec, file, s.Tree)}
+	analysis := driver.Analysis{Warnings: recipeWarnings(s.Spec, file, s.Tree)}
 	var fault *driver.Error
 	if _, err := readSettings(s.Tree, file); errors.As(err, &fault) {
 		fault.Detail = strings.TrimPrefix(fault.Op, "read ") + ": " + fault.Detail
-		survey.Faults = append(survey.Faults, fault)
+		analysis.Faults = append(analysis.Faults, fault)
 	}
 	if !isFile(s.Tree, file) {
-		survey.Faults = append(survey.Faults, noDockerfile(file))
+		analysis.Faults = append(analysis.Faults, noDockerfile(file))
 	}
-	return survey
+	return analysis
 }
 
-// Beside names the Dockerfile and what belongs to it where they lie outside of source.path.
-func (*Driver) Beside(s driver.Subject) []driver.Part {
+// ExternalInputs names the Dockerfile and what belongs to it where they lie outside of source.path.
+func (*Driver) ExternalInputs(s driver.Subject) []driver.Part {
 	file := path.Clean(s.Spec.Path("build", "dockerfile").Str())
 	if s.Tree == nil || file == "." {
 		return nil
@@ -66,7 +66,7 @@ func besideSource(dir, file string, tree fs.FS) (parts []driver.Part) {
 	}
 	seen := map[string]bool{}
 	for _, m := range r.Taken {
-		if isBeside(dir, m.Text) && !seen[m.Text] {
+		if isExternal(dir, m.Text) && !seen[m.Text] {
 			seen[m.Text] = true
 			parts = append(parts, driver.Part{Path: m.Text, Name: "build context " + m.Text})
 		}
@@ -84,9 +84,9 @@ func isFile(tree fs.FS, name string) bool {
 	return err == nil && !info.IsDir()
 }
 
-// isBeside tells of a path in the build context whether it names something outside of a directory. A pattern has no content that could be
+// isExternal tells of a path in the build context whether it names something outside of a directory. A pattern has no content that could be
 // compared, and what holds the directory is more than was meant.
-func isBeside(dir, name string) bool {
+func isExternal(dir, name string) bool {
 	return name != "" && !below(dir, name) && !below(name, dir) && !strings.ContainsAny(name, "*?[")
 }
 
@@ -141,5 +141,5 @@ func recipeNotes(spec *document.Node, dockerfile string, tree fs.FS) (notes, bas
 		files = append([]string{dockerfile}, slices.DeleteFunc(besideDockerfile(dockerfile), missing)...)
 	}
 	hashed := covered(source.Get("path").Str(), patterns, func(name string) bool { return isFile(tree, name) })
-	return r.notes(files, func(name string) bool { return dir != "." && isBeside(dir, name) || hashed(name) }), r.moving()
+	return r.notes(files, func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) }), r.moving()
 }

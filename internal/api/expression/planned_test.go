@@ -9,10 +9,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// foretold is a lookup whose Receipts are what a plan foretells.
-type foretold struct{ expression.Lookup }
+// predicted is a lookup whose Receipts are what a plan predicts.
+type predicted struct{ expression.Lookup }
 
-func (foretold) Receipt(string) (expression.Evidence, error) {
+func (predicted) Receipt(string) (expression.Evidence, error) {
 	outputs := document.NewMap(document.NewField("known", document.NewString("value")))
 	return expression.Evidence{Document: document.NewMap(document.NewField("outputs", outputs)), Fingerprint: "f", Planned: true}, nil
 }
@@ -38,7 +38,7 @@ func TestPlannedEvidence(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := expression.Resolve("/inputs", "own", template.Get("v"), foretold{}, true)
+			got, err := expression.Resolve("/inputs", "own", template.Get("v"), predicted{}, true)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -32,7 +32,7 @@ func treeOf(files map[string]string) memory {
 	return m
 }
 
-func surveySpec(t *testing.T, terraform string) *document.Node {
+func analyzedSpec(t *testing.T, terraform string) *document.Node {
 	t.Helper()
 	n, err := document.Decode("unit.yaml", []byte("source: {path: app}\nterraform: "+terraform+"\n"))
 	if err != nil {
@@ -46,7 +46,7 @@ func settings(kind, setting string) string {
 	return "terraform {\n  backend " + kind + " {\n    " + setting + "\n  }\n}\n"
 }
 
-func TestSurveyFaults(t *testing.T) {
+func TestAnalyzeFaults(t *testing.T) {
 	t.Parallel()
 	const backend = "terraform {\n  backend \"http\" {}\n}\n"
 	for name, test := range map[string]struct {
@@ -99,7 +99,7 @@ func TestSurveyFaults(t *testing.T) {
 			t.Parallel()
 			d := terraform.New(terraform.Options{Env: append([]string{"PATH=/nowhere"}, test.env...)})
 			var got []string
-			for _, f := range d.Survey(driver.Subject{Environment: "dev", Spec: surveySpec(t, test.spec), Tree: treeOf(test.files)}).Faults {
+			for _, f := range d.Analyze(driver.Subject{Environment: "dev", Spec: analyzedSpec(t, test.spec), Tree: treeOf(test.files)}).Faults {
 				detail, _, _ := strings.Cut(f.Detail, ": that is a private copy")
 				got = append(got, f.Pointer+": "+detail)
 			}
@@ -151,12 +151,12 @@ func TestClaims(t *testing.T) {
 			d := terraform.New(terraform.Options{Env: append([]string{"PATH=/nowhere"}, test.env...)})
 			claim := func(s side) *driver.Claim {
 				tree := treeOf(map[string]string{"app/main.tf": "terraform {\n backend " + s.block + "\n}\n", "app/backend.hcl": "bucket = \"b\"\n"})
-				survey := d.Survey(driver.Subject{Environment: s.environment, Run: test.run, Tree: tree,
-					Spec: surveySpec(t, "{backend: "+s.settings+", variables: {}, observeOutputs: []}")})
-				if len(survey.Faults) > 0 {
-					t.Fatal(survey.Faults[0])
+				analysis := d.Analyze(driver.Subject{Environment: s.environment, Run: test.run, Tree: tree,
+					Spec: analyzedSpec(t, "{backend: "+s.settings+", variables: {}, observeOutputs: []}")})
+				if len(analysis.Faults) > 0 {
+					t.Fatal(analysis.Faults[0])
 				}
-				return survey.Claim
+				return analysis.Claim
 			}
 			a, b := claim(test.a), claim(test.b)
 			if a == nil {
@@ -188,7 +188,7 @@ func TestLocalModulesBesideTheSource(t *testing.T) {
 		"modules/c/broken.tf~": "{",
 	})
 	d := terraform.New(terraform.Options{Env: []string{"PATH=/nowhere"}})
-	got := d.Beside(driver.Subject{Environment: "dev", Tree: tree, Spec: surveySpec(t, "{backend: {}, variables: {}, observeOutputs: []}")})
+	got := d.ExternalInputs(driver.Subject{Environment: "dev", Tree: tree, Spec: analyzedSpec(t, "{backend: {}, variables: {}, observeOutputs: []}")})
 	want := []driver.Part{
 		{Path: "modules/a", Name: "local module ../modules/a"},
 		{Path: "modules/b", Name: "local module ../modules/b"},

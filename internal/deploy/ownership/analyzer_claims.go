@@ -29,20 +29,20 @@ type Origin struct {
 	exact                 string                 // source.path of Units that are looked at in their own revision all the same
 }
 
-// claimant surveys one desired Unit; nil when it claims nothing, or nobody can tell, which known says.
-func (s *Surveys) claimant(ctx context.Context, from Origin, name, file string, u *resource.Unit) (c *Claimant, known bool) {
+// claimant analyzes one desired Unit; nil when it claims nothing, or nobody can tell, which known says.
+func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string, u *resource.Unit) (c *Claimant, known bool) {
 	if s.drivers.Analyzer(u.Kind) == nil {
 		return nil, true
 	}
 	c = &Claimant{Environment: from.Environment, Unit: name, Kind: u.Kind, Where: file + " on " + from.Ref, UID: u.Metadata.UID,
 		Desired: true, Deleting: u.Metadata.Deletion != nil}
 	exact := func(ctx context.Context) (*driver.Claim, error) {
-		survey, err := s.SurveyDesired(ctx, from.Environment, from.Run, u)
-		return survey.Claim, err
+		analysis, err := s.AnalyzeDesired(ctx, from.Environment, from.Run, u)
+		return analysis.Claim, err
 	}
 	var claim *driver.Claim
 	if from.Present != nil && (from.exact == "" || u.Source() != nil && path.Clean(u.Source().Path) != from.exact) {
-		claim = s.drivers.Survey(u.Kind, driver.Subject{Environment: from.Environment, Run: from.Run,
+		claim = s.drivers.Analyze(u.Kind, driver.Subject{Environment: from.Environment, Run: from.Run,
 			Spec: u.Spec, Tree: from.Present}).Claim
 		c.Confirm = exact
 	}
@@ -62,7 +62,7 @@ func (s *Surveys) claimant(ctx context.Context, from Origin, name, file string, 
 
 // InOtherEnvironments are the desired Units of all environments of the Project but one, "" for all, that claim something. Their refs are read
 // in one fetch.
-func (s *Surveys) InOtherEnvironments(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
+func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
 	exact string) ([]*Claimant, error) {
 	environments := map[string]string{} // desired ref → environment
 	if but == "" {
@@ -120,7 +120,7 @@ type finding struct {
 
 // Desired are the Units of a desired tree that claim something. decoded are those that the caller has read already, nil for the others.
 // Documents of kinds that claim nothing are not decoded, and none is looked at twice: a run that tears down many Units asks before each.
-func (s *Surveys) Desired(ctx context.Context, from Origin, tree observed.Tree, decoded func(name string) *resource.Unit) ([]*Claimant, error) {
+func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree, decoded func(name string) *resource.Unit) ([]*Claimant, error) {
 	present := ""
 	if from.Present != nil {
 		present = from.Present.ID(".")
@@ -173,7 +173,7 @@ func (s *Surveys) Desired(ctx context.Context, from Origin, tree observed.Tree, 
 }
 
 // confirmFile is the Confirm of a Unit that does not stay in memory.
-func (s *Surveys) confirmFile(from Origin, tree observed.Tree, file string) func(context.Context) (*driver.Claim, error) {
+func (s *Analyzer) confirmFile(from Origin, tree observed.Tree, file string) func(context.Context) (*driver.Claim, error) {
 	return func(ctx context.Context) (*driver.Claim, error) {
 		data, err := tree.ReadFile(file)
 		if err != nil {
@@ -183,13 +183,13 @@ func (s *Surveys) confirmFile(from Origin, tree observed.Tree, file string) func
 		if err != nil {
 			return nil, err
 		}
-		survey, err := s.SurveyDesired(ctx, from.Environment, from.Run, u)
-		return survey.Claim, err
+		analysis, err := s.AnalyzeDesired(ctx, from.Environment, from.Run, u)
+		return analysis.Claim, err
 	}
 }
 
 // found is what was found of a document in the Unit's own revision or, for Units that are not at the path exact, in the same source.
-func (s *Surveys) found(d desiredFile, present, exact string) (*Claimant, bool) {
+func (s *Analyzer) found(d desiredFile, present, exact string) (*Claimant, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f, ok := s.findings[d]
@@ -201,14 +201,14 @@ func (s *Surveys) found(d desiredFile, present, exact string) (*Claimant, bool) 
 	return f.Claimant, ok
 }
 
-func (s *Surveys) keep(d desiredFile, f finding) {
+func (s *Analyzer) keep(d desiredFile, f finding) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.findings[d] = f
 }
 
 // MayClaim tells whether a document may be of a kind that claims something.
-func (s *Surveys) MayClaim(data []byte) bool {
+func (s *Analyzer) MayClaim(data []byte) bool {
 	for kind := range s.drivers {
 		if s.drivers.Analyzer(kind) != nil && bytes.Contains(data, []byte(kind)) {
 			return true
@@ -219,7 +219,7 @@ func (s *Surveys) MayClaim(data []byte) bool {
 
 // authoredHere are the Units of the documents in the worktree that claim something: a document that is about to be applied
 // counts in a teardown, although its Unit is not desired yet.
-func (s *Surveys) authoredHere(scope *environment.Scope) []*Claimant {
+func (s *Analyzer) authoredHere(scope *environment.Scope) []*Claimant {
 	s.hereMu.Lock()
 	defer s.hereMu.Unlock()
 	now := s.documentsHere(scope)
@@ -238,7 +238,7 @@ type authoredClaims struct {
 }
 
 // documentsHere says which documents the worktree has now, with size and time.
-func (s *Surveys) documentsHere(scope *environment.Scope) string {
+func (s *Analyzer) documentsHere(scope *environment.Scope) string {
 	names, _ := environment.Names(s.environments.Work, scope.Project) // told by whoever reads them
 	var out strings.Builder
 	for _, name := range names {
@@ -252,7 +252,7 @@ func (s *Surveys) documentsHere(scope *environment.Scope) string {
 	return out.String()
 }
 
-func (s *Surveys) readAuthored(scope *environment.Scope) []*Claimant {
+func (s *Analyzer) readAuthored(scope *environment.Scope) []*Claimant {
 	names, err := environment.Names(s.environments.Work, scope.Project)
 	if err != nil {
 		return nil
@@ -263,7 +263,7 @@ func (s *Surveys) readAuthored(scope *environment.Scope) []*Claimant {
 		units := authored.Units(s.environments.Work, authored.UnitsOf(scope.Project.EnvironmentsPath, environment))
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			u := units[name]
-			if c := s.drivers.Survey(u.Kind, driver.Subject{Environment: environment, Run: scope.Environment, Spec: u.Spec,
+			if c := s.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: scope.Environment, Spec: u.Spec,
 				Tree: tree}).Claim; c != nil {
 				out = append(out, &Claimant{Environment: environment, Unit: name, Kind: u.Kind, Where: u.File, Claim: *c, Authored: u})
 			}
