@@ -172,11 +172,6 @@ func TestPullRequests(t *testing.T) {
 	if _, err := r.CreatePullRequest(t.Context(), forge.PullRequest{Head: "candidate", Base: "desired"}); !errors.Is(err, forge.ErrInvalid) || !strings.Contains(err.Error(), "already exists") {
 		t.Errorf("want that it exists already, got %v", err)
 	}
-	created.Title = "new"
-	updated, err := r.UpdatePullRequest(t.Context(), *created)
-	if err != nil || updated.Title != "new" {
-		t.Errorf("want the new title, got %+v, %v", updated, err)
-	}
 	if got, err := r.FindPullRequest(t.Context(), "h3", "main"); err != nil || got == nil || got.Number != 1003 {
 		t.Errorf("want #1003 of the second page, got %+v, %v", got, err)
 	}

@@ -176,19 +176,6 @@ func (r *Repository) CreatePullRequest(ctx context.Context, p PullRequest) (*Pul
 	return pullRequestOf(created), nil
 }
 
-// UpdatePullRequest replaces the title and the text of a pull request.
-func (r *Repository) UpdatePullRequest(ctx context.Context, p PullRequest) (*PullRequest, error) {
-	var updated *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("update pull request #%d", p.Number), again, func() (resp *github.Response, err error) {
-		updated, resp, err = r.client.PullRequests.Edit(ctx, r.owner, r.name, p.Number, &github.PullRequest{Title: &p.Title, Body: &p.Body})
-		return resp, err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return pullRequestOf(updated), nil
-}
-
 func pullRequestOf(p *github.PullRequest) *PullRequest {
 	return &PullRequest{Number: p.GetNumber(), Head: p.GetHead().GetRef(), Base: p.GetBase().GetRef(), Title: p.GetTitle(),
 		Body: p.GetBody(), URL: p.GetHTMLURL()}

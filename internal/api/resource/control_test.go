@@ -173,8 +173,6 @@ func TestLabels(t *testing.T) {
 	}{
 		{"an existing label keeps its place", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"blue","team":"core"}}`, m.WithLabel(PartitionLabel, "blue")},
 		{"a new label comes last", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"red","team":"core","x":"y"}}`, m.WithLabel("x", "y")},
-		{"a label is removed", `{"name":"a","uid":"u","labels":{"team":"core"}}`, m.WithoutLabel(PartitionLabel)},
-		{"the last label takes the labels with it", `{"name":"a","uid":"u"}`, m.WithoutLabel("team").WithoutLabel(PartitionLabel)},
 		{"empty labels stay", `{"name":"a","uid":"u","labels":{}}`, Metadata{Name: "a", UID: "u", Labels: []Label{}}},
 		{"the original is untouched", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"red","team":"core"}}`, m},
 	} {

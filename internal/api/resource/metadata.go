@@ -66,18 +66,6 @@ func (m Metadata) WithLabel(key, value string) Metadata {
 	return m
 }
 
-// WithoutLabel returns a copy without the label; removing the last one removes the labels.
-func (m Metadata) WithoutLabel(key string) Metadata {
-	var kept []Label
-	for _, l := range m.Labels {
-		if l.Key != key {
-			kept = append(kept, l)
-		}
-	}
-	m.Labels = kept
-	return m
-}
-
 // Node returns the written form: name, uid, and what else there is.
 func (m Metadata) Node() *document.Node {
 	fields := []document.Field{document.NewField("name", document.NewString(m.Name)), document.NewField("uid", document.NewString(m.UID))}

@@ -69,23 +69,6 @@ func Active(structural *document.Node, bindings []document.Field) *document.Node
 	return projection.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(projection)))
 }
 
-// Compatible tells whether a new structural projection may be taken over Unit by Unit (chapter E, 7.5): every Unit that is
-// bound is still declared, with its kind and its dependencies. Else the fields name the first Unit of which that is not so.
-func Compatible(previous, structural *document.Node) (string, bool) {
-	if previous.IsNull() {
-		return "", true
-	}
-	for _, b := range previous.Get("units").Fields() {
-		now := structural.Get("units").Get(b.Key)
-		if now == nil || now.Get("apiVersion").Str() != b.Value.Get("apiVersion").Str() ||
-			now.Get("kind").Str() != b.Value.Get("kind").Str() ||
-			!slices.Equal(sorted(now.Get("dependsOn")), sorted(b.Value.Get("dependsOn"))) {
-			return b.Key, false
-		}
-	}
-	return "", true
-}
-
 func sorted(n *document.Node) []string { return slices.Sorted(slices.Values(n.Strs())) }
 
 // DropUnbound removes bindings whose dependencies are not bound, until none is left: a first apply binds a closed part of the
