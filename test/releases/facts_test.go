@@ -112,7 +112,7 @@ func (l *lab) flags(program string, command ...string) []string {
 				facts = append(facts, name+" --dry")
 			}
 		}
-		for _, detail := range []string{m[3], m[1], m[4]} {
+		for _, detail := range []string{"", m[3], m[1], m[4]} {
 			facts = append(facts, strings.Join(strings.Fields(name+" "+m[2]+" "+detail), " "))
 		}
 	}
