@@ -36,6 +36,8 @@ type InitResult struct {
 	Notes []adopt.Note
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
+	// Environments are the names of the adopted environments.
+	Environments []string
 }
 
 // A WrittenFile is a file that Init writes, or would write.
@@ -55,7 +57,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: co.existingUnits(layout)})
-	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped}
+	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: proposal.Environments}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
 	case errors.As(err, &answer):

@@ -54,6 +54,9 @@ contain {environment}, {path} (the root's path), {dir} (its last element) and
 					o.printNotes(result.Notes)
 					return err
 				}
+				if !noWorkflow && r.Workflow == "" {
+					_, _ = fmt.Fprintln(o.io.Err, "    SKIP     workflow: the forge is unknown; create .github, .gitea or .forgejo and run init again")
+				}
 				return o.printInit(result, r.Dry)
 			})
 		},
@@ -105,6 +108,8 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 		next = "answer the LOOK AT lines with flags and run gitopsctr init again; --verbose lists every root"
 	case dry:
 		next = "gitopsctr init writes these files"
+	case len(result.Environments) > 1:
+		next += " -e " + result.Environments[0]
 	}
 	_, err := fmt.Fprintf(o.io.Err, "    DONE     %s\n    NEXT     %s\n", result.Summary(), next)
 	return err
