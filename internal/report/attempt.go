@@ -9,6 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
+// ReviewStep is the step of an attempt whose plan was blocked.
+const ReviewStep = "plan review"
+
 // A Failure describes the last unsuccessful driver run of a Unit. Its fields are those of resource.Attempt.
 type Failure struct {
 	Operation      resource.AttemptOperation `json:"operation"`
@@ -37,6 +40,10 @@ func (f *Failure) Headline() string {
 	switch f.Outcome {
 	case resource.AttemptStarted:
 		remark = "; it is still running or was killed"
+	case resource.AttemptFailed:
+		if f.Step == ReviewStep {
+			verb = "was blocked"
+		}
 	case resource.AttemptCancelled:
 		verb = "was cancelled"
 	case resource.AttemptTimedOut:

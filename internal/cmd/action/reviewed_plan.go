@@ -36,7 +36,7 @@ func (in inputs) reviewPolicy(dir string) review.Policy {
 	default:
 		in.fail("reviewed-plan", fmt.Sprintf("is %q", mode), "use require, warn or off")
 	}
-	if err := review.CheckApprovals(policy.Approvals); err != nil {
+	if err := policy.CheckApprovals(); err != nil {
 		in.fail("approve", "cannot be used: "+err.Error(), "")
 	}
 	if len(policy.Approvals) > 0 && in.event.Name != "workflow_dispatch" {

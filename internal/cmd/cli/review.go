@@ -29,14 +29,14 @@ func (r *reviewOptions) applyFlags(c *cobra.Command) {
 
 // enforce reads the reviewed plans and gives the policy to the engine.
 func (r *reviewOptions) enforce(e *engine.Engine, environment string) (err error) {
-	if err := review.CheckApprovals(r.policy.Approvals); err != nil {
+	if len(r.files) > 0 || r.out != "" {
+		r.policy.Mode = review.Require
+	}
+	if err := r.policy.CheckApprovals(); err != nil {
 		return &engine.UsageError{Message: "--approve: " + err.Error()}
 	}
 	if r.policy.Files, err = review.ReadFiles(e.Directory, r.files, environment); err != nil {
 		return &engine.UsageError{Message: "--reviewed: " + err.Error()}
-	}
-	if len(r.files) > 0 || r.out != "" {
-		r.policy.Mode = review.Require
 	}
 	e.Enforce(r.policy)
 	return nil

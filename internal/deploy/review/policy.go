@@ -7,6 +7,7 @@ package review
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -61,12 +62,17 @@ type PullRequest struct {
 
 var approvalCode = regexp.MustCompile(`^\S+:[0-9a-f]{16}$`)
 
-// CheckApprovals refuses malformed approval codes.
-func CheckApprovals(codes []string) error {
-	for _, code := range codes {
+// CheckApprovals refuses malformed approval codes, and codes that the policy would never compare with a plan: the operator
+// expects only the approved changes, but the run would apply any.
+func (p Policy) CheckApprovals() error {
+	for _, code := range p.Approvals {
 		if !approvalCode.MatchString(code) {
 			return fmt.Errorf("%q is not an approval code; copy UNIT:CODE from the report of the blocked run", code)
 		}
+	}
+	if len(p.Approvals) > 0 && p.Mode != Require && !p.ForbidDestroy {
+		return errors.New("this run would apply unapproved changes too; keep the option that blocked the Unit: " +
+			"--reviewed or --fail-on-destroy (in the Action, reviewed, reviewed-plan: require or fail-on: destroy)")
 	}
 	return nil
 }

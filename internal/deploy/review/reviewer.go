@@ -215,6 +215,6 @@ func (r *Reviewer) approval(s Subject, objections []objection) (string, error) {
 	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
 		texts = append(texts, "The given approval is for a different plan.")
 	}
-	return "", fmt.Errorf("%w: %s\nTo apply exactly these changes, start a manual run with the input approve (or --approve) set to %s",
+	return "", fmt.Errorf("%w: %s\nTo apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to %s",
 		ErrBlocked, strings.Join(texts, "\n"), code)
 }

@@ -29,7 +29,7 @@ func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResu
 		j.step = j.recordable(failed.Op)
 	}
 	if result.Blocked {
-		j.step = "plan review"
+		j.step = report.ReviewStep
 	}
 	outcome := outcomeOf(ctx, cause)
 	ctx, cancel := pause.AfterEffect(ctx)
