@@ -21,7 +21,7 @@ func TestFaultsOfAuthoredUnits(t *testing.T) {
 		{"unknown field", head + "spec:\n  source:\n    path: a\n  terrafrom: {}\n",
 			[]string{`u.yaml:8:3: /spec/terrafrom: unknown field "terrafrom"; did you mean "terraform"?`}},
 		{"unknown field far from any known one", head + "spec:\n  source:\n    path: a\n    branch: main\n",
-			[]string{`u.yaml:8:5: /spec/source/branch: unknown field "branch"; known here: path, revision, inputs`}},
+			[]string{`u.yaml:8:5: /spec/source/branch: unknown field "branch"; known here: path, revision, inputs, extraInputs`}},
 		{"wrong type", head + "spec:\n  source:\n    path: [a]\n",
 			[]string{"u.yaml:7:11: /spec/source/path: must be a string, not a list"}},
 		{"number for a text", head + "spec:\n  source:\n    path: 5\n",
