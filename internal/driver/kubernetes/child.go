@@ -21,7 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
-// RenderArgument, as the only argument, makes the program run [RenderChild].
+// RenderArgument makes the program run [RenderChild] when it is the only argument.
 const RenderArgument = "render-chart-for-gitopsctr"
 
 const (

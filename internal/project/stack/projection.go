@@ -69,8 +69,6 @@ func Active(structural *document.Node, bindings []document.Field) *document.Node
 	return projection.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(projection)))
 }
 
-func sorted(n *document.Node) []string { return slices.Sorted(slices.Values(n.Strs())) }
-
 // DropUnbound removes bindings whose dependencies are not bound, until none is left: a first apply binds a closed part of the
 // Stack (chapter E, 7.5). It returns the rest and the names of those removed.
 func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []string) {

@@ -167,7 +167,7 @@ func (in *instance) sharesState(other *instance) bool {
 	return !fromJob || in.environment == other.environment || in.root == other.root
 }
 
-const noteSecretSetting = "this backend setting looks like a secret and is kept out of Git. " + //nolint:gosec // a message
+const noteSecretSetting = "this backend setting looks like a secret and is kept out of Git. " +
 	"Set the backend's own environment variable in the job"
 
 func isSecretSetting(name string, value *document.Node) bool {

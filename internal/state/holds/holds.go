@@ -211,7 +211,7 @@ func (h *Hold) Keeps(units []string) []string {
 
 // Text says what is held since when and why.
 func (h *Hold) Text() string {
-	by := cmp.Or(h.By, "somebody")
+	by := cmp.Or(h.By, "an unknown user")
 	return fmt.Sprintf("%s was rolled back to %s by %s on %s (%s): until the hold is lifted nothing is applied that changes %s",
 		h.Environment, h.Target[:min(12, len(h.Target))], by, h.At.UTC().Format("2006-01-02 15:04 UTC"), h.Reason, wording.Some(h.Units, 5))
 }

@@ -22,7 +22,7 @@ func (t retryTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	var resp *http.Response
 	policy := retry.Policy{Attempts: 4, Notify: func(int, error, time.Duration) { _ = resp.Body.Close() }}
 	err := policy.Do(ctx, func() (err error) {
-		if resp, err = t.next.RoundTrip(r); err != nil {
+		if resp, err = t.next.RoundTrip(r); err != nil { //nolint:bodyclose // closed before a retry, or by the caller
 			return err
 		}
 		busy := resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable
