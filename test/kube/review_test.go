@@ -20,16 +20,16 @@ func TestReviewedPlanBindsReleasesAndTeardowns(t *testing.T) {
 	r.contains(r.converge(1, "--fail-on-destroy"), "destroy ConfigMap "+r.namespace+"/b")
 	r.contains(r.converge(1, "--plan-check", `! grep -q '"delete"'`), "blocked by plan-check")
 	r.contains(r.value("a", "x")+" "+r.value("a", "z"), "one hotfix")
-	r.wantAlive(configMaps, "b", true)
+	r.wantOnly(configMaps, "a", "b", "c")
 
 	r.preview(0, "--out", file)
 	r.drop("other")
 	r.contains(r.converge(1, "--reviewed", file), "/c: not in the reviewed plan")
 	r.contains(r.value("a", "x")+" "+r.value("a", "z"), "two one")
-	r.wantAlive(configMaps, "c", true)
+	r.wantOnly(configMaps, "a", "c")
 	r.preview(0, "--out", file)
 	r.converge(0, "--reviewed", file)
-	r.wantAlive(configMaps, "c", false)
+	r.wantOnly(configMaps, "a")
 }
 
 func TestReviewedPlanAllowsUnknownValues(t *testing.T) {
@@ -37,7 +37,7 @@ func TestReviewedPlanAllowsUnknownValues(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "plan.json")
 	r.plain("base", configMap("base", "x: one"), delivery(""))
 	r.chart("app", doc("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app, annotations: {checksum/config: '{{ sha256sum .Values.tag }}'}}\n"+
-		"data: {x: 'base@"+tag+"'}")+job("migrate", "one", hook("pre-upgrade", 0, ""), ""),
+		"data: {x: 'base@"+tag+"'}")+bare("ConfigMap", "name: hook, annotations: {"+hook("pre-upgrade", 0, "")+"}"),
 		"tag: {fromReceipt: {unit: base, pointer: /applied/manifestDigest}}")
 	r.converge(0)
 	before := r.value("app", "x")
