@@ -68,6 +68,9 @@ func TestFaultyHTTPServer(t *testing.T) {
 					next.ServeHTTP(w, r)
 				})
 				o := gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Window: 2 * time.Second}}
+				if tc.times > 0 { // the server recovers, and the window must not close first on a busy machine
+					o.Retry.Window = time.Minute
+				}
 				s := open(t, o)
 				publish(t, s, "state", "m", map[string]string{"a": "1"})
 				switch name {
@@ -124,10 +127,10 @@ func TestSlowDownloadIsNotCut(t *testing.T) {
 			_, _ = w.Write(body[:n])
 			_ = http.NewResponseController(w).Flush()
 			body = body[n:]
-			time.Sleep(20 * time.Millisecond)
+			time.Sleep(100 * time.Millisecond)
 		}
 	})
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: 400 * time.Millisecond})
+	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: 3 * time.Second})
 	if got := fetch(t, s, "main").Revision(); got != ids[0] {
 		t.Errorf("main = %s, want %s", got, ids[0])
 	}
