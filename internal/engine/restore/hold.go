@@ -48,16 +48,13 @@ type holder struct {
 	svc    *Service
 	view   *environment.View
 	reason string
-	// placed is nil until the hold is pushed. earlier is the hold that was in force before.
+	// placed is nil until the hold is pushed. earlier is the other rollback's hold that it replaced, which can be newer than the view.
 	placed, earlier *holds.Hold
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
 func (h *holder) place(ctx context.Context, b *rollback.Rollback, c *publish.Change) error {
 	store, view := h.svc.Environments.Store, h.view
-	if h.placed == nil || h.placed.Revision != view.HoldRevision {
-		h.earlier = view.Hold
-	}
 	if h.placed != nil && h.placed.From == b.Head.Revision() &&
 		(view.Gated() || view.Hold != nil && len(view.Hold.Keeps(c.Units)) == len(c.Units)) {
 		return nil
@@ -71,9 +68,12 @@ func (h *holder) place(ctx context.Context, b *rollback.Rollback, c *publish.Cha
 		}
 		hold.Tree = tree.ID()
 	}
-	placed, err := holds.Place(ctx, store, hold)
+	placed, replaced, err := holds.Place(ctx, store, hold)
 	if err != nil {
 		return err
+	}
+	if h.placed == nil || replaced == nil || replaced.Revision != h.placed.Revision {
+		h.earlier = replaced
 	}
 	h.placed = placed
 	h.svc.Report.Emit(report.HoldPlaced{Environment: view.Environment, Units: c.Units, AfterMerge: view.Gated()})

@@ -92,13 +92,11 @@ func (h *Hold) encode() []byte {
 	))
 }
 
-// Place publishes a hold. Units that an earlier hold keeps stay held.
-func Place(ctx context.Context, store *gitstate.Store, h *Hold) (*Hold, error) {
+// Place publishes a hold. Units that an earlier hold keeps stay held. It also returns that earlier hold, or nil, as it was at
+// the time of the push.
+func Place(ctx context.Context, store *gitstate.Store, h *Hold) (placed, earlier *Hold, err error) {
 	result, err := store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		earlier, err := Read(current)
-		if err != nil {
-			earlier = nil //nolint:nilerr // what nobody can read holds nothing
-		}
+		earlier, _ = Read(current) // an unreadable hold is replaced
 		next := *h
 		if earlier != nil {
 			next.Units = slices.Concat(next.Units, earlier.Units)
@@ -108,9 +106,10 @@ func Place(ctx context.Context, store *gitstate.Store, h *Hold) (*Hold, error) {
 		return next.commit(), nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("hold %s: %w", h.Environment, err)
+		return nil, nil, fmt.Errorf("hold %s: %w", h.Environment, err)
 	}
-	return Read(result.After)
+	placed, err = Read(result.After)
+	return placed, earlier, err
 }
 
 // Lift takes a hold away, unless another one has taken its place.
