@@ -97,5 +97,8 @@ jobs:
         with:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@v2
-      # Two weeks of a team, on a Gitea.
+      # One scenario switches from Terraform to OpenTofu.
+      - uses: hashicorp/setup-terraform@v3
+        with:
+          terraform_wrapper: false
       - run: bash hack/gitea.sh -v

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -17,7 +18,7 @@ import (
 func testModules(t *testing.T, s *server, p program) {
 	plugins := os.Getenv("GITOPSCTR_PROVIDERS")
 	if plugins == "" {
-		t.Skip("GITOPSCTR_PROVIDERS names no mirror with the provider hashicorp/archive")
+		hosttest.Missing(t, "GITOPSCTR_PROVIDERS names no mirror with the provider hashicorp/archive")
 	}
 	s.api(t, "POST", "/user/repos", map[string]any{"name": "modules", "private": true, "default_branch": "main"}, nil)
 	modules := filepath.Join(t.TempDir(), "modules")

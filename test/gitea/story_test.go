@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // twoWeeks are a team's ordinary work, one after the other on one repository. What starts jobs is Gitea.
@@ -284,7 +286,7 @@ func stoppedJobs(t *testing.T, w *team) {
 func aPin(t *testing.T, w *team) {
 	tofu := os.Getenv("GITOPSCTR_TOFU")
 	if filepath.Base(w.terraform) != "terraform" || tofu == "" {
-		t.Skip("it takes terraform and tofu")
+		hosttest.Missing(t, "needs both terraform and tofu")
 	}
 	w.latest(t, "main")
 	deliver := func() job {

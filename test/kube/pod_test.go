@@ -25,7 +25,7 @@ func TestPod(t *testing.T) {
 	}
 	c := newCluster(t)
 	if err := exec.CommandContext(t.Context(), "unshare", "--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "none", "/run").Run(); err != nil {
-		t.Skipf("nobody may have a file system of his own here: %v", err)
+		t.Skipf("this kernel does not allow private mount namespaces: %v", err)
 	}
 	account := c.resource(schema.GroupVersionResource{Version: "v1", Resource: "serviceaccounts"})
 	_, err := account.Create(t.Context(), object("{apiVersion: v1, kind: ServiceAccount, metadata: {name: runner}}"), metav1.CreateOptions{})
