@@ -20,8 +20,9 @@ jobs:
             run: go test -tags faults -timeout 80m -v ./test/faults -soak 10m -chaos 20m
           - name: model
             run: go test -timeout 80m ./test/model -run TestModel -sequences 2000
+          # In batches, because the test's memory grows with the number of sequences.
           - name: model
-            run: go test -timeout 80m ./test/model -sequences 2000 -seed "$(date +%s)"
+            run: for _ in $(seq 8); do go test -timeout 20m ./test/model -sequences 250 -seed "$(date +%s)000"; done
           - name: estate
             run: bash hack/estate.sh
           - name: fuzz
