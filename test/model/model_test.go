@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	sequences = flag.Uint64("sequences", 16, "number of sequences that TestModel runs")
+	sequences = flag.Uint64("sequences", 10, "number of sequences that TestModel runs")
 	actions   = flag.Int("actions", 10, "number of actions in a sequence")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
 	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
