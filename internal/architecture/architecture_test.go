@@ -59,13 +59,14 @@ var forbidden = []struct {
 
 // onlyFor names the layers that alone may import a package of ours or of others, and what is below it.
 var onlyFor = map[string][]string{
-	module + "/schemas":                     {"api/resource", "cmd/cli"},
-	"github.com/go-git/go-git":              {"git"},
-	"github.com/go-git/go-billy":            {"git"},
-	"github.com/google/go-github":           {"forge"},
-	"github.com/sethvargo/go-githubactions": {"cmd/action", "report"}, // annotations are written by both
-	module + "/internal/base/hosttest":      {"tests"},
-	module + "/internal/git/gittest":        {"tests"},
+	module + "/schemas":                            {"api/resource", "cmd/cli"},
+	"github.com/go-git/go-git":                     {"git"},
+	"github.com/go-git/go-billy":                   {"git"},
+	"github.com/google/go-github":                  {"forge"},
+	"github.com/sethvargo/go-githubactions":        {"cmd/action", "report"}, // annotations are written by both
+	module + "/internal/base/hosttest":             {"tests"},
+	module + "/internal/api/resource/resourcetest": {"tests"},
+	module + "/internal/git/gittest":               {"tests"},
 }
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.

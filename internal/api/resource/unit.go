@@ -77,7 +77,7 @@ func (u *Unit) Encode(f document.Format) ([]byte, error) { return document.Encod
 func (u *Unit) HasReferences() bool { return hasReferences(u.Spec) }
 
 // Source returns the source of the Unit, nil for one without.
-func (u *Unit) Source() *Source { return sourceOf(u.Spec.Get("source")) }
+func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 
 // ResolvedInputs returns the fingerprints of what references were resolved from: the five-key mapping, or a null node.
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
@@ -106,16 +106,16 @@ func (u *Unit) Producers() []string {
 // A Source is the exact source of a desired Unit.
 type Source struct {
 	// Path is the directory, as authored.
-	Path string
+	Path string `json:"path"`
 	// Revision is the commit, 40 hexadecimal digits.
-	Revision string
+	Revision string `json:"revision"`
 	// DriverVersion and InputHash are what the hash was made with; 0 and "" when they were not recorded.
-	DriverVersion int64
-	InputHash     string
+	DriverVersion int64  `json:"driverVersion"`
+	InputHash     string `json:"inputHash"`
 	// Inputs are the authored globs; nil means the whole path, an empty list no files.
-	Inputs []string
+	Inputs []string `json:"inputs"`
 	// ExtraInputs are globs relative to the repository root.
-	ExtraInputs []string
+	ExtraInputs []string `json:"extraInputs"`
 }
 
 // Node returns the written form, null for nil.
@@ -140,16 +140,6 @@ func (s *Source) Node() *document.Node {
 		n.Add(document.NewField("extraInputs", document.NewStrings(s.ExtraInputs)))
 	}
 	return n
-}
-
-func sourceOf(n *document.Node) *Source {
-	if n.IsNull() {
-		return nil
-	}
-	s := &Source{Path: n.Get("path").Str(), Revision: n.Get("revision").Str(), InputHash: n.Get("inputHash").Str(),
-		Inputs: n.Get("inputs").Strs(), ExtraInputs: n.Get("extraInputs").Strs()}
-	s.DriverVersion, _ = n.Get("driverVersion").Int64()
-	return s
 }
 
 // unitDocuments are the shapes of whole Unit documents, by kind. Members beside those of the envelope are taken and mean nothing,

@@ -11,66 +11,34 @@ import (
 // Settings are the fields of a Unit's spec that control how its driver runs, whatever the kind.
 type Settings struct {
 	// DependsOn names the Units that are deployed before this one and destroyed after it.
-	DependsOn []string
+	DependsOn []string `json:"dependsOn"`
 	// Timeout limits one operation, including its retries; 0 is no limit.
-	Timeout time.Duration
-	Retry   Retry
+	Timeout time.Duration `json:"timeout"`
+	Retry   Retry         `json:"retry"`
 	// Env holds literal environment variables. In SecretEnv, each value is the name of a variable of the job.
-	Env, SecretEnv []Variable
+	Env       document.Table[string] `json:"env"`
+	SecretEnv document.Table[string] `json:"secretEnv"`
 	// Prepare holds shell commands that run in source.path before the driver.
-	Prepare []string
+	Prepare []string `json:"prepare"`
 }
 
 // Retry says which failures of a driver are retried.
 type Retry struct {
 	// Attempts is the total number of attempts, at least 1.
-	Attempts int
+	Attempts int `json:"attempts"`
 	// Errors holds regular expressions. If it is empty, every error is retried.
-	Errors []string
+	Errors []string `json:"errors"`
 	// Delay is the pause before the second attempt.
-	Delay time.Duration
+	Delay time.Duration `json:"delay"`
 }
-
-// A Variable is one entry of spec.env or spec.secretEnv.
-type Variable struct{ Name, Value string }
 
 const defaultRetryDelay = 5 * time.Second
 
 // SettingsOf reads the settings from an authored or desired spec that has passed its shape check.
 func SettingsOf(spec *document.Node) Settings {
-	retry := spec.Get("retry")
-	attempts, _ := retry.Get("attempts").Int64()
-	return Settings{
-		DependsOn: spec.Get("dependsOn").Strs(),
-		Timeout:   durationOr(spec.Get("timeout"), 0),
-		Retry: Retry{
-			Attempts: max(int(attempts), 1),
-			Errors:   retry.Get("errors").Strs(),
-			Delay:    durationOr(retry.Get("delay"), defaultRetryDelay),
-		},
-		Env:       variablesOf(spec.Get("env")),
-		SecretEnv: variablesOf(spec.Get("secretEnv")),
-		Prepare:   spec.Get("prepare").Strs(),
-	}
-}
-
-func durationOr(n *document.Node, fallback time.Duration) time.Duration {
-	d, err := time.ParseDuration(n.Str())
-	if err != nil {
-		return fallback
-	}
-	return d
-}
-
-func variablesOf(n *document.Node) []Variable {
-	if n.IsNull() {
-		return nil
-	}
-	var variables []Variable
-	for _, f := range n.Fields() {
-		variables = append(variables, Variable{f.Key, f.Value.Str()})
-	}
-	return variables
+	s := Settings{Retry: Retry{Attempts: 1, Delay: defaultRetryDelay}}
+	document.Into(spec, &s)
+	return s
 }
 
 var (
@@ -115,7 +83,7 @@ func checkSettings(file string, unit *document.Node) error {
 			return document.Errors{{File: file, Line: line, Column: column, Pointer: pointer, Message: err.Error(), Fix: "use RE2 syntax"}}
 		}
 	}
-	for _, v := range variablesOf(spec.Get("secretEnv")) {
+	for _, v := range SettingsOf(spec).SecretEnv {
 		if spec.Path("env", v.Name) != nil {
 			return faultAt(file, unit, v.Name+" is also set in spec.env", "remove one of them", "spec", "secretEnv", v.Name)
 		}

@@ -1,0 +1,133 @@
+package document
+
+import (
+	"reflect"
+	"strings"
+	"time"
+)
+
+// As decodes n into a T. It does not validate, because the schema has done that: null, and a value of another type such as an
+// unresolved reference, leave the zero value. An absent list is therefore nil, and an empty one is not.
+//
+// T is built from strings, booleans, integers, time.Duration, slices, pointers, Table, and *Node for free-form values. Struct
+// fields need a json tag, and embedded structs are inlined. A union is one struct with the fields of all its variants.
+func As[T any](n *Node) T {
+	var v T
+	Into(n, &v)
+	return v
+}
+
+// Into is like As, but keeps the values of target that n does not set.
+func Into[T any](n *Node, target *T) { decodeValue(n, reflect.ValueOf(target).Elem()) }
+
+// A Table is a mapping with arbitrary keys, in document order.
+type Table[T any] []Entry[T]
+
+// An Entry is one key of a Table.
+type Entry[T any] struct {
+	Name  string
+	Value T
+}
+
+func (Table[T]) table() {}
+
+var (
+	nodeType     = reflect.TypeFor[*Node]()
+	durationType = reflect.TypeFor[time.Duration]()
+	tableType    = reflect.TypeFor[interface{ table() }]()
+)
+
+// decodeValue reports whether n has the type of v.
+func decodeValue(n *Node, v reflect.Value) bool {
+	switch t := v.Type(); {
+	case n.IsNull():
+		return false
+	case t == nodeType:
+		v.Set(reflect.ValueOf(n))
+	case t == durationType:
+		d, err := time.ParseDuration(n.Str())
+		v.SetInt(int64(d))
+		return err == nil
+	case v.CanInt():
+		i, ok := n.Int64()
+		v.SetInt(i)
+		return ok
+	case t.Kind() == reflect.String && n.Kind == String:
+		v.SetString(n.Text)
+	case t.Kind() == reflect.Bool && n.Kind == Bool:
+		v.SetBool(n.Bool)
+	case t.Kind() == reflect.Pointer:
+		p := reflect.New(t.Elem())
+		if !decodeValue(n, p.Elem()) {
+			return false
+		}
+		v.Set(p)
+	case t.Kind() == reflect.Struct && n.Kind == Map:
+		eachField(v, func(name string, _ bool, field reflect.Value) { decodeValue(n.Get(name), field) })
+	case t.Implements(tableType) && n.Kind == Map:
+		v.Set(reflect.MakeSlice(t, len(n.Fields()), len(n.Fields())))
+		for i, f := range n.Fields() {
+			v.Index(i).Field(0).SetString(f.Key)
+			decodeValue(f.Value, v.Index(i).Field(1))
+		}
+	case t.Kind() == reflect.Slice && n.Kind == List:
+		v.Set(reflect.MakeSlice(t, len(n.Items()), len(n.Items())))
+		for i, item := range n.Items() {
+			decodeValue(item, v.Index(i))
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+// From encodes a value that As can decode, with fields in the order of their declaration. A nil pointer is null, a nil slice or
+// Table is empty, and the tag option omitzero omits a field that has its zero value. It panics for other types.
+func From[T any](v T) *Node { return encodeValue(reflect.ValueOf(v)) }
+
+func encodeValue(v reflect.Value) *Node {
+	n := NewMap()
+	switch t := v.Type(); {
+	case t.Kind() == reflect.Pointer && v.IsNil():
+		n = NewNull()
+	case t == nodeType:
+		n, _ = v.Interface().(*Node)
+	case t == durationType:
+		n = NewString(time.Duration(v.Int()).String())
+	case v.CanInt():
+		n = NewInt(v.Int())
+	case t.Kind() == reflect.String:
+		n = NewString(v.String())
+	case t.Kind() == reflect.Bool:
+		n = NewBool(v.Bool())
+	case t.Kind() == reflect.Pointer:
+		n = encodeValue(v.Elem())
+	case t.Implements(tableType):
+		for _, entry := range v.Seq2() {
+			n.Add(NewField(entry.Field(0).String(), encodeValue(entry.Field(1))))
+		}
+	case t.Kind() == reflect.Slice:
+		n = NewList()
+		for _, item := range v.Seq2() {
+			n.Append(encodeValue(item))
+		}
+	default:
+		eachField(v, func(name string, omitZero bool, field reflect.Value) {
+			if !omitZero || !field.IsZero() {
+				n.Add(NewField(name, encodeValue(field)))
+			}
+		})
+	}
+	return n
+}
+
+// eachField visits the tagged fields of a struct and of the structs that it embeds.
+func eachField(v reflect.Value, visit func(name string, omitZero bool, field reflect.Value)) {
+	for f, field := range v.Fields() {
+		if name, option, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
+			visit(name, option == "omitzero", field)
+		} else if f.Anonymous {
+			eachField(field, visit)
+		}
+	}
+}
