@@ -115,9 +115,9 @@ func (e LineageRead) note() Note {
 }
 
 // SourceUnproven reports promoted files that the source environment has not run.
-type SourceUnproven struct{ Finding string }
+type SourceUnproven struct{ Environment, Finding string }
 
 func (SourceUnproven) event() {}
 func (e SourceUnproven) note() Note {
-	return notef("UNPROVEN", "%s", e.Finding)
+	return notef("UNPROVEN", "%s (not proven in %s)", e.Finding, e.Environment)
 }

@@ -21,6 +21,7 @@ type Terminal struct {
 	live             *Live
 	transcript       Transcript
 	running          map[string]*activity
+	printed          printed
 	spoken           string // the Unit that the last lines are about, "" for none
 }
 
@@ -51,7 +52,7 @@ const mostSaid = 200
 // NewTerminal returns a Terminal that writes to w, usually stderr; see Colour for colour.
 func NewTerminal(w io.Writer, colour bool) *Terminal {
 	to := stream{w, colour}
-	return &Terminal{progress: to, report: to, running: map[string]*activity{}}
+	return &Terminal{progress: to, report: to, running: map[string]*activity{}, printed: printed{}}
 }
 
 // ReportTo has the report of status, plan and verify written to w, usually stdout, and only their progress to the terminal's own
@@ -89,11 +90,14 @@ func (t *Terminal) Event(event Event) {
 	case UnitFinished:
 		t.finished(e)
 		return
+	case RunFinished:
+		t.warn(e.Run.Problems, e.Run.Units...)
 	}
 	if t.live != nil && routine(event) {
 		return
 	}
 	if !t.Quiet || outspoken(event) {
+		t.printed.event(event)
 		t.lines(t.to(event), t.transcript.Lines(event))
 	} else {
 		t.transcript.Lines(event) // it remembers the run
@@ -156,7 +160,7 @@ func (t *Terminal) finished(e UnitFinished) {
 	delete(t.running, e.Result.Unit)
 	failed := e.Result.Outcome == Failed
 	if t.Quiet && !failed && !t.reports {
-		t.warned(e.Result)
+		t.warn(nil, e.Result)
 		return
 	}
 	to := t.to(e)
@@ -165,6 +169,7 @@ func (t *Terminal) finished(e UnitFinished) {
 		if failed || t.Verbose {
 			for _, line := range a.said {
 				a.heard = true
+				t.printed.toolLine(e.Result.Unit, line)
 				t.write(to, "    | "+line+"\n")
 			}
 		}
@@ -176,18 +181,8 @@ func (t *Terminal) finished(e UnitFinished) {
 		t.plan(to, e.Result.PlanText)
 	}
 	t.lines(to, t.transcript.Lines(e))
-	if a == nil || !a.heard {
-		t.warned(e.Result)
-	}
+	t.warn(nil, e.Result)
 	t.spoken = ""
-}
-
-// warned writes what a tool warned of, where its own lines are not shown.
-func (t *Terminal) warned(u UnitResult) {
-	for _, w := range u.Warnings {
-		problem := Problem{Severity: Warning, Unit: u.Unit, Message: w}
-		t.lines(t.to(problem), t.transcript.Lines(problem))
-	}
 }
 
 // unheard is a failure without the lines that the tool said: its cause, and what the program itself has to say below, such as where a
@@ -239,6 +234,7 @@ func (t *Terminal) output(e UnitOutput) {
 		prefix = "    " + t.progress.paint(entity, e.Unit) + " | "
 	}
 	for _, line := range PlainLines(e.Line) {
+		t.printed.toolLine(e.Unit, line)
 		t.write(t.progress, prefix+line+"\n")
 	}
 }

@@ -62,6 +62,8 @@ func TestTerminalConverge(t *testing.T) {
     ERROR    a.yaml:3:2: /spec: bad
              mend it
     MATERIALIZED manifests
+    WARN     gitopsctr.yaml:3:9: /spec/x|y: unknown <field>
+             remove it
 
 ==> Convergence result for dev
     RESULT   FAILED: db; 2/4 units clean, 1 deleted; drivers ran for net, db, old

@@ -104,8 +104,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	run.Problems = append(run.Problems, a.Findings()...)
 	for _, text := range t.carried {
-		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning, Message: "not proven in " + r.From + ": " + text})
-		svc.Report.Emit(report.SourceUnproven{Finding: text})
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.SourceUnproven{Environment: r.From, Finding: text}))
 	}
 	run.DesiredRevision = view.Desired.Revision()
 	if run.Units, err = a.Results(view, candidate); err != nil {
