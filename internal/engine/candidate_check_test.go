@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 )
 
 // TestRollbackIsBuiltAgainOnALostRace moves the branch between the checks and the publication.
@@ -21,7 +21,7 @@ func TestRollbackIsBuiltAgainOnALostRace(t *testing.T) {
 	_, p := f.open(t, "")
 	winner := f.publish(units("two", "three")) // after the planes were read
 	publication, err := f.apply.PublishChange(t.Context(), p, func() (*publish.Change, error) {
-		b, err := f.restore.Rollbacks.Prepare(t.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
+		b, err := f.gate.Rollbacks.Prepare(t.Context(), p, rollback.Selection{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
 		if err != nil {
 			return nil, err
 		}

@@ -20,15 +20,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
-	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
-	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -120,9 +120,9 @@ type Engine struct {
 	plan      *plan.Service
 	converge  *converge.Service
 	reconcile *reconcile.Service
-	remove    *remove.Service
+	deletion  *deletion.Service
 	repair    *repair.Service
-	restore   *restore.Service
+	rollback  *rollback.Service
 	recovery  *recovery.Service
 }
 

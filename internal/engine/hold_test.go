@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -109,7 +109,7 @@ func (s *site) converge(want report.Result, options ...func(*ConvergeRequest)) O
 
 func (s *site) rollback(to Outcome, units ...string) (Outcome, error) {
 	return s.engine().Rollback(s.t.Context(), RollbackRequest{Target: Target{Environment: "dev"},
-		Request: rollback.Request{ToDesiredRevision: to.Run.DesiredRevision, Reason: "incident", Units: units}})
+		Selection: rollback.Selection{ToDesiredRevision: to.Run.DesiredRevision, Reason: "incident", Units: units}})
 }
 
 func (s *site) mustRollback(to Outcome, units ...string) Outcome {

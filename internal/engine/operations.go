@@ -6,18 +6,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
-	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
-	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -35,7 +34,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.MayPush, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer, MaxParallel: e.MaxParallel}
-	rollbacks := rollback.Maker{Store: e.store, Runner: e.runner, Emit: e.emit}
+	rollbacks := rollback.Builder{Store: e.store, Runner: e.runner, Emit: e.emit}
 
 	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
@@ -50,9 +49,9 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: e.apply, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
-	e.remove = &remove.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Analyzer: e.analyzer,
+	e.deletion = &deletion.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
-	e.restore = &restore.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
+	e.rollback = &rollback.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
 		Inspect: e.Inspect, Report: e.report}
 	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 }
@@ -80,17 +79,17 @@ func (e *Engine) Promote(ctx context.Context, r PromoteRequest) (Outcome, error)
 
 // Rollback publishes an earlier desired state again.
 func (e *Engine) Rollback(ctx context.Context, r RollbackRequest) (Outcome, error) {
-	return e.restore.Rollback(ctx, r)
+	return e.rollback.Rollback(ctx, r)
 }
 
 // LiftHold resumes deployments after a rollback.
 func (e *Engine) LiftHold(ctx context.Context, r LiftRequest) (Outcome, error) {
-	return e.restore.LiftHold(ctx, r)
+	return e.rollback.LiftHold(ctx, r)
 }
 
 // Delete marks a resource for deletion.
 func (e *Engine) Delete(ctx context.Context, r DeleteRequest) (Outcome, error) {
-	return e.remove.Delete(ctx, r)
+	return e.deletion.Delete(ctx, r)
 }
 
 // Exec runs a command of one Unit's tool and returns its exit code.
@@ -105,12 +104,12 @@ func (e *Engine) Verify(ctx context.Context, r VerifyRequest) (Outcome, error) {
 
 // RecoverOpaqueUnit restores a Unit that is readable again.
 func (e *Engine) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (Outcome, error) {
-	return e.remove.RecoverOpaqueUnit(ctx, r)
+	return e.deletion.RecoverOpaqueUnit(ctx, r)
 }
 
 // ResolveOpaqueUnit finalizes an unreadable Unit.
 func (e *Engine) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) (Outcome, error) {
-	return e.remove.ResolveOpaqueUnit(ctx, r)
+	return e.deletion.ResolveOpaqueUnit(ctx, r)
 }
 
 // RecoverLeases releases the leases of finished runs.
@@ -147,7 +146,7 @@ func (e *Engine) EnvironmentBehind(ctx context.Context, branch string) (name, re
 
 // RollbackTargets lists the states that a rollback can restore.
 func (e *Engine) RollbackTargets(ctx context.Context, t Target, limit int) ([]inspect.Event, error) {
-	return e.restore.RollbackTargets(ctx, t, limit)
+	return e.rollback.Targets(ctx, t, limit)
 }
 
 // RecoverEffectLease removes one abandoned lease.

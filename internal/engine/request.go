@@ -4,14 +4,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
-	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
-	"github.com/gitopsctr/gitopsctr/internal/engine/restore"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -50,18 +50,18 @@ type (
 	ExecRequest = reconcile.ExecRequest
 	// ReconcileRequest is [reconcile.Request].
 	ReconcileRequest = reconcile.Request
-	// DeleteRequest is [remove.Request].
-	DeleteRequest = remove.Request
+	// DeleteRequest is [deletion.Request].
+	DeleteRequest = deletion.Request
 	// VerifyRequest is [reconcile.VerifyRequest].
 	VerifyRequest = reconcile.VerifyRequest
-	// RollbackRequest is [restore.RollbackRequest].
-	RollbackRequest = restore.RollbackRequest
-	// LiftRequest is [restore.LiftRequest].
-	LiftRequest = restore.LiftRequest
-	// RecoverOpaqueRequest is [remove.RecoverOpaqueRequest].
-	RecoverOpaqueRequest = remove.RecoverOpaqueRequest
-	// ResolveOpaqueRequest is [remove.ResolveOpaqueRequest].
-	ResolveOpaqueRequest = remove.ResolveOpaqueRequest
+	// RollbackRequest is [rollback.Request].
+	RollbackRequest = rollback.Request
+	// LiftRequest is [rollback.LiftRequest].
+	LiftRequest = rollback.LiftRequest
+	// RecoverOpaqueRequest is [deletion.RecoverOpaqueRequest].
+	RecoverOpaqueRequest = deletion.RecoverOpaqueRequest
+	// ResolveOpaqueRequest is [deletion.ResolveOpaqueRequest].
+	ResolveOpaqueRequest = deletion.ResolveOpaqueRequest
 	// RecoverRequest is [recovery.RecoverRequest].
 	RecoverRequest = recovery.RecoverRequest
 	// RecoverLeasesRequest is [recovery.RecoverLeasesRequest].

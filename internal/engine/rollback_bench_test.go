@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -51,7 +51,7 @@ func BenchmarkRollbackProof(b *testing.B) {
 	b.ResetTimer()
 	for b.Loop() {
 		_, p := f.open(b, "")
-		if _, err := f.restore.Rollbacks.Prepare(b.Context(), p, rollback.Request{ToDesiredRevision: good, Reason: "r"}); err != nil {
+		if _, err := f.gate.Rollbacks.Prepare(b.Context(), p, rollback.Selection{ToDesiredRevision: good, Reason: "r"}); err != nil {
 			b.Fatal(err)
 		}
 	}

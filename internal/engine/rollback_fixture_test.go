@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -162,7 +162,7 @@ func (f historyFixture) state(svc, lone, loneExtra string) map[string]string {
 }
 
 func (f historyFixture) rollback(to string, units ...string) (Outcome, error) {
-	return f.Rollback(f.t.Context(), RollbackRequest{Target: Target{Environment: "staging"}, Request: rollback.Request{ToDesiredRevision: to, Reason: "r", Units: units}})
+	return f.Rollback(f.t.Context(), RollbackRequest{Target: Target{Environment: "staging"}, Selection: rollback.Selection{ToDesiredRevision: to, Reason: "r", Units: units}})
 }
 
 // variable is a Unit's variable on the desired branch as it is now.

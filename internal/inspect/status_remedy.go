@@ -6,9 +6,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // remedy tells what makes a waiting Unit go on, so that nobody waits for something that will not come by itself. Of the
@@ -26,7 +26,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	switch {
 	case u == nil && state.OpaqueRoot(status.Unit), u != nil && u.Metadata.Deletion != nil && !r.TearsDown(u):
 		return report.RemedyRecover
-	case u != nil && u.Metadata.Deletion != nil && len(deletion.Blockers(state, u.Name)) > 0:
+	case u != nil && u.Metadata.Deletion != nil && len(teardown.Blockers(state, u.Name)) > 0:
 		return report.RemedyConsumer
 	case u != nil && u.Metadata.Deletion != nil:
 		return report.RemedyConverge

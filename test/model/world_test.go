@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
@@ -238,7 +238,7 @@ func converge(env string) command {
 
 func rollBack(env, revision string, units ...string) command {
 	return call((*engine.Engine).Rollback, engine.RollbackRequest{Target: target(env),
-		Request: rollback.Request{ToDesiredRevision: revision, Reason: "broken", Units: units}})
+		Selection: rollback.Selection{ToDesiredRevision: revision, Reason: "broken", Units: units}})
 }
 
 func liftHold(env string) command {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -64,7 +64,7 @@ func (in inputs) call() Call {
 			Reapply: in.flag("reapply"), AcceptNewResult: in.flag("accept-new-result"), Rebuild: in.flag("rebuild"),
 			Replace: lines(in.text("replace")), ReportDir: in.text("report")}
 	case Rollback:
-		return &rollbackCall{Target: target, Dry: in.flag("dry"), Request: rollback.Request{ToDesiredRevision: in.text("rollback-revision"),
+		return &rollbackCall{Target: target, Dry: in.flag("dry"), Selection: rollback.Selection{ToDesiredRevision: in.text("rollback-revision"),
 			Reason: in.text("reason"), Units: units, Stacks: in.names("stacks", in.text("stacks"))}}
 	case Delete:
 		return &deleteCall{Target: target, Kind: in.deleted(in.text("kind")), Name: in.text("name"), UID: in.text("uid"), Dry: in.flag("dry"),

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -140,7 +140,7 @@ func TestParse(t *testing.T) {
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: Rollback, Environment: "dev", Call: &rollbackCall{Target: dev, Request: rollback.Request{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
+				{Operation: Rollback, Environment: "dev", Call: &rollbackCall{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
 				{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev}}, Trust: abc, Settings: repo},
 			}},
 		},

@@ -11,10 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Lock keeps others from running a Unit: by its lease, or without leases by the lock of this machine.
@@ -140,8 +140,8 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 		if err != nil {
 			return "", false, err
 		}
-		if blockers := deletion.Blockers(state, t.Unit.Name); len(blockers) > 0 {
-			return deletion.Pending(t.Unit.Metadata, blockers), false, nil
+		if blockers := teardown.Blockers(state, t.Unit.Name); len(blockers) > 0 {
+			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
 		}
 	}
 	if o == nil || t.Reapply || destroy {

@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // Destroy progresses the deletion of one marked Unit on which nothing depends (chapter D, 7.3): its driver tears down
@@ -179,11 +179,11 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 			{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
 			{Path: grave.Path(), Content: data},
 		}
-		blocks, err := deletion.WithoutBlock(current, u.Name)
+		blocks, err := teardown.WithoutBlock(current, u.Name)
 		if err != nil {
 			return nil, err
 		}
-		roots, err := deletion.Cascade(current, state, u)
+		roots, err := teardown.Cascade(current, state, u)
 		return []gitstate.Change{{Message: message, Together: together, Edits: slices.Concat(edits, blocks, roots)}}, err
 	})
 	if err != nil {

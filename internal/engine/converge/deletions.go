@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 func marked(u *observed.Unit) bool { return u != nil && u.Metadata.Deletion != nil }
@@ -31,7 +31,7 @@ func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
 	if len(set.Units) > 0 {
 		return nil, nil
 	}
-	roots, err := deletion.FinalizableRoots(set.State, "")
+	roots, err := teardown.FinalizableRoots(set.State, "")
 	return slices.DeleteFunc(roots, func(r *observed.Root) bool { return set.Limited() && r.Metadata.Partition() != set.Partition }), err
 }
 
@@ -53,7 +53,7 @@ func (q *deletionQueue) due(set workset.Set, l *ledger) []string {
 
 // dueDeletions keeps the deletions that this run has not tried and that no dependent blocks.
 func dueDeletions(names []string, l *ledger) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(deletion.Blockers(l.view.State, name)) > 0 })
+	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(teardown.Blockers(l.view.State, name)) > 0 })
 }
 
 // withDependents returns the marked targets and their marked dependents in the same partition, sorted by kind and name.
@@ -67,7 +67,7 @@ func withDependents(state *observed.State, targets []string) []string {
 			return
 		}
 		chosen[name] = true
-		for _, blocker := range deletion.Blockers(state, name) {
+		for _, blocker := range teardown.Blockers(state, name) {
 			if b := state.Unit(blocker); b != nil && state.PartitionOf(b) == state.PartitionOf(u) {
 				choose(blocker)
 			}
@@ -90,7 +90,7 @@ func completable(state *observed.State, names []string) []string {
 	blocks := map[string][]string{} // the deletions that each Unit blocks
 	var stay []string
 	for _, name := range names {
-		blockers := deletion.Blockers(state, name)
+		blockers := teardown.Blockers(state, name)
 		for _, b := range blockers {
 			blocks[b] = append(blocks[b], name)
 		}

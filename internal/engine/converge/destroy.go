@@ -7,9 +7,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never overlap in one
@@ -41,7 +41,7 @@ func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 	if err != nil {
 		return err
 	}
-	if t.Evidence, err = deletion.Evidence(l.view.Observed, u); err != nil {
+	if t.Evidence, err = teardown.Evidence(l.view.Observed, u); err != nil {
 		return fmt.Errorf("read %s: %w", l.view.Refs.Observed, err)
 	}
 	t.Mended = l.source.fallback(u)
@@ -80,7 +80,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 			if current.BlobID(root.Path) != root.Blob {
 				return nil, nil
 			}
-			edits, err := deletion.FinalizeRoot(current, root, "")
+			edits, err := teardown.FinalizeRoot(current, root, "")
 			return []gitstate.Change{{Message: message, Edits: edits}}, err
 		})
 		if err != nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A preview derives the actions of a converge from a view and a candidate. It changes neither.
@@ -92,7 +92,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, er
 		if !marked(u) {
 			u = p.view.State.Unit(name)
 		}
-		evidence, err := deletion.Evidence(p.view.Observed, u)
+		evidence, err := teardown.Evidence(p.view.Observed, u)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", p.view.Refs.Observed, err)
 		}
@@ -103,7 +103,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, er
 		case d.Disposition == desired.Marked:
 			reason = apply.MarkReason(u, d)
 		}
-		switch blockers := deletion.Blockers(state, name); {
+		switch blockers := teardown.Blockers(state, name); {
 		case evidence != nil:
 			reason = "torn down already; its deletion is finalized"
 		case !tearsDown(u):

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A result turns the final view, source and ledger of a run into its report.
@@ -109,7 +109,7 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 	case lock.Reason != "":
 		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change is held back: "+lock.Reason, lock.Stuck
 	case marked(u):
-		r.Reason = deletion.Pending(u.Metadata, deletion.Blockers(res.view.State, r.Unit))
+		r.Reason = teardown.Pending(u.Metadata, teardown.Blockers(res.view.State, r.Unit))
 	case res.ledger.records[failedProducer] != nil && res.ledger.records[failedProducer].result.Blocked:
 		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+failedProducer+" is blocked"
 	case failedProducer != "":
@@ -133,7 +133,7 @@ func (res result) emit(units []report.UnitResult) {
 		}
 		// The applier logs waits too, but does not know which dependents block a deletion.
 		if res.source.mode == desiredOnly || res.source.applier.Reported[r.Unit] == "" ||
-			marked(state.Unit(r.Unit)) && len(deletion.Blockers(state, r.Unit)) > 0 {
+			marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0 {
 			res.svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}
 	}

@@ -13,10 +13,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -29,7 +29,7 @@ type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
 	Promote      *promote.Service
-	Rollbacks    rollback.Maker
+	Rollbacks    rollback.Builder
 	Report       operation.Reporter
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -136,10 +136,10 @@ func (r *replay) idFits() func(revision string) bool {
 // rollback tries the rollback that a message of the candidate records, and without one those to earlier states that hold what the
 // candidate changes.
 func (r *replay) rollback(ctx context.Context) (string, error) {
-	var requests []rollback.Request
+	var requests []rollback.Selection
 	for _, message := range r.messages {
 		if m, ok := publish.ParseRollback(message); ok {
-			requests = append(requests, rollback.Request{ToDesiredRevision: m.Target, Units: m.Requested})
+			requests = append(requests, rollback.Selection{ToDesiredRevision: m.Target, Units: m.Requested})
 		}
 	}
 	if len(requests) == 0 {
@@ -166,14 +166,14 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 
 // earlier returns the rollbacks, whole and of the changed Units, to states before the base that hold a changed document of the
 // candidate.
-func (r *replay) earlier(ctx context.Context) ([]rollback.Request, error) {
+func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 	var wanted []string
 	for _, f := range r.head.Files("units") {
 		if old, ok := r.view.Desired.Blob(f.Path); !ok || old != f.Blob {
 			wanted = append(wanted, f.Path)
 		}
 	}
-	var out []rollback.Request
+	var out []rollback.Selection
 	if len(wanted) == 0 {
 		return nil, nil
 	}
@@ -186,8 +186,8 @@ func (r *replay) earlier(ctx context.Context) ([]rollback.Request, error) {
 			return ok && blob == want
 		})
 		if holds && at.Revision() != r.view.Desired.Revision() {
-			out = append(out, rollback.Request{ToDesiredRevision: at.Revision()},
-				rollback.Request{ToDesiredRevision: at.Revision(), Units: r.changed})
+			out = append(out, rollback.Selection{ToDesiredRevision: at.Revision()},
+				rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed})
 		}
 		return n < maxTargets, nil
 	})

@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // results are the Units in scope as the report shows them: what the candidate decided, and what their plans say.
@@ -149,7 +149,7 @@ func (p *planning) teardownReason(name string, d *desired.Decision) string {
 				u.Kind, kind, d.Declaration.File)
 		}
 	}
-	if blockers := deletion.Blockers(cmp.Or(p.certainNext, p.next), name); len(blockers) > 0 {
+	if blockers := teardown.Blockers(cmp.Or(p.certainNext, p.next), name); len(blockers) > 0 {
 		reason += "; it waits until " + wording.List(blockers) + " no longer needs it"
 	}
 	return reason

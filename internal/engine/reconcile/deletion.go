@@ -7,18 +7,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // reconcileDeletion is reconcile for a Unit that is marked for deletion (docs/spec/d-reconcile.md, section 3.1 step 6).
 func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r Request,
 	head string) (report.UnitResult, bool, error) {
 	u := view.State.Unit(r.Unit)
-	blockers := deletion.Blockers(view.State, r.Unit)
+	blockers := teardown.Blockers(view.State, r.Unit)
 	waiting := report.UnitResult{
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
-		Reason: deletion.Pending(u.Metadata, blockers),
+		Reason: teardown.Pending(u.Metadata, blockers),
 	}
 	if r.Plan && len(blockers) == 0 {
 		waiting.Reason += "; reconcile without --plan tears it down"
@@ -34,7 +34,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	evidence, err := deletion.Evidence(view.Observed, u)
+	evidence, err := teardown.Evidence(view.Observed, u)
 	if err != nil {
 		return report.UnitResult{}, false, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}

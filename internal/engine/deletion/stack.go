@@ -1,4 +1,4 @@
-package remove
+package deletion
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it
@@ -42,7 +42,7 @@ func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units [
 	edits = []gitstate.Edit{{Path: root.Path, Content: data}}
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
-		if !deletion.Owns(root, u) || u.Metadata.Deletion != nil {
+		if !teardown.Owns(root, u) || u.Metadata.Deletion != nil {
 			continue
 		}
 		edit, err := markUnit(u)

@@ -9,15 +9,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Stack goes back whole: its document says which Units it has and what they are, so one of them alone would be another Stack. In
 // commits and candidates it is all of its Units, as other implementations know them.
 
 // expandStacks puts the Units of the requested Stacks into the request.
-func (b *Rollback) expandStacks() error {
+func (b *Candidate) expandStacks() error {
 	for _, name := range b.request.Stacks {
 		members := b.members(name)
 		if len(members) == 0 {
@@ -31,7 +31,7 @@ func (b *Rollback) expandStacks() error {
 }
 
 // roots are the Stacks and StackTemplates of the present state and of the historic one.
-func (b *Rollback) roots() (now, then map[string]*observed.Root, err error) {
+func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
 	if now, err = b.current.Roots(); err == nil {
 		then, err = b.historic.Roots()
 	}
@@ -39,7 +39,7 @@ func (b *Rollback) roots() (now, then map[string]*observed.Root, err error) {
 }
 
 // members are the present Units of a Stack, sorted.
-func (b *Rollback) members(stack string) []string {
+func (b *Candidate) members(stack string) []string {
 	if b.owned == nil {
 		b.owned = map[string][]string{}
 		for _, name := range b.current.Names() {
@@ -53,7 +53,7 @@ func (b *Rollback) members(stack string) []string {
 
 // closure are the requested Units with all that have to go back with them, and why: who reads from them; the rest of a Stack; and,
 // when its template was another one, the other Stacks of that (chapter E, 7.2: a template and its Stacks change together).
-func (b *Rollback) closure() (selected map[string]string, err error) {
+func (b *Candidate) closure() (selected map[string]string, err error) {
 	selected = map[string]string{}
 	for _, name := range b.requested() {
 		selected[name] = ""
@@ -65,7 +65,7 @@ func (b *Rollback) closure() (selected map[string]string, err error) {
 			return nil, fmt.Errorf("the Unit %s belongs to the Stack %s and does not go back without %s; roll back the Stack with --stack %s", name, of, wording.List(missing), of)
 		}
 	}
-	edges, err := deletion.Edges(b.current)
+	edges, err := teardown.Edges(b.current)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (b *Rollback) closure() (selected map[string]string, err error) {
 }
 
 // takeTemplates finds the Stacks of the selected Units, and the templates that were others then, with all of their Stacks.
-func (b *Rollback) takeTemplates(selected map[string]string, add func(name, why string)) error {
+func (b *Candidate) takeTemplates(selected map[string]string, add func(name, why string)) error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func (b *Rollback) takeTemplates(selected map[string]string, add func(name, why 
 }
 
 // replaceRoots takes the documents of the Stacks and templates that go back from history, with the identities that they have now.
-func (b *Rollback) replaceRoots(t tree) error {
+func (b *Candidate) replaceRoots(t tree) error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err

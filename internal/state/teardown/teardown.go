@@ -1,9 +1,8 @@
-// Package deletion knows the rules by which marked resources go (chapter D, section 7): what stands before a Unit's teardown, which
-// evidence says that it is done, and what takes the place of the documents.
+// Package teardown holds the rules for resources that are marked for deletion (docs/spec/d-reconcile.md, section 7): which
+// dependents block a teardown, which evidence proves it, and which tombstones replace the documents.
 //
-// It runs no driver and publishes nothing: it reads trees and states, and answers with names and edits. A teardown cannot be undone,
-// so whatever cannot be told for certain stands in the way.
-package deletion
+// It runs no driver and publishes nothing. A teardown cannot be undone, so anything uncertain blocks it.
+package teardown
 
 import (
 	"fmt"

@@ -1,5 +1,6 @@
-// Package restore implements the rollback and lift-hold operations. Package rollback computes the state to restore.
-package restore
+// Package rollback implements the rollback and lift-hold operations. A rollback publishes an earlier desired state that was
+// observed to be clean as a new commit. Current deletions, leases and blocks are kept.
+package rollback
 
 import (
 	"context"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -24,22 +24,22 @@ import (
 type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
-	Rollbacks    rollback.Maker
+	Rollbacks    Builder
 	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 }
 
-// A RollbackRequest asks to publish an earlier desired state again, whole or for some Units (docs/spec/f-promotion-git-action.md,
+// A Request asks to publish an earlier desired state again, whole or for some Units (docs/spec/f-promotion-git-action.md,
 // section 4).
-type RollbackRequest struct {
+type Request struct {
 	environment.Target
-	rollback.Request
+	Selection
 	Dry bool
 }
 
 // Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
-func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.Outcome, error) {
+func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.ToDesiredRevision == "" {
 		return operation.Outcome{}, svc.noTarget(ctx, r.Target)
@@ -70,10 +70,10 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 	svc.Report.Refs(view)
 	run := operation.NewRun("rollback", view)
 	base := view.Desired
-	var b *rollback.Rollback
+	var b *Candidate
 	var c *publish.Change
 	build := func() (_ *publish.Change, err error) {
-		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Request); err != nil {
+		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
 		}
 		if c, err = b.Change(); err != nil {
@@ -104,7 +104,7 @@ func (svc *Service) Rollback(ctx context.Context, r RollbackRequest) (operation.
 	case r.Dry:
 		units := publish.Units(base, c.Edits)
 		svc.Report.Diffs(units)
-		svc.Report.Emit(report.WouldRollBack{Ref: s.Refs.Desired, Target: b.Target.Revision(), Changes: rollback.DescribeUnits(units)})
+		svc.Report.Emit(report.WouldRollBack{Ref: s.Refs.Desired, Target: b.Target.Revision(), Changes: describeUnits(units)})
 		run.Result = report.RunPlanned
 	case outcome.Publication.Revision != "":
 		run.Result = outcome.Publication.Result()

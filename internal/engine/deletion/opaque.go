@@ -1,4 +1,4 @@
-package remove
+package deletion
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // An opaque cleanup root is a desired Unit that became unreadable. It blocks every teardown until it is readable again or an
@@ -197,7 +197,7 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 
 func opaqueChange(view *environment.View, operation publish.Operation, message, unit string, identity []document.Field,
 	edits ...gitstate.Edit) (*publish.Change, error) {
-	blocks, err := deletion.WithoutBlock(view.Desired, unit)
+	blocks, err := teardown.WithoutBlock(view.Desired, unit)
 	return &publish.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,
 		Edits: append(edits, blocks...), Units: []string{unit}}, err
 }

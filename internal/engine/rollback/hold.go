@@ -1,10 +1,9 @@
-package restore
+package rollback
 
 import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -53,7 +52,7 @@ type holder struct {
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
-func (h *holder) place(ctx context.Context, b *rollback.Rollback, c *publish.Change) error {
+func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) error {
 	store, view := h.svc.Environments.Store, h.view
 	if h.placed != nil && h.placed.From == b.Head.Revision() &&
 		(view.Gated() || view.Hold != nil && len(view.Hold.Keeps(c.Units)) == len(c.Units)) {

@@ -13,11 +13,11 @@ import (
 
 // Provenance says what was rolled back, from where, and why. It is part of the candidate id, so a rerun finds its own
 // candidate; it is stored nowhere but in the commit message (4.4 and 4.5).
-func (b *Rollback) Provenance() *document.Node {
+func (b *Candidate) Provenance() *document.Node {
 	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
 }
 
-func (b *Rollback) provenanceOf(from, target string) *document.Node {
+func (b *Candidate) provenanceOf(from, target string) *document.Node {
 	requested := document.NewString("all")
 	if len(b.request.Units) > 0 {
 		requested = document.NewStrings(b.requested())
@@ -33,7 +33,7 @@ func (b *Rollback) provenanceOf(from, target string) *document.Node {
 }
 
 // message is the commit message, byte for byte.
-func (b *Rollback) message() string {
+func (b *Candidate) message() string {
 	return publish.Rollback{
 		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
 		Requested: b.requested(), Materialized: b.materialized, Reason: b.request.Reason,
@@ -41,7 +41,7 @@ func (b *Rollback) message() string {
 }
 
 // review is the pull request's text.
-func (b *Rollback) review(units []report.ProposedUnit) *forge.PullRequest {
+func (b *Candidate) review(units []report.ProposedUnit) *forge.PullRequest {
 	proof, requested := b.proof, strings.Join(b.requested(), ", ")
 	if proof == "" {
 		proof = "none: no Unit of it is ever observed"
@@ -68,8 +68,8 @@ func (b *Rollback) review(units []report.ProposedUnit) *forge.PullRequest {
 	}
 }
 
-// DescribeUnits says in a line what becomes of Units.
-func DescribeUnits(units []report.ProposedUnit) string {
+// describeUnits says in a line what becomes of Units.
+func describeUnits(units []report.ProposedUnit) string {
 	if len(units) == 0 {
 		return "no Unit changes"
 	}

@@ -1,4 +1,4 @@
-package remove
+package deletion
 
 import (
 	"cmp"
@@ -11,9 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
@@ -88,7 +88,7 @@ func (c cancellation) unmarkUnit(name string) error {
 	if err := u.CheckMark(); err != nil || u.Metadata.Deletion == nil {
 		return err
 	}
-	if evidence, err := deletion.Evidence(c.view.Observed, u); err != nil || evidence != nil {
+	if evidence, err := teardown.Evidence(c.view.Observed, u); err != nil || evidence != nil {
 		return cmp.Or(err, tooLate)
 	}
 	metadata := u.Metadata

@@ -1,6 +1,3 @@
-// Package rollback makes an earlier desired state of an environment anew, on top of the present one (chapter F, section 4). It finds what
-// proves that the state worked, which Units go back together, and what must stay although history had it otherwise: deletions, leases and
-// blocks. It publishes nothing and asks nobody.
 package rollback
 
 import (
@@ -16,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Request says what goes back.
-type Request struct {
+// A Selection names the revision and the Units to roll back.
+type Selection struct {
 	// ToDesiredRevision is a commit in the history of the desired ref.
 	ToDesiredRevision string
 	// Reason is recorded in the commit.
@@ -26,8 +23,8 @@ type Request struct {
 	Units, Stacks []string
 }
 
-// A Maker makes rollbacks.
-type Maker struct {
+// A Builder builds rollback candidates.
+type Builder struct {
 	Store *gitstate.Store
 	// Runner tells of leases.
 	Runner *runner.Executor
@@ -35,11 +32,11 @@ type Maker struct {
 	Emit func(report.Event)
 }
 
-// A Rollback is everything that one is made from: the present state, the historic one, and the evidence for it.
-type Rollback struct {
-	Maker
+// A Candidate holds the inputs of a rollback: the present state, the historic one, and the evidence for it.
+type Candidate struct {
+	Builder
 	scope   *environment.Scope
-	request Request
+	request Selection
 	// Head is the present desired state, Target the historic one.
 	Head, Target      *gitstate.Snapshot
 	current, historic *observed.State
@@ -52,12 +49,12 @@ type Rollback struct {
 	proof string
 }
 
-func (m Maker) begin(view *environment.View, r Request) *Rollback {
-	return &Rollback{Maker: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State}
+func (m Builder) begin(view *environment.View, r Selection) *Candidate {
+	return &Candidate{Builder: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State}
 }
 
 // Prepare makes all the checks, in the order of chapter F, 4.1.
-func (m Maker) Prepare(ctx context.Context, view *environment.View, r Request) (*Rollback, error) {
+func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selection) (*Candidate, error) {
 	b := m.begin(view, r)
 	if err := b.expandStacks(); err != nil {
 		return nil, err
@@ -97,7 +94,7 @@ func (m Maker) Prepare(ctx context.Context, view *environment.View, r Request) (
 }
 
 // Repeat is what a rollback that was proposed before changes. Leases are not asked for: they say when it may be made, not what it is.
-func (m Maker) Repeat(ctx context.Context, view *environment.View, r Request) ([]gitstate.Edit, error) {
+func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection) ([]gitstate.Edit, error) {
 	b := m.begin(view, r)
 	for _, name := range r.Units {
 		if view.State.Unit(name) == nil {
@@ -126,11 +123,11 @@ func (m Maker) Repeat(ctx context.Context, view *environment.View, r Request) ([
 }
 
 // Worked tells whether a state was the end of a change: no Unit waited, and all were observed together.
-func (m Maker) Worked(ctx context.Context, view *environment.View, at *gitstate.Snapshot) (bool, error) {
+func (m Builder) Worked(ctx context.Context, view *environment.View, at *gitstate.Snapshot) (bool, error) {
 	if at.BlobID(resource.BlocksPath) != "" {
 		return false, nil
 	}
-	b := m.begin(view, Request{})
+	b := m.begin(view, Selection{})
 	b.Target = at
 	var err error
 	if b.historic, err = observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: at.Revision(), Tree: at},
@@ -145,7 +142,7 @@ func (m Maker) Worked(ctx context.Context, view *environment.View, at *gitstate.
 }
 
 // openTarget finds the commit to go back to in the history of the desired ref.
-func (b *Rollback) openTarget(ctx context.Context, p *environment.View) error {
+func (b *Candidate) openTarget(ctx context.Context, p *environment.View) error {
 	s := b.scope
 	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
 	if err != nil {
@@ -164,7 +161,7 @@ func (b *Rollback) openTarget(ctx context.Context, p *environment.View) error {
 
 // prove finds the observed commit that proves the target: every Unit of it that is ever observed has a valid Receipt of
 // exactly its document (4.1 step 8). The whole target counts, for some Units too.
-func (b *Rollback) prove(ctx context.Context, p *environment.View) error {
+func (b *Candidate) prove(ctx context.Context, p *environment.View) error {
 	var reconciled []string
 	for _, name := range b.historic.Names() {
 		if u := b.historic.Unit(name); reconciles(u) {
@@ -199,7 +196,7 @@ func (b *Rollback) prove(ctx context.Context, p *environment.View) error {
 }
 
 // unprovenAt returns a Unit of the target that the observed commit at does not prove, "" when it proves all.
-func (b *Rollback) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache *observed.Cache) (string, error) {
+func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache *observed.Cache) (string, error) {
 	state, err := observed.Load(b.historic.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
 	if err != nil {
 		return "", err
@@ -218,7 +215,7 @@ func (b *Rollback) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache 
 }
 
 // requested are the Units of the request as provenance has them.
-func (b *Rollback) requested() []string {
+func (b *Candidate) requested() []string {
 	names := slices.Clone(b.request.Units)
 	slices.Sort(names)
 	return slices.Compact(names)

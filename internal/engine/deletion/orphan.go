@@ -1,4 +1,4 @@
-package remove
+package deletion
 
 import (
 	"context"
@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // deleteKeepingResources orphans a Unit, for example after a rename. One commit replaces the document by its tombstone, so no run
@@ -72,7 +72,7 @@ func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gits
 		tombstone.DeletionGeneration = u.Metadata.Deletion.Generation
 	}
 	data, err := tombstone.Encode()
-	blocks, blocksErr := deletion.WithoutBlock(view.Desired, u.Name)
+	blocks, blocksErr := teardown.WithoutBlock(view.Desired, u.Name)
 	return tombstone, slices.Concat([]gitstate.Edit{
 		{Path: u.Path, Delete: true},
 		{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},

@@ -8,14 +8,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/engine/remove"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A changedResource is a resource of the base whose file the candidate changes or removes.
 type changedResource struct {
-	remove.Request
+	deletion.Request
 	path string
 	// removed reports that the candidate has no such file, and marked that the file has a deletion mark there.
 	removed, marked bool
@@ -53,7 +53,7 @@ func (r *replay) changedResources() ([]changedResource, error) {
 	var out []changedResource
 	add := func(kind, name, uid, path string, opaque *resource.OpaqueRoot) {
 		if blob := r.head.BlobID(path); blob != r.view.Desired.BlobID(path) {
-			out = append(out, changedResource{remove.Request{Kind: kind, Name: name, UID: uid}, path, blob == "", r.isMarked(path), opaque})
+			out = append(out, changedResource{deletion.Request{Kind: kind, Name: name, UID: uid}, path, blob == "", r.isMarked(path), opaque})
 		}
 	}
 	roots, err := r.view.State.Roots()
@@ -98,14 +98,14 @@ func (r *replay) isMarked(path string) bool {
 
 func (r *replay) mark(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
 	if c.marked {
-		edits, _, err = remove.MarkEdits(r.view, c.Request)
+		edits, _, err = deletion.MarkEdits(r.view, c.Request)
 	}
 	return edits, err
 }
 
 func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
 	if c.removed && c.Kind == "Unit" && c.opaque == nil {
-		_, edits, err = remove.OrphanEdits(r.view, c.Request)
+		_, edits, err = deletion.OrphanEdits(r.view, c.Request)
 	}
 	return edits, err
 }
@@ -114,7 +114,7 @@ func (r *replay) cancel(_ context.Context, c changedResource) ([]gitstate.Edit, 
 	if c.removed || c.marked || c.opaque != nil {
 		return nil, nil
 	}
-	change, err := remove.CancelChange(r.view, c.Request)
+	change, err := deletion.CancelChange(r.view, c.Request)
 	if err != nil {
 		return nil, err
 	}
@@ -134,12 +134,12 @@ func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitsta
 		return nil, nil
 	}
 	u, repository := c.readable(), r.svc.Environments
-	kind, err := remove.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.DefaultBranch()], c.Name)
+	kind, err := deletion.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.DefaultBranch()], c.Name)
 	if err != nil {
 		return nil, err
 	}
-	edits, err := remove.RecoveredEdits(c.opaque, c.path, u, kind == u.Kind)
-	blocks, blocksErr := deletion.WithoutBlock(r.view.Desired, c.Name)
+	edits, err := deletion.RecoveredEdits(c.opaque, c.path, u, kind == u.Kind)
+	blocks, blocksErr := teardown.WithoutBlock(r.view.Desired, c.Name)
 	return append(edits, blocks...), errors.Join(err, blocksErr)
 }
 
@@ -147,7 +147,7 @@ func (r *replay) resolveOpaque(_ context.Context, c changedResource) ([]gitstate
 	if c.opaque == nil || c.opaque.Metadata.Deletion == nil || c.readable() != nil {
 		return nil, nil
 	}
-	edits, err := remove.ResolvedEdits(c.opaque, c.path, c.Name)
-	blocks, blocksErr := deletion.WithoutBlock(r.view.Desired, c.Name)
+	edits, err := deletion.ResolvedEdits(c.opaque, c.path, c.Name)
+	blocks, blocksErr := teardown.WithoutBlock(r.view.Desired, c.Name)
 	return append(edits, blocks...), errors.Join(err, blocksErr)
 }

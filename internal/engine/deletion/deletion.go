@@ -1,6 +1,6 @@
-// Package remove changes the desired state to delete or orphan a resource, and repairs unreadable Units. Teardown itself is
+// Package deletion changes the desired state to delete or orphan a resource, and repairs unreadable Units. Teardown itself is
 // left to converge and reconcile.
-package remove
+package deletion
 
 import (
 	"cmp"
@@ -18,9 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Service marks resources for deletion.
@@ -168,7 +168,7 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		return publish.Publication{}, err
 	}
 	svc.Report.Emit(report.WouldMark{Name: r.Name, Ref: view.Refs.Desired, Marked: len(c.Edits) == 0,
-		Dependents: deletion.Blockers(view.State, r.Name)})
+		Dependents: teardown.Blockers(view.State, r.Name)})
 	return publish.Publication{}, nil
 }
 
@@ -208,10 +208,10 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	if u.Metadata.Deletion == nil {
 		return fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
 	}
-	if blockers := deletion.Blockers(view.State, r.Name); len(blockers) > 0 {
+	if blockers := teardown.Blockers(view.State, r.Name); len(blockers) > 0 {
 		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
-	evidence, err := deletion.Evidence(view.Observed, u)
+	evidence, err := teardown.Evidence(view.Observed, u)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // checkLeases refuses to roll back while an effect may be under way anywhere in the environment (4.1 step 3).
-func (b *Rollback) checkLeases(ctx context.Context, p *environment.View) error {
+func (b *Candidate) checkLeases(ctx context.Context, p *environment.View) error {
 	s := b.scope
 	leases, err := b.Runner.Leases(ctx, s)
 	if err != nil {
@@ -46,7 +46,7 @@ func (b *Rollback) checkLeases(ctx context.Context, p *environment.View) error {
 // checkInventory checks that a state can be published as it is: nothing of it is on its way out, unresolved, damaged, made
 // for another version of its driver, or without a Unit that it reads from (4.1 step 6).
 func checkInventory(state *observed.State, what string) error {
-	dependencies, err := deletion.Edges(state)
+	dependencies, err := teardown.Edges(state)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func checkInventory(state *observed.State, what string) error {
 
 // checkAggregates checks that a full rollback changes no Stack's identity or membership: what a Stack owns comes and goes
 // with its template only (4.3). Different specs are fine.
-func (b *Rollback) checkAggregates() error {
+func (b *Candidate) checkAggregates() error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (b *Rollback) checkAggregates() error {
 	return nil
 }
 
-func (b *Rollback) checkMembers(key, stack string) error {
+func (b *Candidate) checkMembers(key, stack string) error {
 	members := func(state *observed.State) (names []string) {
 		for _, name := range state.Names() {
 			if strings.HasPrefix(name, stack+"/") {
@@ -133,7 +133,7 @@ func (b *Rollback) checkMembers(key, stack string) error {
 
 // selectUnits determines the Units whose documents come from history: all of the target, or the requested ones with every
 // Unit that reads from them, directly or not, in the present state (4.1 step 7).
-func (b *Rollback) selectUnits() error {
+func (b *Candidate) selectUnits() error {
 	if len(b.request.Units) == 0 {
 		b.materialized = b.historic.Names()
 		return nil

@@ -1,4 +1,4 @@
-package deletion
+package teardown
 
 // A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it (chapter D, 7.3
 // steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.

@@ -67,7 +67,7 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 }
 
 // Change builds the tree and the commit of the rollback (4.1 steps 9 to 12).
-func (b *Rollback) Change() (*publish.Change, error) {
+func (b *Candidate) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
 		t.copyFrom(b.Target, "")
@@ -113,7 +113,7 @@ func (b *Rollback) Change() (*publish.Change, error) {
 
 // keepCleanup takes what the present state knows of deletions and leases: history must not undo them (step 10). It returns
 // the Units whose present documents stay.
-func (b *Rollback) keepCleanup(t tree) map[string]bool {
+func (b *Candidate) keepCleanup(t tree) map[string]bool {
 	for _, prefix := range []string{resource.TombstonesPath, resource.CleanupPath, leasesDir} {
 		if prefix == resource.TombstonesPath {
 			t.copyFrom(b.Head, prefix)
@@ -135,7 +135,7 @@ func (b *Rollback) keepCleanup(t tree) map[string]bool {
 const leasesDir = ".gitopsctr/effect-leases"
 
 // keepBlocks drops the transition blocks of the restored Units, so that they run, and keeps the others (step 10).
-func (b *Rollback) keepBlocks(t tree, kept map[string]bool) error {
+func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	for name, reason := range b.current.Blocks {
 		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 || slices.Contains(b.stacks, of)) {
@@ -159,7 +159,7 @@ func (b *Rollback) keepBlocks(t tree, kept map[string]bool) error {
 
 // adopt gives a historic document the identity that it has now: the present metadata; for a Unit that was finalized since, a
 // new UID, as a new Unit of that source would get; else what it had (step 11).
-func (b *Rollback) adopt(t tree, name string) error {
+func (b *Candidate) adopt(t tree, name string) error {
 	u := b.historic.Unit(name)
 	metadata := u.Metadata
 	if now := b.current.Unit(name); now != nil && now.Kind != u.Kind {
@@ -197,7 +197,7 @@ func rebornUID(u *observed.Unit, finalized []string) string {
 
 // checkTransition checks that nothing that lives now vanishes without being finalized (chapter A, section 7). UIDs are the
 // present ones by construction.
-func (b *Rollback) checkTransition(t tree) error {
+func (b *Candidate) checkTransition(t tree) error {
 	var lost []string
 	for _, name := range b.current.Names() {
 		if !slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name),
