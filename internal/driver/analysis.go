@@ -91,4 +91,6 @@ type Part struct {
 	Path string
 	// Name says how people know it: "local module ../../modules/m".
 	Name string
+	// Relevant, if set, extracts the content that matters to the Unit. An edit that leaves it equal is not a change.
+	Relevant func(Tree) string
 }

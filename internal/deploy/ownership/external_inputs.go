@@ -34,7 +34,8 @@ func (s *Analyzer) ChangedParts(ctx context.Context, parts []driver.Part, tree *
 	}
 	var changed []string
 	for _, part := range parts {
-		if tree.ID(part.Path) != before.ID(part.Path) {
+		if tree.ID(part.Path) != before.ID(part.Path) &&
+			(part.Relevant == nil || part.Relevant(tree.FileSystem()) != part.Relevant(before.FileSystem())) {
 			changed = append(changed, part.Name)
 		}
 	}

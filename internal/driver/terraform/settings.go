@@ -77,7 +77,10 @@ func (s settings) inputs(tree fs.FS, dir string) []driver.Part {
 		}
 	}
 	if p, err := findVersionFile(tree, dir, s.Product); err == nil && s.Version == "" && p.version != "" && path.Dir(p.from) != dir {
-		parts = append(parts, driver.Part{Path: p.from, Name: "file " + p.from})
+		parts = append(parts, driver.Part{Path: p.from, Name: "file " + p.from, Relevant: func(tree driver.Tree) string {
+			selected, _ := findVersionFile(tree, dir, s.Product) // an invalid file selects nothing
+			return string(selected.product) + " " + selected.version
+		}})
 	}
 	return parts
 }

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -75,6 +78,9 @@ func readPins(tree fs.FS, dir string, names []string) ([]pin, error) {
 		data, err := fs.ReadFile(tree, file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
+		}
+		if err == nil { // Windows editors and PowerShell write byte order marks
+			data, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), data)
 		}
 		if err != nil {
 			return nil, &driver.Error{Op: "read " + file, Err: err}
