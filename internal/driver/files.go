@@ -25,6 +25,8 @@ type FileRead struct {
 	// Pattern is a doublestar glob, relative to the repository root.
 	Pattern  string
 	Location string
+	// Listing reports that the expression lists a directory, so that missing files silently give an empty result.
+	Listing bool
 }
 
 // AnalyzeFiles analyzes a Unit of a kind. The result is empty if its driver is not a FileAnalyzer.

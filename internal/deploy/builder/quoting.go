@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -21,7 +22,7 @@ func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error
 			continue
 		}
 		for _, scalar := range document.LossyScalars(d.Unit.Spec) {
-			if hasValue(state.Unit(d.Name()), scalar) {
+			if keepsSpelling(scalar) || hasValue(state.Unit(d.Name()), scalar) {
 				continue
 			}
 			tree, err := in.sourceOf(ctx, d)
@@ -47,4 +48,10 @@ func hasValue(u *observed.Unit, scalar document.LossyScalar) bool {
 	}
 	current, err := u.Spec.At(scalar.Pointer)
 	return err == nil && document.Equal(current, scalar.Value)
+}
+
+// keepsSpelling reports whether a number converts to the string that was written, as 0.00001 does.
+func keepsSpelling(scalar document.LossyScalar) bool {
+	number, err := strconv.ParseFloat(scalar.Literal, 64)
+	return err == nil && strconv.FormatFloat(number, 'f', -1, 64) == scalar.Literal
 }

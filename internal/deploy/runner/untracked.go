@@ -13,9 +13,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// checkUntracked refuses a Unit that reads a path which exists only as untracked files in the user's working tree, such as
+// checkUntracked refuses a Unit that lists a directory which has only untracked files in the user's working tree, such as
 // the output of an earlier job step. The tool would find nothing there and destroy the resources made from those files.
-// If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers.
+// If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers. A single file is a warning
+// too: either it is optional, or the tool fails without it.
 func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
 	e := w.executor
 	for _, read := range e.Drivers.AnalyzeFiles(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Reads {
@@ -32,7 +33,7 @@ func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *sour
 		}
 		const fix = "commit them, build them with spec.prepare, or remove them from the working tree"
 		problem := fmt.Sprintf("%s reads untracked files, which the Unit's checkout does not have: %s", read.Location, wording.Some(missing, 3))
-		if len(visible) == 0 {
+		if read.Listing && len(visible) == 0 {
 			return fmt.Errorf("%s; %s", problem, fix)
 		}
 		e.Emit(report.Problem{Severity: report.Warning, Unit: u.QualifiedName, Message: problem, Fix: fix})

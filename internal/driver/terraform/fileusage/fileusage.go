@@ -152,7 +152,7 @@ func (v *visitor) read(expr hclsyntax.Expression, glob string) {
 	}
 	pattern := strings.ReplaceAll(path.Join(globEscaper.Replace(path.Join(v.root, name)), glob), Unknown, "*")
 	if fs.ValidPath(pattern) {
-		v.usage.Reads = append(v.usage.Reads, driver.FileRead{Pattern: pattern, Location: location(expr)})
+		v.usage.Reads = append(v.usage.Reads, driver.FileRead{Pattern: pattern, Location: location(expr), Listing: glob != ""})
 	}
 }
 
