@@ -122,10 +122,10 @@ func (co *Checkout) fromRoot(file string) string {
 
 // KnownNames lists the branches and tags that the clone knows, without asking the remote.
 func (co *Checkout) KnownNames() (branches, tags []string) {
-	return co.store.KnownNames(co.environments.Remote)
+	return co.store.Clone.KnownNames(co.environments.Remote)
 }
 
 // FirstParents returns up to limit commits of a revision's first-parent history, newest first.
 func (co *Checkout) FirstParents(ctx context.Context, revision string, limit int) ([]string, error) {
-	return co.store.FirstParents(ctx, revision, limit)
+	return co.store.History.FirstParents(ctx, revision, limit)
 }

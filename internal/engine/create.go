@@ -72,7 +72,7 @@ func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error
 
 // fitted is a new Unit with what the clone tells of its surroundings, so that little is left to fill in.
 func (co *Checkout) fitted(u scaffold.Unit, units string) scaffold.Unit {
-	if server, repository, ok := publish.ForgeOf(co.store.RemoteURL()); ok && server.Host == "github.com" {
+	if server, repository, ok := publish.ForgeOf(co.store.Remote.URL()); ok && server.Host == "github.com" {
 		u.Registry = "ghcr.io/" + strings.ToLower(repository) // the job's token may push there
 	}
 	var bundles []string

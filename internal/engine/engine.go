@@ -146,7 +146,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Engine{Config: c, store: store, root: store.Root()}
+	e := &Engine{Config: c, store: store, root: store.Clone.Root()}
 	if e.dir, err = os.OpenRoot(e.root); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the worktree: %w", err), store.Close())
 	}
@@ -164,10 +164,10 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 			Fix:     "push it to a branch again, or apply the template at a commit that is there"})
 	}
 	e.analyzer = ownership.NewAnalyzer(e.environments, c.Drivers)
-	store.SetSourceRepositories(e.environments.SourceRepositories)
+	store.Externals.SetSourceRepositories(e.environments.SourceRepositories)
 	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
 	repository := ""
-	if server, name, ok := publish.ForgeOf(store.RemoteURL()); ok {
+	if server, name, ok := publish.ForgeOf(store.Remote.URL()); ok {
 		repository = server.Origin + "/" + name
 	}
 	e.runner = runner.New(runner.Config{
@@ -209,7 +209,7 @@ func (e *Engine) Close() error {
 // from a commit and read no more of the worktree than the configuration.
 func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
 	if e.worktree == nil {
-		worktree, err := e.store.WorktreeFiles(ctx)
+		worktree, err := e.store.Clone.WorktreeFiles(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -196,7 +196,7 @@ func TestProposalFollowsItsBase(t *testing.T) {
 	publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
 		c := vectorChange(t, p.Desired)
 		if moved == "" && p.Desired.Revision() != "" { // the first commit is made for the first proposal
-			result, err := f.store.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+			result, err := f.store.Publisher.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 				return []gitstate.Change{{Message: "somebody else", Edits: []gitstate.Edit{{Path: "other.txt", Content: []byte("x\n")}}}}, nil
 			})
 			if err != nil {

@@ -143,7 +143,7 @@ func (co *Checkout) propose(d scaffold.Document, layout scaffold.Layout) (Writte
 
 // trunk returns the default branch.
 func (co *Checkout) trunk() string {
-	for _, name := range []string{co.store.KnownDefaultBranch("origin"), co.store.CurrentBranch()} {
+	for _, name := range []string{co.store.Clone.KnownDefaultBranch("origin"), co.store.Clone.CurrentBranch()} {
 		if name != "" {
 			return name
 		}
@@ -158,7 +158,7 @@ func (co *Checkout) WorkflowsOf() string {
 			return dir + "/workflows"
 		}
 	}
-	remote := co.store.RemoteURL()
+	remote := co.store.Remote.URL()
 	switch {
 	case strings.Contains(remote, "github"):
 		return ".github/workflows"

@@ -42,7 +42,7 @@ func BenchmarkRollbackProof(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if _, err := f.store.Update(b.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		if _, err := f.store.Publisher.Update(b.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 			return []gitstate.Change{{Message: "observed", Edits: []gitstate.Edit{{Path: resource.ReceiptPath(u.Name, document.YAML), Content: data}}}}, nil
 		}); err != nil {
 			b.Fatal(err)

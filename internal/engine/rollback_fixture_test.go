@@ -96,7 +96,7 @@ func (f historyFixture) unit(text string) *resource.Unit {
 // publish makes files the whole tree of the desired branch, each document in canonical form, and returns the commit.
 func (f historyFixture) publish(files map[string]string) string {
 	f.t.Helper()
-	result, err := f.store.Update(f.t.Context(), "gitopsctr/desired/staging", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := f.store.Publisher.Update(f.t.Context(), "gitopsctr/desired/staging", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		var edits []gitstate.Edit
 		for _, file := range current.Files("") {
 			if _, kept := files[file.Path]; !kept {
@@ -125,7 +125,7 @@ func (f historyFixture) publish(files map[string]string) string {
 func (f historyFixture) observe() string {
 	f.t.Helper()
 	_, p := f.open(f.t, "")
-	result, err := f.store.Update(f.t.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := f.store.Publisher.Update(f.t.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 		var edits []gitstate.Edit
 		for _, name := range p.State.Names() {
 			u := p.State.Unit(name)

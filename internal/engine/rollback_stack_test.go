@@ -191,7 +191,7 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 		t.Helper()
 		edit.Path = held.Path()
 		edits := []gitstate.Edit{edit, {Path: resource.LeaseStorePath, Content: []byte("branch\n")}}
-		if _, err := f.store.Update(t.Context(), "gitopsctr/leases", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		if _, err := f.store.Publisher.Update(t.Context(), "gitopsctr/leases", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 			return []gitstate.Change{{Message: "lease", Edits: edits}}, nil
 		}); err != nil {
 			t.Fatal(err)

@@ -74,7 +74,7 @@ func (e *Engine) ResolveDesired(ctx context.Context, t Target, revision string) 
 	if err != nil {
 		return Outcome{}, err
 	}
-	head, ok, err := e.store.Head(ctx, ref)
+	head, ok, err := e.store.Remote.Head(ctx, ref)
 	if err != nil {
 		return Outcome{}, err
 	}

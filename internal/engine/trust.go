@@ -38,7 +38,7 @@ func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...str
 	if len(open) == 0 {
 		return true, "", nil
 	}
-	heads, err := co.store.Heads(ctx, "")
+	heads, err := co.store.Remote.Heads(ctx, "")
 	if err != nil {
 		return false, "", err
 	}
@@ -51,7 +51,7 @@ func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...str
 		if slices.Contains(good, id) {
 			continue
 		}
-		if !inHistoryOf(ctx, co.store, id, append(known(heads[co.store.DefaultBranch()]), given...)) {
+		if !inHistoryOf(ctx, co.store, id, append(known(heads[co.store.Remote.DefaultBranch()]), given...)) {
 			return false, fmt.Sprintf("the commit %s is neither what the workflow was started for nor on the default branch, nor the head of another branch of this repository", report.Abbreviate(id)), nil
 		}
 	}
@@ -71,7 +71,7 @@ func inHistoryOf(ctx context.Context, store *gitstate.Store, id string, revision
 		if err != nil {
 			return false
 		}
-		in, err := store.IsAncestor(ctx, id, head)
+		in, err := store.History.IsAncestor(ctx, id, head)
 		return err == nil && in
 	})
 }

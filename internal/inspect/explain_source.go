@@ -64,7 +64,7 @@ func compareInputs(old, new map[string]source.File) []string {
 func (h *sourceHistory) commits(ctx context.Context, before, now string, u *resource.Unit) []string {
 	var out []string
 	seen := 0
-	_ = h.reader.Environments.Store.History(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // what cannot be read is left out
+	_ = h.reader.Environments.Store.History.Walk(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // what cannot be read is left out
 		seen++
 		if c.Revision() == before || seen > mostCommits {
 			return false, nil

@@ -67,7 +67,7 @@ func (r *Reader) searchHistory(
 		}
 		return len(events) < limit
 	}
-	err = r.Environments.Store.History(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	err = r.Environments.Store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		if child != nil && !slices.Contains(child.Parents(), at.Revision()) {
 			return true, nil // of a line that was merged
 		}
@@ -116,7 +116,7 @@ func (r *Reader) event(at, before *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: at.Author(), What: at.Subject(), Units: []string{}}
 	if m := sourceRevision.FindStringSubmatch(at.Message()); m != nil {
 		e.Source = m[1]
-		if author := r.Environments.Store.AuthorOf(m[1]); author != "" {
+		if author := r.Environments.Store.History.AuthorOf(m[1]); author != "" {
 			e.By = author
 		}
 	}

@@ -79,7 +79,7 @@ func (r *Reader) wasAuthored(ctx context.Context, revision, dir, name string) bo
 	if err != nil || files[name] == "" {
 		return false
 	}
-	passed, err := store.IsAncestor(ctx, then.Revision(), head.Revision())
+	passed, err := store.History.IsAncestor(ctx, then.Revision(), head.Revision())
 	return err == nil && passed
 }
 

@@ -146,7 +146,7 @@ func TestLateReceiptProvesNothing(t *testing.T) {
 	w.release("net", "v3")
 	w.must(w.deploy())
 	late.finish()
-	w.check(w.git.History(t.Context(), w.head(observedRef("dev")).Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	w.check(w.git.History.Walk(t.Context(), w.head(observedRef("dev")).Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		proven, err := w.load(w.head(desiredRef("dev")), at).Deployed("net", v2)
 		if proven {
 			t.Errorf("%q says that v2 is live", at.Subject())

@@ -84,12 +84,12 @@ func TestEveryOperationPassesCheckCandidate(t *testing.T) {
 			w.check(w.checkCandidate(p))
 
 			proposed := w.at(p.Revision)
-			tree, err := w.git.BuildTree(proposed, []gitstate.Edit{{Path: "smuggled", Content: []byte("x")}})
+			tree, err := w.git.Committer.BuildTree(proposed, []gitstate.Edit{{Path: "smuggled", Content: []byte("x")}})
 			w.check(err)
-			edited, err := w.git.Commit(t.Context(), tree, proposed.Parents(), proposed.Message())
+			edited, err := w.git.Committer.Commit(t.Context(), tree, proposed.Parents(), proposed.Message())
 			w.check(err)
 			p.CandidateRef = "edited"
-			_, err = w.git.Publish(t.Context(), p.CandidateRef, edited.Revision(), "")
+			_, err = w.git.Publisher.Publish(t.Context(), p.CandidateRef, edited.Revision(), "")
 			w.check(err)
 			var refused *gate.CandidateContentError
 			if err := w.checkCandidate(p); !errors.As(err, &refused) {

@@ -119,7 +119,7 @@ func (w *world) release(name, version string) {
 }
 
 func (w *world) push(branch string, edits ...gitstate.Edit) {
-	_, err := w.git.Update(w.t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := w.git.Publisher.Update(w.t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 		return []gitstate.Change{{Message: "Edit", Edits: edits}}, nil
 	})
 	w.check(err)
@@ -132,7 +132,7 @@ func (w *world) at(revision string) *gitstate.Snapshot {
 		return gitstate.EmptySnapshot()
 	}
 	if w.snapshots[revision] == nil { // one fetch for all branches
-		heads, err := w.git.Fetch(w.t.Context(), slices.Collect(maps.Keys(w.remote.branches()))...)
+		heads, err := w.git.Remote.Fetch(w.t.Context(), slices.Collect(maps.Keys(w.remote.branches()))...)
 		w.check(err)
 		for _, head := range heads {
 			w.snapshots[head.Revision()] = head

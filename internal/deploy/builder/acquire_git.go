@@ -71,7 +71,7 @@ func (g *gitTemplate) fault(field, message, fix string) error {
 
 // identify resolves the repository's identity.
 func (g *gitTemplate) identify() (err error) {
-	if g.identity, err = g.Store.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
+	if g.identity, err = g.Store.Clone.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
 		return g.fault("repository", err.Error(), "")
 	}
 	digest := g.from.Get("documentDigest")
@@ -96,7 +96,7 @@ func (g *gitTemplate) identify() (err error) {
 
 // commit opens the commit that the source names, or the one that a replayed candidate used.
 func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
-	repository, err := g.Store.OpenExternal(ctx, g.from.Get("repository").Str())
+	repository, err := g.Store.Externals.Open(ctx, g.from.Get("repository").Str())
 	if err != nil {
 		return nil, g.fault("repository", err.Error(), "")
 	}
@@ -168,7 +168,7 @@ func (in *Inputs) proposedRevision(ctx context.Context, name string, requested *
 		return ""
 	}
 	then := root.Spec.Path("acquisition", "resolvedSource", "fromGit", "revision").Str()
-	if within, err := in.Store.IsAncestor(ctx, then, now); err != nil || !within {
+	if within, err := in.Store.History.IsAncestor(ctx, then, now); err != nil || !within {
 		return ""
 	}
 	return then

@@ -254,7 +254,7 @@ func (b *Builder) revisionUsable(ctx context.Context, revision string) (bool, er
 		_, resolveErr := b.Store.SourceSnapshot(ctx, revision)
 		usable = resolveErr == nil
 	} else {
-		usable, err = b.Store.IsAncestor(ctx, revision, b.Documents.Revision)
+		usable, err = b.Store.History.IsAncestor(ctx, revision, b.Documents.Revision)
 	}
 	if err != nil {
 		return false, err

@@ -102,7 +102,7 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 	if g.Request.ForcedBranch == "" {
 		return false, nil
 	}
-	head, _, err := g.Store.Head(ctx, g.Request.ForcedBranch)
+	head, _, err := g.Store.Remote.Head(ctx, g.Request.ForcedBranch)
 	return head == g.Documents.Revision, err
 }
 
@@ -201,7 +201,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 	if err != nil || forward {
 		return false, err
 	}
-	newer, err := g.Store.IsAncestor(ctx, ours, other)
+	newer, err := g.Store.History.IsAncestor(ctx, ours, other)
 	var unreachable *transport.FetchError
 	if errors.As(err, &unreachable) || ctx.Err() != nil {
 		return false, err
@@ -212,7 +212,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 // inHistory reports whether a commit is an ancestor of this run's source. A lost commit is not.
 func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	if _, known := g.ancestors[revision]; !known {
-		within, err := g.Store.IsAncestor(ctx, revision, g.Documents.Revision)
+		within, err := g.Store.History.IsAncestor(ctx, revision, g.Documents.Revision)
 		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
 			return false, err
 		}
@@ -227,7 +227,7 @@ const maxTrailerSearch = 200
 // newestApplied returns the newest commit that the desired branch says was applied; "" when it does not say.
 func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
-	err := g.Store.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
+	err := g.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
 		m := publish.Parse(message)
 		newest = cmp.Or(m.Newest, m.Source)
 		return newest == ""
@@ -252,7 +252,7 @@ func (g *Guards) origins(ctx context.Context, view *environment.View, units map[
 			}
 		}
 	}
-	err := g.Store.History(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
+	err := g.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
 		if after != nil {
 			changedBy(after, s)
 		}

@@ -80,7 +80,7 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 		}
 	}
 	if revision != "" && revision != g.Commit {
-		on, err := g.Store.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
+		on, err := g.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
 		if err != nil {
 			return err
 		}

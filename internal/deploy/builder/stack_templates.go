@@ -72,7 +72,7 @@ func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from,
 	if to == b.Documents.Revision {
 		usable, err = b.revisionUsable(ctx, from)
 	} else {
-		usable, err = b.Store.IsAncestor(ctx, from, to)
+		usable, err = b.Store.History.IsAncestor(ctx, from, to)
 	}
 	if err != nil || !usable {
 		return true, err

@@ -105,7 +105,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, Durable: b.StacksOnly, Only: b.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
-		Within:    func(revision, of string) (bool, error) { return b.Store.IsAncestor(ctx, revision, of) },
+		Within:    func(revision, of string) (bool, error) { return b.Store.History.IsAncestor(ctx, revision, of) },
 	})
 	if err != nil {
 		return nil, err

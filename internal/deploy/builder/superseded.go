@@ -62,7 +62,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		if src == nil || src.Revision == "" || src.Revision == g.Documents.Revision || view.State.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := g.Store.IsAncestor(ctx, g.Documents.Revision, src.Revision)
+		newer, err := g.Store.History.IsAncestor(ctx, g.Documents.Revision, src.Revision)
 		var unreachable *transport.FetchError
 		switch {
 		case errors.As(err, &unreachable) || ctx.Err() != nil:

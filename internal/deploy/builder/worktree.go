@@ -67,7 +67,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > mostDirectories || g.Documents.Index == nil {
 		return nil
 	}
-	modified, _ := g.Store.Modified(ctx, dirs)
+	modified, _ := g.Store.Clone.Modified(ctx, dirs)
 	if len(modified) == 0 {
 		return nil
 	}
@@ -97,7 +97,7 @@ func (r *Reader) suspects(ctx context.Context, head *gitstate.Snapshot, document
 	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > mostDirectories {
 		return documents
 	}
-	modified, known := r.Store.Modified(ctx, dirs)
+	modified, known := r.Store.Clone.Modified(ctx, dirs)
 	if !known {
 		return documents
 	}

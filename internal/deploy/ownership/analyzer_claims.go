@@ -257,7 +257,7 @@ func (s *Analyzer) readAuthored(scope *environment.Scope) []*Claimant {
 	if err != nil {
 		return nil
 	}
-	tree := Worktree{FS: s.environments.Work, Dir: s.environments.Store.Root()}
+	tree := Worktree{FS: s.environments.Work, Dir: s.environments.Store.Clone.Root()}
 	var out []*Claimant
 	for _, environment := range names {
 		units := authored.Units(s.environments.Work, authored.UnitsOf(scope.Project.EnvironmentsPath, environment))

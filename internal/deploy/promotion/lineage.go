@@ -28,7 +28,7 @@ func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.
 	}
 	l := &report.Lineage{Environment: environment, Source: p.Environment, SourceRevision: p.DesiredRevision,
 		SpecificationRevision: p.SpecificationRevision}
-	heads, err := r.Store.Fetch(ctx, p.DesiredRef)
+	heads, err := r.Store.Remote.Fetch(ctx, p.DesiredRef)
 	if err != nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r Reader) commitsSince(ctx context.Context, head, since string) (n int, at
 	if head == since {
 		return 0, false, nil
 	}
-	within, err := r.Store.IsAncestor(ctx, since, head)
+	within, err := r.Store.History.IsAncestor(ctx, since, head)
 	if err != nil {
 		return 0, false, err
 	}
@@ -56,7 +56,7 @@ func (r Reader) commitsSince(ctx context.Context, head, since string) (n int, at
 		return -1, false, nil
 	}
 	found := false
-	err = r.Store.History(ctx, head, func(at *gitstate.Snapshot) (bool, error) {
+	err = r.Store.History.Walk(ctx, head, func(at *gitstate.Snapshot) (bool, error) {
 		if at.Revision() == since {
 			found = true
 			return false, nil

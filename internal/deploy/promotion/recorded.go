@@ -72,7 +72,7 @@ func File(s *gitstate.Snapshot) (file, blob string, err error) {
 // it waits and keeps its values, all other Units go on.
 func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desired.Promotion, error) {
 	promotion := &desired.Promotion{Environment: recorded.Environment}
-	heads, err := r.Store.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
+	heads, err := r.Store.Remote.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desire
 			promotion.Lapsed = fmt.Sprintf("the branch %s does not exist any more; promote %s again", pinned.ref, recorded.Environment)
 			return promotion, nil
 		}
-		kept, err := r.Store.IsAncestor(ctx, pinned.revision, head.Revision())
+		kept, err := r.Store.History.IsAncestor(ctx, pinned.revision, head.Revision())
 		if err != nil {
 			return nil, fmt.Errorf("is the promoted commit still on %s: %w", pinned.ref, err)
 		}

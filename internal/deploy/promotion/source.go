@@ -59,7 +59,7 @@ func (e *UncleanError) Error() string {
 // (chapter F, 3.1 steps 5 to 7).
 func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs resource.Refs, revision string) (*Source, error) {
 	s := &Source{Environment: environment, Refs: refs, Observed: gitstate.EmptySnapshot()}
-	heads, err := r.Store.Fetch(ctx, refs.Desired, refs.Observed)
+	heads, err := r.Store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstr
 			return nil, err
 		}
 	}
-	heads, err := r.Store.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
+	heads, err := r.Store.Remote.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
 	if err != nil {
 		return nil, err
 	}

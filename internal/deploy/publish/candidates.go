@@ -42,7 +42,7 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 	if named == nil || err != nil || desired.Revision() == "" {
 		return nil, err
 	}
-	heads, err := store.Branches(ctx, "")
+	heads, err := store.Remote.Branches(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -62,14 +62,14 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 		}
 		c.Standing = Open
 		if parents[0] != desired.Revision() {
-			ours, err := store.IsAncestor(ctx, parents[0], desired.Revision())
+			ours, err := store.History.IsAncestor(ctx, parents[0], desired.Revision())
 			if err != nil {
 				return nil, err
 			}
 			if !ours {
 				continue // another environment's
 			}
-			merged, err := store.IsAncestor(ctx, revision, desired.Revision())
+			merged, err := store.History.IsAncestor(ctx, revision, desired.Revision())
 			if err != nil {
 				return nil, err
 			}
@@ -130,7 +130,7 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 		if c.Standing == Open && !replaced || c.Standing == Outdated && !again {
 			continue
 		}
-		err := p.Environments.Store.Push(ctx, []gitstate.RefUpdate{{Ref: c.Ref, Expected: c.Revision}})
+		err := p.Environments.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: c.Ref, Expected: c.Revision}})
 		var push *transport.PushError
 		if errors.As(err, &push) && push.Kind == transport.Moved {
 			continue

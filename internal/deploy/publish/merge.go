@@ -92,7 +92,7 @@ func (p *Publisher) forkOf(ctx context.Context, candidate *gitstate.Snapshot, ac
 			return nil, err
 		}
 		at = commit
-		if in, err := p.Environments.Store.IsAncestor(ctx, before, accepted); err != nil || in {
+		if in, err := p.Environments.Store.History.IsAncestor(ctx, before, accepted); err != nil || in {
 			return at, err
 		}
 	}

@@ -101,7 +101,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 	var c *Change
 	withheld := false // Admit reports the reason
 	old := view.Desired.Revision()
-	result, err := p.Environments.Store.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
+	result, err := p.Environments.Store.Publisher.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
 		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
 			if current.Revision() != view.Desired.Revision() {
 				p.emitMoved(view)
@@ -186,7 +186,7 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 		return err
 	}
 	message := fmt.Sprintf("Initialize desired %s state", view.Environment)
-	result, err := p.Environments.Store.Update(ctx, view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := p.Environments.Store.Publisher.Update(ctx, view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		if current.Revision() != "" {
 			return nil, nil
 		}
@@ -204,11 +204,11 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 
 // publishCandidate publishes one candidate, one commit directly on the desired head, or finds that it is there already (5.2).
 func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View, c *Change) (Publication, error) {
-	tree, err := p.Environments.Store.BuildTree(view.Desired, c.Edits)
+	tree, err := p.Environments.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {
 		return Publication{}, err
 	}
-	commit, err := p.Environments.Store.Commit(ctx, tree, []string{view.Desired.Revision()}, c.Message)
+	commit, err := p.Environments.Store.Committer.Commit(ctx, tree, []string{view.Desired.Revision()}, c.Message)
 	if err != nil {
 		return Publication{}, err
 	}
@@ -220,7 +220,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	if err != nil {
 		return Publication{}, err
 	}
-	heads, err := p.Environments.Store.Fetch(ctx, view.Refs.Desired, ref)
+	heads, err := p.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired, ref)
 	if err != nil {
 		return Publication{}, err
 	}
@@ -230,7 +230,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	var revision string
 	if existing := heads[ref]; existing == nil {
 		p.Environments.KeepPins(view.Scope, ref)
-		if revision, err = p.Environments.Store.Publish(ctx, ref, commit.Revision(), ""); err != nil {
+		if revision, err = p.Environments.Store.Publisher.Publish(ctx, ref, commit.Revision(), ""); err != nil {
 			var push *transport.PushError
 			if errors.As(err, &push) && push.Kind == transport.Moved {
 				return Publication{}, errBaseMoved // another run is proposing too
@@ -271,11 +271,11 @@ func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *
 	if len(c.Edits) == 0 {
 		return nil
 	}
-	tree, err := p.Environments.Store.BuildTree(view.Desired, c.Edits)
+	tree, err := p.Environments.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {
 		return err
 	}
-	commit, err := p.Environments.Store.Commit(ctx, tree, nil, c.Message) // for its tree; it is never published
+	commit, err := p.Environments.Store.Committer.Commit(ctx, tree, nil, c.Message) // for its tree; it is never published
 	if err != nil {
 		return err
 	}

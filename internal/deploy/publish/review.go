@@ -54,7 +54,7 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 			return statusExisting, address
 		}
 	}
-	p.Emit(report.PullRequestNeeded{Instructions: reviewHint(p.Environments.Store.RemoteURL(), pr)})
+	p.Emit(report.PullRequestNeeded{Instructions: reviewHint(p.Environments.Store.Remote.URL(), pr)})
 	return statusManual, ""
 }
 
@@ -72,7 +72,7 @@ func (p *Publisher) forge() (Forge, error) {
 	if p.OpenForge == nil {
 		return nil, nil
 	}
-	server, repository, ok := ForgeOf(p.Environments.Store.RemoteURL())
+	server, repository, ok := ForgeOf(p.Environments.Store.Remote.URL())
 	if !ok {
 		server.Host, repository = "", ""
 	}
@@ -89,7 +89,7 @@ func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []st
 		return nil, err
 	}
 	if remote == nil {
-		return nil, noForge(p.Environments.Store.RemoteURL())
+		return nil, noForge(p.Environments.Store.Remote.URL())
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, reviewTime, fmt.Errorf("it took more than %s", reviewTime))
 	defer cancel()

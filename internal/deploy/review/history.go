@@ -103,10 +103,10 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 		return true, nil
 	}
 	// A negative answer may need the whole history, so ask first what is true unless the branch was rewritten.
-	if newer, err := r.store.IsAncestor(ctx, deployed, revision); newer || err != nil {
+	if newer, err := r.store.History.IsAncestor(ctx, deployed, revision); newer || err != nil {
 		return false, err
 	}
-	return r.store.IsAncestor(ctx, revision, deployed)
+	return r.store.History.IsAncestor(ctx, revision, deployed)
 }
 
 // offer yields the pull request's plan for a Unit, if it has one, and reports whether to continue.
@@ -140,7 +140,7 @@ func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head
 // sourceOf returns the source commit that was last applied at a desired commit. Older releases did not record it.
 func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
 	revision := fallback
-	err := r.store.Messages(ctx, desired, maxCommits, func(message string) bool {
+	err := r.store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
 		source := publish.Parse(message).Source
 		if source != "" {
 			revision = source
@@ -155,7 +155,7 @@ func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (stri
 
 // commit reads a commit through History, which fetches its ancestors in the same round trip.
 func (r *Reviewer) commit(ctx context.Context, revision string) (commit *gitstate.Snapshot, err error) {
-	err = r.store.History(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
+	err = r.store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
 		commit = s
 		return false, nil
 	})

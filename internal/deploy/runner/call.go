@@ -122,11 +122,11 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 // sameAt tells whether a commit of the desired ref has the Unit as it is. The ref may have moved on since the driver was started.
 func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string) (bool, error) {
 	store, ref := w.executor.store, w.scope.Refs.Desired
-	heads, err := store.Fetch(ctx, ref)
+	heads, err := store.Remote.Fetch(ctx, ref)
 	if err != nil || heads[ref] == nil {
 		return false, err
 	}
-	if ours, err := store.IsAncestor(ctx, revision, heads[ref].Revision()); err != nil || !ours {
+	if ours, err := store.History.IsAncestor(ctx, revision, heads[ref].Revision()); err != nil || !ours {
 		return false, nil // a commit that is not known here is not of the ref
 	}
 	then, err := store.SourceSnapshot(ctx, revision)

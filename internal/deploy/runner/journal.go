@@ -87,7 +87,7 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 		return nil
 	}
 	refs := j.scope.Refs
-	_, err := j.executor.store.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
+	_, err := j.executor.store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			previous, err := observed.ReadAttempt(current, j.unit.Name)
 			if err != nil {

@@ -36,7 +36,7 @@ func (j *journal) fail(ctx context.Context, cause error, result *report.UnitResu
 	defer cancel()
 	var record *resource.Attempt
 	refs := j.scope.Refs
-	_, err := j.executor.store.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
+	_, err := j.executor.store.Publisher.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			if desired := heads[refs.Desired]; desired == nil || !slices.ContainsFunc(
 				resource.Representations(resource.UnitsPath+"/"+j.unit.Name), func(path string) bool { return desired.BlobID(path) != "" }) {

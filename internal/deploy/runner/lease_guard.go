@@ -57,7 +57,7 @@ func (e *Executor) LeaseIsOurs(ctx context.Context, desired *gitstate.Snapshot, 
 	if l.DesiredRevision == desired.Revision() {
 		return true, nil
 	}
-	return e.store.IsAncestor(ctx, l.DesiredRevision, desired.Revision())
+	return e.store.History.IsAncestor(ctx, l.DesiredRevision, desired.Revision())
 }
 
 // effectEnded tells whether it is recorded that the effect behind a lease has ended, so that a run which was stopped before
@@ -148,7 +148,7 @@ func (e *Executor) Leases(ctx context.Context, s *environment.Scope) ([]*resourc
 	if s.Leases == nil {
 		return nil, nil
 	}
-	heads, err := e.store.Fetch(ctx, s.Leases.Ref())
+	heads, err := e.store.Remote.Fetch(ctx, s.Leases.Ref())
 	if err != nil || heads[s.Leases.Ref()] == nil {
 		return nil, err
 	}

@@ -78,7 +78,7 @@ func (e *Executor) RunPage(l *resource.EffectLease) string {
 	if e.store == nil {
 		return ""
 	}
-	if server, repository, ok := publish.ForgeOf(e.store.RemoteURL()); ok && server.IsGitHub() {
+	if server, repository, ok := publish.ForgeOf(e.store.Remote.URL()); ok && server.IsGitHub() {
 		return server.Origin + "/" + repository + "/actions/runs/" + owner.Run
 	}
 	return ""

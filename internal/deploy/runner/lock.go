@@ -126,7 +126,7 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 // recheck reads the heads after the lease was acquired. A reason means that the effect must not start; done, that another
 // run has done it.
 func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, destroy bool) (reason string, done bool, err error) {
-	heads, err := e.store.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
+	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
 	if err != nil {
 		return "", false, err
 	}

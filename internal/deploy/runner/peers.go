@@ -65,7 +65,7 @@ func (w *Session) currentState(ctx context.Context, t Task) (*Candidate, error) 
 		return t.Candidate, nil
 	}
 	refs := w.scope.Refs
-	heads, err := w.executor.store.Fetch(ctx, refs.Desired, refs.Observed)
+	heads, err := w.executor.store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
 	if err != nil {
 		return nil, err
 	}

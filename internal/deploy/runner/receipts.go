@@ -47,7 +47,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 	var out publishedReceipt
 	var message string
 	var renewed []string
-	result, err := e.store.UpdateReading(ctx, s.Refs.Observed, []string{s.Refs.Desired},
+	result, err := e.store.Publisher.UpdateReading(ctx, s.Refs.Observed, []string{s.Refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			var revision string
 			out = publishedReceipt{path: resource.ReceiptPath(t.Unit.Name, s.Project.WriteFormat)}

@@ -36,7 +36,7 @@ func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope) er
 	if known, asked := e.recording.known[ref]; asked {
 		return known
 	}
-	err := e.store.MayPublish(ctx, ref, s.Refs.Desired)
+	err := e.store.Publisher.MayPublish(ctx, ref, s.Refs.Desired)
 	if err != nil {
 		err = &UnrecordableError{Ref: ref, Err: err}
 	}

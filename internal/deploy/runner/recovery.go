@@ -90,7 +90,7 @@ func (e *Executor) localHoldPath(s *environment.Scope, unit string) string {
 	if e.StateDir == "" {
 		return ""
 	}
-	name := document.SHA256Hex([]byte(e.store.RemoteURL() + "\x00" + s.Environment + "\x00" + unit))
+	name := document.SHA256Hex([]byte(e.store.Remote.URL() + "\x00" + s.Environment + "\x00" + unit))
 	return filepath.Join(e.StateDir, "held", name+".json")
 }
 
@@ -215,7 +215,7 @@ func keptReason(environment string, l *resource.EffectLease) string {
 
 // RequireOurLease refuses to release the lease of another environment whose Unit has the same name on the same lease branch.
 func (e *Executor) RequireOurLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) error {
-	heads, err := e.store.Fetch(ctx, s.Refs.Desired)
+	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired)
 	if err != nil {
 		return err
 	}

@@ -123,7 +123,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 		return err
 	}
 	message := fmt.Sprintf("Record teardown of %s generation %d", evidence.QualifiedName, evidence.DeletionGeneration)
-	result, err := e.store.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := e.store.Publisher.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		edits := []gitstate.Edit{
 			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
 			{Path: inventoryPath(evidence.QualifiedName), Delete: true},
@@ -152,7 +152,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 		EffectLeaseRef: leaseRef,
 	}
 	message := "Finalize deletion of Unit " + u.Name
-	result, err := e.store.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := e.store.Publisher.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		switch blob := current.BlobID(u.Path); {
 		case blob == "" && current.BlobID(grave.Path()) != "": // another run finalized it
 			return nil, nil

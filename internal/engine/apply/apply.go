@@ -106,7 +106,7 @@ func Unstorable(run *report.Run, c *desired.Candidate) error {
 
 // Open reads the documents of a request and returns their Applier.
 func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
-	if err := svc.Environments.Store.MayPush(); err != nil { // also for a plan, which predicts a converge
+	if err := svc.Environments.Store.Publisher.MayPush(); err != nil { // also for a plan, which predicts a converge
 		return nil, err
 	}
 	in, err := svc.ReadDocuments(ctx, s, r)

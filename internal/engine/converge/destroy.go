@@ -76,7 +76,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	}
 	for _, root := range roots {
 		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
-		result, err := l.svc.Environments.Store.Update(ctx, l.view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		result, err := l.svc.Environments.Store.Publisher.Update(ctx, l.view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 			if current.BlobID(root.Path) != root.Blob {
 				return nil, nil
 			}

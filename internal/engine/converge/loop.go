@@ -128,4 +128,6 @@ func (l *loop) drain() {
 	l.ledger.settle(l.workers.drain())
 }
 
-func (l *loop) batchReceipts(on bool) { l.svc.Environments.Store.Gather(l.view.Refs.Observed, on) }
+func (l *loop) batchReceipts(on bool) {
+	l.svc.Environments.Store.Publisher.Gather(l.view.Refs.Observed, on)
+}

@@ -233,7 +233,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		document.NewMap(document.NewField("tornDownByHand", document.NewBool(true)))); err != nil {
 		return err
 	}
-	heads, err := svc.Environments.Store.Fetch(ctx, view.Refs.Desired)
+	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
 	if head := heads[view.Refs.Desired]; err == nil && head != nil {
 		err = view.Refresh(ctx, head)
 	}

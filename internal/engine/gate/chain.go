@@ -60,7 +60,7 @@ func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run
 // introducedBy finds the first-parent commit that gave a file its current content, and its parent, which is nil for a root commit.
 func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
 	next := head.Revision()
-	err = svc.Environments.Store.History(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
+	err = svc.Environments.Store.History.Walk(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
 		if at.Revision() != next {
 			return true, nil
 		}
@@ -80,16 +80,16 @@ func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, f
 
 // proveChain replays the candidate that introduced the approval record.
 func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
-	heads, err := svc.Environments.Store.Heads(ctx, "")
+	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
 		return err
 	}
-	branch := svc.Environments.Store.DefaultBranch()
+	branch := svc.Environments.Store.Remote.DefaultBranch()
 	if heads[branch] == "" {
 		return apply.Uncovered("the remote has no default branch to read the Project from")
 	}
 	// A commit on any other branch may be anybody's.
-	accepted, err := svc.Environments.Store.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
+	accepted, err := svc.Environments.Store.History.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
 	if err != nil || !accepted {
 		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose documents it is made of, is not on %s",
 			report.Abbreviate(c.Approval.SourceRevision), branch))
@@ -98,7 +98,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if revision := c.Approval.ObservedRevision; revision != "" {
 		recorded := view.Observed.Revision() != ""
 		if recorded {
-			recorded, err = svc.Environments.Store.IsAncestor(ctx, revision, view.Observed.Revision())
+			recorded, err = svc.Environments.Store.History.IsAncestor(ctx, revision, view.Observed.Revision())
 		}
 		if err != nil || !recorded {
 			return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose evidence it is made with, is not on %s",
@@ -155,7 +155,7 @@ func (svc *Service) approvedRequest(target environment.Target, approval *resourc
 	r := apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
 		Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
 	for _, file := range approval.Files {
-		r.Files = append(r.Files, filepath.Join(svc.Environments.Store.Root(), filepath.FromSlash(file)))
+		r.Files = append(r.Files, filepath.Join(svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
 	}
 	return r
 }

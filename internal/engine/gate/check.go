@@ -116,11 +116,11 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 // environmentOf finds the environment whose accepted state the base is, and reads its configuration from the remote's default
 // branch: the checkout is the candidate's, which has none.
 func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*environment.Scope, map[string]string, error) {
-	heads, err := svc.Environments.Store.Heads(ctx, "")
+	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
 		return nil, nil, err
 	}
-	branch := svc.Environments.Store.DefaultBranch()
+	branch := svc.Environments.Store.Remote.DefaultBranch()
 	if heads[branch] == "" {
 		return nil, nil, fmt.Errorf("the remote has no default branch to read the Project from: set its default branch (HEAD)")
 	}
@@ -217,11 +217,11 @@ func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snap
 // EnvironmentBehind returns the environment of a desired branch, or "", and the default branch's commit that configures it. The
 // checkout of a candidate has no configuration.
 func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
-	heads, err := svc.Environments.Store.Heads(ctx, "")
-	if err != nil || heads[svc.Environments.Store.DefaultBranch()] == "" || branch == svc.Environments.Store.DefaultBranch() {
+	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
+	if err != nil || heads[svc.Environments.Store.Remote.DefaultBranch()] == "" || branch == svc.Environments.Store.Remote.DefaultBranch() {
 		return "", "", err
 	}
-	revision = heads[svc.Environments.Store.DefaultBranch()]
+	revision = heads[svc.Environments.Store.Remote.DefaultBranch()]
 	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return "", "", err

@@ -134,7 +134,7 @@ func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitsta
 		return nil, nil
 	}
 	u, repository := c.readable(), r.svc.Environments
-	kind, err := deletion.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.DefaultBranch()], c.Name)
+	kind, err := deletion.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.Remote.DefaultBranch()], c.Name)
 	if err != nil {
 		return nil, err
 	}

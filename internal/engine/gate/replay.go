@@ -46,7 +46,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err != nil {
 		return "", err
 	}
-	fetched, err := svc.Environments.Store.Fetch(ctx, s.Refs.Observed)
+	fetched, err := svc.Environments.Store.Remote.Fetch(ctx, s.Refs.Observed)
 	if err != nil {
 		return "", err
 	}
@@ -95,7 +95,7 @@ func (svc *Service) recordedEvidence(ctx context.Context, head, base,
 	if present == nil {
 		return nil, nil, fmt.Errorf("the candidate is made with the evidence of %s, and the observed branch does not exist; propose it again", report.Abbreviate(approval.ObservedRevision))
 	}
-	if known, err := svc.Environments.Store.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
+	if known, err := svc.Environments.Store.History.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
 		return nil, nil, cmp.Or(err, fmt.Errorf("the candidate is made with the evidence of %s, which is not on the observed branch; propose it again", report.Abbreviate(approval.ObservedRevision)))
 	}
 	seen, err := svc.Environments.Store.SourceSnapshot(ctx, approval.ObservedRevision)
@@ -156,11 +156,11 @@ func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 
 // gives reports whether some edits of the base make the candidate's content, and remembers the nearest miss.
 func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
-	tree, err := r.svc.Environments.Store.BuildTree(r.view.Desired, edits)
+	tree, err := r.svc.Environments.Store.Committer.BuildTree(r.view.Desired, edits)
 	if err != nil {
 		return false, err
 	}
-	made, err := r.svc.Environments.Store.Commit(ctx, tree, nil, "compared") // for its tree; it is never published
+	made, err := r.svc.Environments.Store.Committer.Commit(ctx, tree, nil, "compared") // for its tree; it is never published
 	if err != nil {
 		return false, err
 	}
@@ -203,7 +203,7 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 				partition = u.Metadata.Partition()
 			}
 			if wanted(d.Name(), partition) {
-				out = append(out, filepath.Join(svc.Environments.Store.Root(), filepath.FromSlash(d.File)))
+				out = append(out, filepath.Join(svc.Environments.Store.Clone.Root(), filepath.FromSlash(d.File)))
 			}
 		}
 		return out
@@ -294,7 +294,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	}
 	var out []string
 	add := func(file string) {
-		out = append(out, filepath.Join(r.svc.Environments.Store.Root(), filepath.FromSlash(file)))
+		out = append(out, filepath.Join(r.svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
 	}
 	for _, st := range in.Stacks {
 		if changes(resource.StacksPath, st.Name) {

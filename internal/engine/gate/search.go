@@ -77,7 +77,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 			out = append(out, u.Source().Revision)
 		}
 	}
-	branch := r.heads[r.svc.Environments.Store.DefaultBranch()]
+	branch := r.heads[r.svc.Environments.Store.Remote.DefaultBranch()]
 	fits := r.idFits()
 	n := 0
 	visit := func(revision string) bool {
@@ -91,7 +91,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 		}
 		return n < idRevisions
 	}
-	if err := r.svc.Environments.Store.Ancestors(ctx, branch, visit); err != nil {
+	if err := r.svc.Environments.Store.History.Ancestors(ctx, branch, visit); err != nil {
 		return nil, err
 	}
 	for _, id := range r.heads { // of a branch that is not merged yet
@@ -178,7 +178,7 @@ func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 		return nil, nil
 	}
 	n := 0
-	err := r.svc.Environments.Store.History(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	err := r.svc.Environments.Store.History.Walk(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		n++
 		holds := slices.ContainsFunc(wanted, func(path string) bool {
 			blob, ok := at.Blob(path)

@@ -32,7 +32,7 @@ type proposal struct {
 func (p *planning) propose(ctx context.Context, revision string) error {
 	id, err := p.svc.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
-		branch, on, remoteErr := p.svc.Environments.Store.Head(ctx, revision) // clones seldom have the branches that we write
+		branch, on, remoteErr := p.svc.Environments.Store.Remote.Head(ctx, revision) // clones seldom have the branches that we write
 		if remoteErr != nil || !on {
 			return fmt.Errorf("the candidate: %w", err)
 		}

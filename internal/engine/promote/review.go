@@ -71,7 +71,7 @@ func (t *target) reopen(ctx context.Context, r Request, recorded *resource.Promo
 		return nil, nil
 	}
 	r.SpecificationRevision = recorded.SpecificationRevision
-	if older, err := t.svc.Environments.Store.IsAncestor(ctx, r.SpecificationRevision, t.revision); err != nil || !older {
+	if older, err := t.svc.Environments.Store.History.IsAncestor(ctx, r.SpecificationRevision, t.revision); err != nil || !older {
 		return nil, nil
 	}
 	earlier, err := t.svc.openPromotionTarget(ctx, r)
@@ -100,7 +100,7 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 	if err != nil {
 		return false
 	}
-	if tree, err := t.svc.Environments.Store.BuildTree(view.Desired, theirs.Edits()); err != nil || tree.ID() != open.TreeID() {
+	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, theirs.Edits()); err != nil || tree.ID() != open.TreeID() {
 		return false
 	}
 	return a.SameUnits(ctx, ours, b.Builder, theirs) &&

@@ -70,7 +70,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 	if err != nil || s.Leases == nil {
 		return "", err
 	}
-	heads, err := svc.Environments.Store.Fetch(ctx, s.Leases.Ref())
+	heads, err := svc.Environments.Store.Remote.Fetch(ctx, s.Leases.Ref())
 	if err != nil {
 		return "", err
 	}

@@ -61,7 +61,7 @@ func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) err
 	hold := &holds.Hold{Environment: view.Environment, Desired: view.Refs.Desired, From: b.Head.Revision(), Target: b.Target.Revision(),
 		Reason: h.reason, Units: c.Units, At: h.svc.Report.Now(), By: h.svc.Runner.Controller.By}
 	if view.Gated() {
-		tree, err := store.BuildTree(view.Desired, c.Edits)
+		tree, err := store.Committer.BuildTree(view.Desired, c.Edits)
 		if err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func (h *holder) withdraw(ctx context.Context) error {
 		return nil
 	}
 	store := h.svc.Environments.Store
-	if head, _, err := store.Head(ctx, h.view.Refs.Desired); err != nil || head != h.view.Desired.Revision() {
+	if head, _, err := store.Remote.Head(ctx, h.view.Refs.Desired); err != nil || head != h.view.Desired.Revision() {
 		return err
 	}
 	return holds.Replace(ctx, store, h.placed, h.earlier)

@@ -42,7 +42,7 @@ func (b *Candidate) checkSource(ctx context.Context, u *observed.Unit) error {
 		return err
 	}
 	// This clone may still have the commit, but the job that deploys the rollback has only the remote.
-	if served, err := b.Store.Serves(ctx, revision); err != nil || served {
+	if served, err := b.Store.History.Serves(ctx, revision); err != nil || served {
 		return err
 	}
 	return errors.New("the remote does not have it")

@@ -16,7 +16,7 @@ var deepening = [...]int{64, 1024, 0}
 
 // IsAncestor reports whether ancestor is descendant or in its history; both are full IDs. Missing history is fetched in
 // growing steps.
-func (s *Store) IsAncestor(ctx context.Context, ancestor, descendant string) (bool, error) {
+func (h *History) IsAncestor(ctx context.Context, ancestor, descendant string) (bool, error) {
 	target, err := parseRevision(ancestor)
 	if err != nil {
 		return false, err
@@ -25,7 +25,7 @@ func (s *Store) IsAncestor(ctx context.Context, ancestor, descendant string) (bo
 	if err != nil {
 		return false, err
 	}
-	found, err := s.reaches(ctx, from, target, plumbing.ZeroHash)
+	found, err := h.reaches(ctx, from, target, plumbing.ZeroHash)
 	if err != nil {
 		return false, fmt.Errorf("is %s in the history of %s: %w", ancestor, descendant, err)
 	}
@@ -33,17 +33,17 @@ func (s *Store) IsAncestor(ctx context.Context, ancestor, descendant string) (bo
 }
 
 // reaches follows parents from a commit until it meets target. It does not go beyond stop.
-func (s *Store) reaches(ctx context.Context, from, target, stop plumbing.Hash) (bool, error) {
+func (h *History) reaches(ctx context.Context, from, target, stop plumbing.Hash) (bool, error) {
 	for _, depth := range deepening {
-		found, missing, err := s.objects.walkHistory(ctx, from, target, stop)
+		found, missing, err := h.objects.walkHistory(ctx, from, target, stop)
 		if err != nil || found || len(missing) == 0 {
 			return found, err
 		}
-		if err := s.deepen(ctx, missing, depth); err != nil {
+		if err := h.deepen(ctx, missing, depth); err != nil {
 			return false, err
 		}
 	}
-	found, missing, err := s.objects.walkHistory(ctx, from, target, stop)
+	found, missing, err := h.objects.walkHistory(ctx, from, target, stop)
 	if err == nil && !found && len(missing) > 0 {
 		err = fmt.Errorf("the remote does not have the whole history; commit %s is missing", missing[0])
 	}
@@ -85,33 +85,33 @@ func (o *objects) walkHistory(
 }
 
 // deepen fetches the history of the missing commits, without files if the server supports filters.
-func (s *Store) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
-	return s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+func (h *History) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
+	return h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		return transport.Request{Wants: a.WantsFor(missing), Depth: depth, CommitsOnly: true}
-	}, s.objects.receiveToDisk)
+	}, h.objects.receiveToDisk)
 }
 
 // Ancestors visits a commit and its ancestors, newest first, until visit returns false. Missing commits are fetched
 // without files.
-func (s *Store) Ancestors(ctx context.Context, revision string, visit func(revision string) bool) error {
+func (h *History) Ancestors(ctx context.Context, revision string, visit func(revision string) bool) error {
 	from, err := parseRevision(revision)
 	if err != nil {
 		return err
 	}
-	return newestFirst(ctx, from, s.commitsDeepening(ctx, deepening[1]),
+	return newestFirst(ctx, from, h.commitsDeepening(ctx, deepening[1]),
 		func(c *object.Commit) (bool, error) { return visit(c.Hash.String()), nil })
 }
 
 // commitsDeepening returns a commit reader that fetches depth commits whenever one is missing.
-func (s *Store) commitsDeepening(ctx context.Context, depth int) func(plumbing.Hash) (*object.Commit, error) {
+func (h *History) commitsDeepening(ctx context.Context, depth int) func(plumbing.Hash) (*object.Commit, error) {
 	return func(id plumbing.Hash) (*object.Commit, error) {
-		c, err := s.objects.commit(id)
+		c, err := h.objects.commit(id)
 		if !errors.Is(err, plumbing.ErrObjectNotFound) {
 			return c, err
 		}
-		if err := s.deepen(ctx, []plumbing.Hash{id}, depth); err != nil {
+		if err := h.deepen(ctx, []plumbing.Hash{id}, depth); err != nil {
 			return nil, fmt.Errorf("history of %s: %w", id, err)
 		}
-		return s.objects.commit(id)
+		return h.objects.commit(id)
 	}
 }

@@ -41,7 +41,7 @@ func TestIsAncestorDeepensPrivately(t *testing.T) {
 				"clone":  open(t, gitstate.Options{Workspace: shallowClone(t, remote)}),
 				"remote": open(t, gitstate.Options{RemoteURL: remote}),
 			} {
-				if got, err := s.IsAncestor(ctx, c.ancestor, c.descendant); err != nil || got != c.want {
+				if got, err := s.History.IsAncestor(ctx, c.ancestor, c.descendant); err != nil || got != c.want {
 					t.Errorf("%s, %s, %s: IsAncestor = %v, %v; want %v", name, place, c.title, got, err, c.want)
 				}
 			}
@@ -57,7 +57,7 @@ func TestIsOnRemoteLooksAgain(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	onRemote := func(revision string) bool {
 		t.Helper()
-		on, err := s.IsOnRemote(t.Context(), revision, func(branch string) bool { return branch == "ours" })
+		on, err := s.History.IsOnRemote(t.Context(), revision, func(branch string) bool { return branch == "ours" })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestFilesAreReadAfterDeepening(t *testing.T) {
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", "true")
 	gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", "true")
 	s := open(t, gitstate.Options{RemoteURL: remote})
-	if ok, err := s.IsAncestor(ctx, ids[0], ids[3]); err != nil || !ok {
+	if ok, err := s.History.IsAncestor(ctx, ids[0], ids[3]); err != nil || !ok {
 		t.Fatalf("IsAncestor = %v, %v", ok, err)
 	}
 	snapshot, err := s.SourceSnapshot(ctx, ids[1]) // so far known as a commit without files
@@ -99,10 +99,10 @@ func TestIsAncestorWithoutAnswer(t *testing.T) {
 	t.Parallel()
 	remote, ids := sourceRemote(t, 2)
 	s := open(t, gitstate.Options{RemoteURL: remote})
-	if _, err := s.IsAncestor(t.Context(), ids[0], strings.Repeat("cd", 20)); err == nil {
+	if _, err := s.History.IsAncestor(t.Context(), ids[0], strings.Repeat("cd", 20)); err == nil {
 		t.Error("descendant unknown to everybody: want an error")
 	}
-	if _, err := s.IsAncestor(t.Context(), "main", ids[0]); err == nil {
+	if _, err := s.History.IsAncestor(t.Context(), "main", ids[0]); err == nil {
 		t.Error("no full id: want an error")
 	}
 }

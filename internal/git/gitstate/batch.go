@@ -13,7 +13,7 @@ import (
 // tryBatch makes one attempt and returns the unfinished updates with the reason. The first attempt builds on cached heads,
 // which the push verifies, so an uncontended publication takes one session. Outcomes that need no push (no change, or an
 // error) are decided only on freshly fetched heads.
-func (s *Store) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
+func (p *Publisher) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
 	refs := []string{ref}
 	for _, u := range updates {
 		refs = append(refs, u.others...)
@@ -23,22 +23,22 @@ func (s *Store) tryBatch(ctx context.Context, ref string, updates []*update, att
 	guess, guessed := map[string]*Snapshot(nil), false
 	var err error
 	if attempt == 1 {
-		if guess, guessed = s.known(ref, refs); guessed {
-			if err = s.publishOn(ctx, ref, refs, guess, updates, attempt, true); err == nil ||
+		if guess, guessed = p.remote.cached(ref, refs); guessed {
+			if err = p.publishOn(ctx, ref, refs, guess, updates, attempt, true); err == nil ||
 				!errors.Is(err, errNeedFetch) && transport.KindOf(err) != transport.Moved {
 				return unfinished(updates), err
 			}
 		}
 	}
-	heads, fetchErr := s.Fetch(ctx, refs...)
+	heads, fetchErr := p.remote.Fetch(ctx, refs...)
 	if fetchErr != nil {
 		return updates, fetchErr
 	}
 	if guessed && transport.KindOf(err) == transport.Moved && heads[ref].revisionOrNone() != guess[ref].revisionOrNone() {
-		s.markContended(ref)
+		p.remote.markContended(ref)
 		return updates, err
 	}
-	err = s.publishOn(ctx, ref, refs, heads, updates, attempt, false)
+	err = p.publishOn(ctx, ref, refs, heads, updates, attempt, false)
 	return unfinished(updates), err
 }
 
@@ -51,13 +51,13 @@ var errNeedFetch = errors.New("the heads have to be read")
 
 // publishOn commits the updates on top of heads, pushes them and finishes them. If the heads are cached, the push verifies
 // all of them and no update finishes without it.
-func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads map[string]*Snapshot, updates []*update,
+func (p *Publisher) publishOn(ctx context.Context, ref string, refs []string, heads map[string]*Snapshot, updates []*update,
 	attempt int, cached bool) error {
 	before := heads[ref]
 	if before == nil {
 		before = EmptySnapshot()
 	}
-	r := round{store: s, heads: heads, head: before, sharing: sharing(before, len(updates)), cached: cached}
+	r := round{committer: p.committer, heads: heads, head: before, sharing: sharing(before, len(updates)), cached: cached}
 	for _, u := range updates {
 		if err := r.add(u); err != nil {
 			return err
@@ -83,7 +83,7 @@ func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads 
 				pins = append(pins, RefUpdate{Ref: other, New: at, Expected: at})
 			}
 		}
-		revision, err := s.publishExpecting(ctx, ref, r.head.Revision(), before.Revision(), pins, expect)
+		revision, err := p.publishExpecting(ctx, ref, r.head.Revision(), before.Revision(), pins, expect)
 		if err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func (s *Store) publishOn(ctx context.Context, ref string, refs []string, heads 
 					u.result.Commits[n-1] = revision
 				}
 			}
-			if heads, err = s.Fetch(ctx, ref); err != nil {
+			if heads, err = p.remote.Fetch(ctx, ref); err != nil {
 				return err
 			}
 			if h := heads[ref]; h != nil {
@@ -153,12 +153,12 @@ func (t *tree) fewerThan(n int) bool {
 
 // A round is the commits that one attempt makes of the updates, one on top of the other.
 type round struct {
-	store   *Store
-	heads   map[string]*Snapshot
-	head    *Snapshot // with the commits so far
-	sharing bool
-	cached  bool
-	open    []*update // that are in the commits so far, or in the shared one to come, or need none
+	committer *Committer
+	heads     map[string]*Snapshot
+	head      *Snapshot // with the commits so far
+	sharing   bool
+	cached    bool
+	open      []*update // that are in the commits so far, or in the shared one to come, or need none
 
 	shared  []Change  // of the shared commit to come
 	sharers []*update // whose changes those are
@@ -217,7 +217,7 @@ func (r *round) commit(c Change, of ...*update) error {
 	if r.head.revision == "" && len(c.Edits) == 0 {
 		return nil
 	}
-	t, err := r.store.BuildTree(r.head, c.Edits)
+	t, err := r.committer.BuildTree(r.head, c.Edits)
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func (r *round) commit(c Change, of ...*update) error {
 	if r.head.revision != "" {
 		parents = []string{r.head.revision}
 	}
-	head, err := r.store.Commit(of[0].ctx, t, parents, c.Message)
+	head, err := r.committer.Commit(of[0].ctx, t, parents, c.Message)
 	if err != nil {
 		return err
 	}

@@ -14,17 +14,17 @@ import (
 )
 
 // settings reads the clone's configuration file. An unreadable file counts as empty.
-func (w *workspace) settings() *config.Config {
-	c := config.New()
-	file, err := os.Open(filepath.Join(w.commonDir, "config"))
+func (c *Clone) settings() *config.Config {
+	settings := config.New()
+	file, err := os.Open(filepath.Join(c.commonDir, "config"))
 	if err != nil {
-		return c
+		return settings
 	}
 	defer func() { _ = file.Close() }()
-	if err := config.NewDecoder(file).Decode(c); err != nil {
+	if err := config.NewDecoder(file).Decode(settings); err != nil {
 		return config.New()
 	}
-	return c
+	return settings
 }
 
 // An ObjectFormatError reports a clone that does not use SHA-1.
@@ -36,9 +36,9 @@ func (e *ObjectFormatError) Error() string {
 }
 
 // checkObjectFormat refuses a clone that this program cannot read.
-func (w *workspace) checkObjectFormat(c *config.Config) error {
-	if format := c.Section("extensions").Option("objectformat"); format != "" && !strings.EqualFold(format, "sha1") {
-		return &ObjectFormatError{Root: w.root, Format: strings.ToLower(format)}
+func (c *Clone) checkObjectFormat(settings *config.Config) error {
+	if format := settings.Section("extensions").Option("objectformat"); format != "" && !strings.EqualFold(format, "sha1") {
+		return &ObjectFormatError{Root: c.root, Format: strings.ToLower(format)}
 	}
 	return nil
 }
@@ -56,40 +56,31 @@ func (e *PushURLError) Error() string {
 		e.Remote, e.Reads, e.Pushes)
 }
 
-// MayPush returns a *[PushURLError] if the push URL names another repository. Another protocol for the same repository is
-// fine.
-func (s *Store) MayPush() error {
-	if s.pushURLErr == nil {
+// checkPushURL returns an error unless one of the push URLs names the fetched repository.
+func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name, reads, shown string) error {
+	own := settings.Section("remote").Subsection(name).OptionAll("pushurl")
+	if len(own) == 0 {
 		return nil
 	}
-	return s.pushURLErr
-}
-
-// checkPushURL records an error unless one of the push URLs names the fetched repository.
-func (s *Store) checkPushURL(ctx context.Context, c *config.Config, name, reads string) {
-	own := c.Section("remote").Subsection(name).OptionAll("pushurl")
-	if len(own) == 0 {
-		return
-	}
-	if out, err := s.workspace.git(ctx, nil, "remote", "get-url", "--push", "--all", "--", name); err == nil { // insteadOf rules apply
+	if out, err := c.git(ctx, nil, "remote", "get-url", "--push", "--all", "--", name); err == nil { // insteadOf rules apply
 		own = strings.Split(strings.TrimSpace(string(out)), "\n")
 	}
-	e := &PushURLError{Remote: name, Reads: s.remote.String(), Pushes: "an address that cannot be read"}
+	e := &PushURLError{Remote: name, Reads: shown, Pushes: "an address that cannot be read"}
 	for _, at := range own {
-		if s.sameRepository(at, reads) {
-			return
+		if c.sameRepository(at, reads) {
+			return nil
 		}
 		if shown, err := transport.DisplayAddress(at); err == nil {
 			e.Pushes = shown
 		}
 	}
-	s.pushURLErr = e
+	return e
 }
 
 // sameRepository reports whether two addresses are those of one repository, however it is reached.
-func (s *Store) sameRepository(a, b string) bool {
+func (c *Clone) sameRepository(a, b string) bool {
 	place := func(address string) string {
-		identity, err := s.RepositoryIdentity(address)
+		identity, err := c.RepositoryIdentity(address)
 		if err != nil {
 			return address
 		}
@@ -104,4 +95,22 @@ func (s *Store) sameRepository(a, b string) bool {
 		return strings.TrimPrefix(host, "ssh.") + "/" + strings.ToLower(strings.TrimSuffix(strings.TrimRight(path, "/"), ".git"))
 	}
 	return place(a) == place(b)
+}
+
+// RepositoryIdentity is [transport.RepositoryIdentity] relative to the clone.
+func (c *Clone) RepositoryIdentity(address string) (string, error) {
+	return transport.RepositoryIdentity(address, c.Root(), c.home())
+}
+
+// home is the user's home directory, "" when it is not known.
+func (c *Clone) home() string {
+	if c == nil {
+		return ""
+	}
+	for _, entry := range c.environ {
+		if value, ok := strings.CutPrefix(entry, "HOME="); ok {
+			return value
+		}
+	}
+	return ""
 }

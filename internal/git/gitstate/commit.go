@@ -5,14 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
+// A Committer creates trees and commits in the private store.
+type Committer struct {
+	objects    *objects
+	identity   Identity
+	signingKey *SigningKey
+	now        func() time.Time
+}
+
 // Commit creates a commit in the private store, with the store's identity, the current time and, if there is a signing
 // key, a signature. The message ends in exactly one newline.
-func (s *Store) Commit(ctx context.Context, t Tree, parents []string, message string) (*Snapshot, error) {
+func (c *Committer) Commit(ctx context.Context, t Tree, parents []string, message string) (*Snapshot, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -23,28 +32,28 @@ func (s *Store) Commit(ctx context.Context, t Tree, parents []string, message st
 	if message == "\n" || strings.ContainsRune(message, 0) {
 		return nil, fmt.Errorf("commit: the message %q is empty or has a NUL character", message)
 	}
-	who := object.Signature{Name: identityText(s.identity.Name), Email: identityText(s.identity.Email), When: s.now()}
-	c := &object.Commit{Author: who, Committer: who, Message: message, TreeHash: t.root.id}
+	who := object.Signature{Name: identityText(c.identity.Name), Email: identityText(c.identity.Email), When: c.now()}
+	commit := &object.Commit{Author: who, Committer: who, Message: message, TreeHash: t.root.id}
 	for _, p := range parents {
 		id, err := parseRevision(p)
 		if err != nil {
 			return nil, fmt.Errorf("commit: parent %w", err)
 		}
-		c.ParentHashes = append(c.ParentHashes, id)
+		commit.ParentHashes = append(commit.ParentHashes, id)
 	}
-	if s.signingKey != nil {
-		if err := s.signingKey.sign(c); err != nil {
+	if c.signingKey != nil {
+		if err := c.signingKey.sign(commit); err != nil {
 			return nil, fmt.Errorf("sign commit: %w", err)
 		}
 	}
 	encoded := &plumbing.MemoryObject{}
-	if err := c.Encode(encoded); err != nil {
+	if err := commit.Encode(encoded); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
-	c.Hash = s.objects.create(encoded)
-	s.objects.mark(s.objects.created, c.Hash, true)
-	s.objects.mark(s.objects.complete, c.Hash, true)
-	return s.objects.newSnapshot(c, t.root), nil
+	commit.Hash = c.objects.create(encoded)
+	c.objects.mark(c.objects.created, commit.Hash, true)
+	c.objects.mark(c.objects.complete, commit.Hash, true)
+	return c.objects.newSnapshot(commit, t.root), nil
 }
 
 // identityText removes the characters that would break a commit header, as Git does.
@@ -58,6 +67,6 @@ func identityText(text string) string {
 }
 
 // EmptyCommit creates a commit without files.
-func (s *Store) EmptyCommit(ctx context.Context, message string, parents ...string) (*Snapshot, error) {
-	return s.Commit(ctx, Tree{s.objects.withChunks(nil)}, parents, message)
+func (c *Committer) EmptyCommit(ctx context.Context, message string, parents ...string) (*Snapshot, error) {
+	return c.Commit(ctx, Tree{c.objects.withChunks(nil)}, parents, message)
 }

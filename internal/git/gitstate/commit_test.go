@@ -31,7 +31,7 @@ func at(seconds int64) func() time.Time {
 func TestTreeVector(t *testing.T) {
 	t.Parallel()
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	tree, err := s.BuildTree(nil, edits(map[string]string{"a/b/x": "hi\n", "run": "#!\n"}))
+	tree, err := s.Committer.BuildTree(nil, edits(map[string]string{"a/b/x": "hi\n", "run": "#!\n"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func TestCommitVectors(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	initial := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009304)})
-	tree, err := initial.BuildTree(nil, edits(map[string]string{
+	tree, err := initial.Committer.BuildTree(nil, edits(map[string]string{
 		"environment.yaml": readVector(t, "promotion-candidate/init-environment.yaml"),
 	}))
 	if err != nil {
@@ -55,7 +55,7 @@ func TestCommitVectors(t *testing.T) {
 		t.Errorf("tree: want %s, got %s", want, got)
 	}
 	for _, message := range []string{"Initialize desired staging state", "Initialize desired staging state\n\n"} {
-		c, err := initial.Commit(ctx, tree, nil, message)
+		c, err := initial.Committer.Commit(ctx, tree, nil, message)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,11 +81,11 @@ func TestCommitVectors(t *testing.T) {
 		t.Fatal(err)
 	}
 	candidate := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009310)})
-	tree, err = candidate.BuildTree(nil, edits(files))
+	tree, err = candidate.Committer.BuildTree(nil, edits(files))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := candidate.Commit(ctx, tree, []string{"0f79196d10da98bb5df182880eabafa41d4fbf71"},
+	c, err := candidate.Committer.Commit(ctx, tree, []string{"0f79196d10da98bb5df182880eabafa41d4fbf71"},
 		"Promote dev to staging from 09ec65d8dba33c953d6e1436a8a9a3da166981c1")
 	if err != nil {
 		t.Fatal(err)
@@ -174,7 +174,7 @@ func TestBuildTree(t *testing.T) {
 			t.Parallel()
 			s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 			start := publish(t, s, "b", "base", base).After
-			tree, err := s.BuildTree(start, c.edits)
+			tree, err := s.Committer.BuildTree(start, c.edits)
 			if c.wantErr != "" {
 				if err == nil || !strings.Contains(err.Error(), c.wantErr) {
 					t.Fatalf("error = %v, want one about %q", err, c.wantErr)
@@ -184,7 +184,7 @@ func TestBuildTree(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			commit, err := s.Commit(t.Context(), tree, nil, "m")
+			commit, err := s.Committer.Commit(t.Context(), tree, nil, "m")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -192,7 +192,7 @@ func TestBuildTree(t *testing.T) {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 			// A tree does not depend on how it came about.
-			fresh, err := s.BuildTree(nil, edits(c.want))
+			fresh, err := s.Committer.BuildTree(nil, edits(c.want))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -208,11 +208,11 @@ func TestBuildTreeCopiesBlobs(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	start := publish(t, s, "b", "base", map[string]string{"f": "content"}).After
 	id, _ := start.Blob("f")
-	tree, err := s.BuildTree(start, []gitstate.Edit{{Path: "copy/f", Blob: id}})
+	tree, err := s.Committer.BuildTree(start, []gitstate.Edit{{Path: "copy/f", Blob: id}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	commit, err := s.Commit(t.Context(), tree, nil, "m")
+	commit, err := s.Committer.Commit(t.Context(), tree, nil, "m")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -121,7 +121,7 @@ func TestPushHistoryWithSubmodule(t *testing.T) {
 	if ok, err := s.EnsurePushable(t.Context(), head); !ok || err != nil {
 		t.Fatalf("the commit cannot be pushed: %v", err)
 	}
-	if err := s.Push(t.Context(), []gitstate.RefUpdate{{Ref: "main", New: head}}); err != nil {
+	if err := s.Publisher.Push(t.Context(), []gitstate.RefUpdate{{Ref: "main", New: head}}); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(gittest.Run(t, clone, "rev-list", "--objects", "main"), gittest.Run(t, remote, "rev-list", "--objects", "main")); diff != "" {
@@ -135,14 +135,14 @@ func TestRecentHistoryLeavesOldCommitsOnServer(t *testing.T) {
 	remote, ids := sourceRemote(t, 300)
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	visited := 0
-	err := s.History(t.Context(), fetch(t, s, "main").Revision(), func(*gitstate.Snapshot) (bool, error) {
+	err := s.History.Walk(t.Context(), fetch(t, s, "main").Revision(), func(*gitstate.Snapshot) (bool, error) {
 		visited++
 		return visited < 50, nil
 	})
 	if err != nil || visited != 50 {
 		t.Fatalf("visited %d commits: %v", visited, err)
 	}
-	if s.AuthorOf(ids[0]) != "" {
+	if s.History.AuthorOf(ids[0]) != "" {
 		t.Error("the oldest commit was downloaded")
 	}
 }

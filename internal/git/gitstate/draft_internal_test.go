@@ -46,7 +46,7 @@ func TestDraftsAgreeWithTreesMadeAtOnce(t *testing.T) {
 		}
 		next["keep"] = fmt.Sprint(round)
 		edits = append(edits, Edit{Path: "keep", Content: []byte(next["keep"])})
-		got, err := s.BuildTree(current, edits)
+		got, err := s.Committer.BuildTree(current, edits)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +54,7 @@ func TestDraftsAgreeWithTreesMadeAtOnce(t *testing.T) {
 		for _, path := range slices.Sorted(maps.Keys(next)) {
 			all = append(all, Edit{Path: path, Content: []byte(next[path])})
 		}
-		want, err := s.BuildTree(nil, all)
+		want, err := s.Committer.BuildTree(nil, all)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -32,25 +32,25 @@ func (t Tree) ID() string { return t.root.id.String() }
 // BuildTree applies edits, in order, to the tree of a snapshot; nil or the empty snapshot is the tree without files.
 // All files become regular and not executable. It refuses unsafe paths, symbolic links and submodules
 // in the base, files where directories are and the reverse, and a result without files.
-func (s *Store) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
+func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 	root := EmptySnapshot().root
 	if base != nil {
 		root = base.root
 	}
-	root, err := s.objects.plainTree(root, "")
+	root, err := c.objects.plainTree(root, "")
 	if err != nil {
 		return Tree{}, err
 	}
 	d := newDraft(root)
 	for _, e := range edits {
-		if err := s.objects.apply(d, e); err != nil {
+		if err := c.objects.apply(d, e); err != nil {
 			return Tree{}, fmt.Errorf("file %q: %w", e.Path, err)
 		}
 	}
 	if d.live == 0 {
 		return Tree{}, errors.New("the new tree has no files; a published tree must have one at least")
 	}
-	root = d.build(s.objects)
+	root = d.build(c.objects)
 	if root.id.IsZero() {
 		return Tree{}, errors.New("there is nothing to publish: no base and no edits")
 	}

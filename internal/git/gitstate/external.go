@@ -12,13 +12,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
+// Externals opens the external repositories that documents name.
+type Externals struct {
+	clone    *Clone
+	remote   *Remote
+	options  transport.Options // with the credentials of the state remote
+	override transport.Credentials
+
+	mu                 sync.Mutex
+	opened             map[string]*External // by address
+	sourceRepositories func(revision string) []string
+}
+
 // An External is a repository other than the state remote. Its commits are fetched with their history, so that they can be
 // pinned on the state remote and published state never depends on it. It is safe for concurrent use.
 type External struct {
 	// Identity is how documents name the repository, see [transport.RepositoryIdentity].
 	Identity string
 
-	store  *Store
+	clone  *Clone
+	state  *Remote
 	remote *transport.Remote
 
 	mu    sync.Mutex
@@ -39,71 +52,54 @@ func (e *MissingRevisionError) Error() string {
 	return fmt.Sprintf("%s has no branch, tag or commit %q; correct the name (a commit needs all 40 digits)", e.Repository, e.Revision)
 }
 
-// OpenExternal returns the repository at an address, or the state remote for ".". Git's insteadOf rules apply. Each
+// Open returns the repository at an address, or the state remote for ".". Git's insteadOf rules apply. Each
 // repository's refs are listed once per Store.
-func (s *Store) OpenExternal(ctx context.Context, address string) (*External, error) {
-	identity, err := s.RepositoryIdentity(address)
+func (e *Externals) Open(ctx context.Context, address string) (*External, error) {
+	identity, err := e.clone.RepositoryIdentity(address)
 	if err != nil {
 		return nil, err
 	}
-	s.mu.Lock()
-	known := s.externals[address]
-	s.mu.Unlock()
+	e.mu.Lock()
+	known := e.opened[address]
+	e.mu.Unlock()
 	if known != nil {
 		return known, nil
 	}
-	x := &External{Identity: identity, store: s, remote: s.remote}
+	x := &External{Identity: identity, clone: e.clone, state: e.remote, remote: e.remote.conn}
 	if identity != "." {
 		at := address
 		if transport.IsPath(address) {
-			at = transport.LocalPath(address, s.Root(), s.home())
-		} else if s.workspace != nil {
-			if out, err := s.workspace.git(ctx, nil, "ls-remote", "--get-url", "--", address); err == nil &&
+			at = transport.LocalPath(address, e.clone.Root(), e.clone.home())
+		} else if e.clone != nil {
+			if out, err := e.clone.git(ctx, nil, "ls-remote", "--get-url", "--", address); err == nil &&
 				strings.TrimSpace(string(out)) != "" {
 				at = strings.TrimSpace(string(out))
 			}
 		}
-		if x.remote, err = s.newRemote(at, s.credentialsFor(at)); err != nil {
+		if x.remote, err = transport.New(at, e.optionsFor(at)); err != nil {
 			return nil, err
 		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if known := s.externals[address]; known != nil {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if known := e.opened[address]; known != nil {
 		return known, nil
 	}
-	s.externals[address] = x
+	e.opened[address] = x
 	return x, nil
 }
 
-// RepositoryIdentity is [transport.RepositoryIdentity] relative to the clone.
-func (s *Store) RepositoryIdentity(address string) (string, error) {
-	return transport.RepositoryIdentity(address, s.Root(), s.home())
-}
-
-// home is the user's home directory, "" when it is not known.
-func (s *Store) home() string {
-	if s.workspace == nil {
-		return ""
-	}
-	for _, entry := range s.workspace.environ {
-		if value, ok := strings.CutPrefix(entry, "HOME="); ok {
-			return value
-		}
-	}
-	return ""
-}
-
-// credentialsFor returns the credentials for an external repository, defaulting to those of the state remote.
-func (s *Store) credentialsFor(address string) transport.Credentials {
-	c, own := s.credentials, s.externalCredentials
+// optionsFor returns the options for an external repository. Credentials default to those of the state remote.
+func (e *Externals) optionsFor(address string) transport.Options {
+	options := e.options
+	c, own := &options.Credentials, e.override
 	if own.Token != "" && transport.Covers(own.TokenURLs, address) {
 		c.Token, c.TokenUser, c.TokenURLs = own.Token, own.TokenUser, own.TokenURLs
 	}
 	if own.SSHKeyFile != "" {
 		c.SSHKeyFile, c.SSHKeyPassphrase = own.SSHKeyFile, own.SSHKeyPassphrase
 	}
-	return c
+	return options
 }
 
 // Resolve finds the full id of the commit that a branch, a tag, a whole ref name, HEAD or a full id names in the repository
@@ -113,7 +109,7 @@ func (x *External) Resolve(ctx context.Context, revision string) (string, error)
 		return revision, nil
 	}
 	if x.Identity == "." && revision == "HEAD" {
-		return x.store.Resolve(ctx, revision)
+		return x.clone.resolveCommit(ctx, x.state.objects, revision)
 	}
 	refs, err := x.refs(ctx)
 	if err != nil {
@@ -145,7 +141,7 @@ func (x *External) refs(ctx context.Context) (map[string]plumbing.Hash, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if !x.asked && (x.Identity != "." || x.remote.Refs() == nil) {
-		if err := x.remote.Fetch(ctx, func(transport.Advertisement) transport.Request { return transport.Request{} }, nil); err != nil {
+		if _, err := listRefs(ctx, x.remote); err != nil {
 			return nil, err
 		}
 	}
@@ -160,17 +156,16 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	if err != nil {
 		return nil, err
 	}
-	s := x.store
-	if x.Identity == "." || s.objects.hasSnapshot(id) || s.remote.HasTip(id) {
-		return s.remoteSnapshot(ctx, id)
+	if x.Identity == "." || x.state.objects.hasSnapshot(id) || x.state.conn.HasTip(id) {
+		return x.state.snapshot(ctx, id)
 	}
 	if _, err := x.refs(ctx); err != nil {
 		return nil, err
 	}
 	var haves []plumbing.Hash
 	for _, other := range known {
-		if plumbing.IsHash(other) && s.remote.HasTip(plumbing.NewHash(other)) {
-			if _, err := s.remoteSnapshot(ctx, plumbing.NewHash(other)); err == nil {
+		if plumbing.IsHash(other) && x.state.conn.HasTip(plumbing.NewHash(other)) {
+			if _, err := x.state.snapshot(ctx, plumbing.NewHash(other)); err == nil {
 				haves = append(haves, plumbing.NewHash(other))
 			}
 		}
@@ -178,7 +173,7 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	err = x.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		return transport.Request{Wants: a.WantsForPeeled(id, x.remote.Refs()),
 			Haves: haves}
-	}, s.objects.receive)
+	}, x.state.objects.receive)
 	missing := &MissingRevisionError{Repository: x.remote.String(), Revision: revision}
 	var failed *transport.FetchError
 	switch {
@@ -187,33 +182,33 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	case err != nil:
 		return nil, err
 	}
-	if _, err := s.objects.commit(id); errors.Is(err, plumbing.ErrObjectNotFound) {
+	if _, err := x.state.objects.commit(id); errors.Is(err, plumbing.ErrObjectNotFound) {
 		return nil, missing
 	} else if err != nil {
 		return nil, err
 	}
-	s.objects.mark(s.objects.imported, id, true)
-	return s.objects.snapshot(id)
+	x.state.objects.mark(x.state.objects.imported, id, true)
+	return x.state.objects.snapshot(id)
 }
 
 // SetSourceRepositories names the external repositories to try for a commit that neither the clone nor the remote has, for
 // example after a pin was deleted.
-func (s *Store) SetSourceRepositories(repositories func(revision string) []string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.sourceRepositories = repositories
+func (e *Externals) SetSourceRepositories(repositories func(revision string) []string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.sourceRepositories = repositories
 }
 
-// fromExternal returns the commit from the first source repository that has it, or nil.
-func (s *Store) fromExternal(ctx context.Context, revision string) *Snapshot {
-	s.mu.Lock()
-	repositories := s.sourceRepositories
-	s.mu.Unlock()
+// find returns the commit from the first source repository that has it, or nil.
+func (e *Externals) find(ctx context.Context, revision string) *Snapshot {
+	e.mu.Lock()
+	repositories := e.sourceRepositories
+	e.mu.Unlock()
 	if repositories == nil {
 		return nil
 	}
 	for _, address := range repositories(revision) {
-		x, err := s.OpenExternal(ctx, address)
+		x, err := e.Open(ctx, address)
 		if err != nil || x.Identity == "." {
 			continue
 		}

@@ -26,7 +26,7 @@ func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 	})
 	s := open(t, gitstate.Options{RemoteURL: remote, ExternalCredentials: tokenFor(url)})
 	publish(t, s, "b", "one", map[string]string{"f": "1"})
-	x, err := s.OpenExternal(t.Context(), url)
+	x, err := s.Externals.Open(t.Context(), url)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 		if ok, err := s.EnsurePushable(t.Context(), revision); !ok || err != nil {
 			t.Fatalf("secure %s: %t, %v", revision, ok, err)
 		}
-		if err := s.Push(t.Context(), []gitstate.RefUpdate{{Ref: pin, New: revision}}); err != nil {
+		if err := s.Publisher.Push(t.Context(), []gitstate.RefUpdate{{Ref: pin, New: revision}}); err != nil {
 			t.Fatal(err)
 		}
 		gittest.Run(t, remote, "fsck", "--strict", "--full")
@@ -62,10 +62,10 @@ func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 	}
 	before := sent.Load()
 	again := open(t, gitstate.Options{RemoteURL: remote})
-	if _, err := again.Heads(t.Context(), ""); err != nil {
+	if _, err := again.Remote.Heads(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
-	y, err := again.OpenExternal(t.Context(), url)
+	y, err := again.Externals.Open(t.Context(), url)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestLostCommitIsFoundExternalRepository(t *testing.T) {
 	if _, err := s.SourceSnapshot(t.Context(), ids[1]); err == nil {
 		t.Fatal("it is there already")
 	}
-	s.SetSourceRepositories(func(string) []string { return []string{"file://" + other} })
+	s.Externals.SetSourceRepositories(func(string) []string { return []string{"file://" + other} })
 	if c, err := s.SourceSnapshot(t.Context(), ids[1]); err != nil || c.Revision() != ids[1] {
 		t.Errorf("got %v, %v", c, err)
 	}

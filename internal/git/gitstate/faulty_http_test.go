@@ -84,10 +84,10 @@ func TestFaultyHTTPServer(t *testing.T) {
 				want := tc.read
 				if publishes {
 					want = tc.publish
-					_, err = s.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+					_, err = s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
 				} else {
 					var head string
-					if head, _, err = s.Head(t.Context(), "main"); err == nil && head != ids[0] {
+					if head, _, err = s.Remote.Head(t.Context(), "main"); err == nil && head != ids[0] {
 						t.Errorf("head %s, want %s", head, ids[0])
 					}
 				}
@@ -141,13 +141,13 @@ func TestRepositoryWithSHA256(t *testing.T) {
 	t.Parallel()
 	remote, clone := filepath.Join(t.TempDir(), "r.git"), t.TempDir()
 	gittest.Run(t, clone, "init", "--quiet", "--bare", "--object-format=sha256", remote)
-	_, empty := open(t, gitstate.Options{RemoteURL: remote}).Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+	_, empty := open(t, gitstate.Options{RemoteURL: remote}).Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
 	gittest.Run(t, clone, "init", "--quiet", "--object-format=sha256")
 	gittest.Run(t, clone, "commit", "--quiet", "--allow-empty", "-m", "m")
 	gittest.Run(t, clone, "push", "--quiet", remote, "HEAD:main")
-	_, read := open(t, gitstate.Options{RemoteURL: remote}).Fetch(t.Context(), "main")
+	_, read := open(t, gitstate.Options{RemoteURL: remote}).Remote.Fetch(t.Context(), "main")
 	url := serve(t, remote, nil)
-	_, served := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Fetch(t.Context(), "main")
+	_, served := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Fetch(t.Context(), "main")
 	for name, err := range map[string]error{"publish": empty, "read": read, "read from a server": served} {
 		if err == nil || !strings.Contains(err.Error(), "object format sha256, which is not supported") {
 			t.Errorf("%s: %v", name, err)

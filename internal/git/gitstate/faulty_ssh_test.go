@@ -127,10 +127,10 @@ func TestFaultySSHServer(t *testing.T) {
 				most := tc.asked
 				if publishes {
 					most++ // the push; then the branch is read
-					_, err = s.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+					_, err = s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
 				} else {
 					var head string
-					if head, _, err = s.Head(t.Context(), "main"); err == nil && head != ids[0] {
+					if head, _, err = s.Remote.Head(t.Context(), "main"); err == nil && head != ids[0] {
 						t.Errorf("head %s, want %s", head, ids[0])
 					}
 				}
@@ -163,10 +163,10 @@ func TestFaultySSHServer(t *testing.T) {
 				}
 				cancel()
 			}()
-			if _, _, err := s.Head(ctx, "main"); !errors.Is(err, context.Canceled) {
+			if _, _, err := s.Remote.Head(ctx, "main"); !errors.Is(err, context.Canceled) {
 				t.Errorf("read: %v", err)
 			}
-			if _, err := s.Update(ctx, "state", put("m", map[string]string{"f": "1"})); !errors.Is(err, context.Canceled) {
+			if _, err := s.Publisher.Update(ctx, "state", put("m", map[string]string{"f": "1"})); !errors.Is(err, context.Canceled) {
 				t.Errorf("publication: %v", err)
 			}
 		})
@@ -227,7 +227,7 @@ func TestKeysOfSSH(t *testing.T) {
 			known := filepath.Join(t.TempDir(), "known_hosts")
 			gittest.Write(t, known, tc.known)
 			s := open(t, gitstate.Options{RemoteURL: "ssh://git@" + address + "/x.git", Credentials: transport.Credentials{SSHKeyFile: tc.key, KnownHostsFiles: []string{known}}})
-			if _, err := s.Fetch(t.Context(), "main"); err == nil || !strings.Contains(err.Error(), strings.ReplaceAll(tc.says, "FILE", known)) {
+			if _, err := s.Remote.Fetch(t.Context(), "main"); err == nil || !strings.Contains(err.Error(), strings.ReplaceAll(tc.says, "FILE", known)) {
 				t.Errorf("the error does not say %q: %v", tc.says, err)
 			}
 		})
@@ -243,7 +243,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 	gittest.Run(t, clone, "init", "--quiet")
 	gittest.Run(t, clone, "remote", "add", "origin", "ssh://git@"+address+"/x.git")
 	gittest.Run(t, clone, "config", "core.sshCommand", "ssh -i /sesame")
-	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Fetch(t.Context(), "main")
+	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Remote.Fetch(t.Context(), "main")
 	want := "not honoured of Git's settings: GIT_SSH, core.sshCommand (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "sesame") {
 		t.Errorf("error = %v, want %q", err, want)
@@ -281,7 +281,7 @@ func TestRepositoryOfAnotherUser(t *testing.T) {
 		remote:                          "that repository belongs to another user; run as that user, or trust it: git config --global --add safe.directory " + remote,
 		"ssh://git@" + address + remote: "on the server, that repository belongs to another user than the one who logs in there",
 	} {
-		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Fetch(t.Context(), "main")
+		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Remote.Fetch(t.Context(), "main")
 		if err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: error = %v, want %q", url, err, says)
 		}

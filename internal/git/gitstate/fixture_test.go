@@ -67,7 +67,7 @@ func open(t testing.TB, o gitstate.Options) *gitstate.Store {
 // publish puts files on a branch of the remote.
 func publish(t testing.TB, s *gitstate.Store, ref, message string, files map[string]string) gitstate.UpdateResult {
 	t.Helper()
-	r, err := s.Update(t.Context(), ref, put(message, files))
+	r, err := s.Publisher.Update(t.Context(), ref, put(message, files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func contents(t testing.TB, s interface {
 // fetch reads one branch, which must exist.
 func fetch(t testing.TB, s *gitstate.Store, ref string) *gitstate.Snapshot {
 	t.Helper()
-	heads, err := s.Fetch(t.Context(), ref)
+	heads, err := s.Remote.Fetch(t.Context(), ref)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,13 +13,13 @@ import (
 
 // git runs a read-only Git command in the clone, without prompts, index refreshes, network access, hooks or a file system
 // monitor. In an untrusted clone, callers must not use commands that run filters, such as "git status".
-func (w *workspace) git(ctx context.Context, stdin []byte, args ...string) ([]byte, error) {
+func (c *Clone) git(ctx context.Context, stdin []byte, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir = w.root
-	cmd.Env = w.environ
+	cmd.Dir = c.root
+	cmd.Env = c.environ
 	safe := ""
-	if w.untrusted {
-		safe = w.root
+	if c.untrusted {
+		safe = c.root
 		if args[0] == "credential" { // its helpers would run as us; the user's own are asked outside of the clone
 			cmd.Dir, safe = "/", ""
 		}

@@ -11,29 +11,35 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
+// A History answers questions about the commit graph, fetching the commits that a shallow clone lacks.
+type History struct {
+	objects *objects
+	remote  *Remote
+}
+
 // firstHistoryStep is the number of commits in the first fetch of a history. Each further fetch is four times as large.
 const firstHistoryStep = 32
 
-// History visits a commit and its ancestors, newest first, until visit returns false. Commits are fetched with their
+// Walk visits a commit and its ancestors, newest first, until visit returns false. Commits are fetched with their
 // files as they are needed.
-func (s *Store) History(ctx context.Context, revision string, visit func(*Snapshot) (more bool, err error)) error {
+func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapshot) (more bool, err error)) error {
 	from, err := parseRevision(revision)
 	if err != nil {
 		return err
 	}
 	step, loaded := firstHistoryStep, 0
 	load := func(id plumbing.Hash) (*object.Commit, error) {
-		if !s.objects.hasSnapshot(id) {
-			if err := s.fetchHistory(ctx, from, id, loaded, step); err != nil {
+		if !h.objects.hasSnapshot(id) {
+			if err := h.fetchHistory(ctx, from, id, loaded, step); err != nil {
 				return nil, fmt.Errorf("history of %s: %w", revision, err)
 			}
 			step *= 4
 		}
 		loaded++
-		return s.objects.commit(id)
+		return h.objects.commit(id)
 	}
 	return newestFirst(ctx, from, load, func(c *object.Commit) (bool, error) {
-		snapshot, err := s.objects.snapshot(c.Hash)
+		snapshot, err := h.objects.snapshot(c.Hash)
 		if err != nil {
 			return false, err
 		}
@@ -89,8 +95,8 @@ func newest(commits []*object.Commit) int {
 
 // fetchHistory downloads depth commits with their files, starting at id. If the server only serves the tips of refs, the
 // download starts at head instead, which is at most distance commits above id.
-func (s *Store) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
-	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+func (h *History) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
+	err := h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		switch {
 		case a.Serves(id):
 			return transport.Request{Wants: []plumbing.Hash{id}, Depth: depth}
@@ -98,14 +104,14 @@ func (s *Store) fetchHistory(ctx context.Context, head, id plumbing.Hash, distan
 			return transport.Request{Wants: []plumbing.Hash{head}, Depth: distance + depth}
 		}
 		return transport.Request{Wants: a.Tips()}
-	}, s.objects.receiveToDisk)
+	}, h.objects.receiveToDisk)
 	if err != nil {
 		return err
 	}
-	if !s.objects.hasFetched(id) {
+	if !h.objects.hasFetched(id) {
 		return fmt.Errorf("the remote does not have commit %s", id)
 	}
-	s.objects.markComplete(id, depth)
+	h.objects.markComplete(id, depth)
 	return nil
 }
 
@@ -147,7 +153,7 @@ func (o *objects) hasFetched(id plumbing.Hash) bool {
 
 // Messages visits up to limit commit messages, newest first, until visit returns false. Missing commits are fetched
 // without files.
-func (s *Store) Messages(ctx context.Context, revision string, limit int, visit func(message string) (more bool)) error {
+func (h *History) Messages(ctx context.Context, revision string, limit int, visit func(message string) (more bool)) error {
 	from, err := parseRevision(revision)
 	if err != nil {
 		return err
@@ -155,37 +161,39 @@ func (s *Store) Messages(ctx context.Context, revision string, limit int, visit 
 	if limit <= 0 {
 		return nil
 	}
-	return newestFirst(ctx, from, s.commitsDeepening(ctx, deepening[0]), func(c *object.Commit) (bool, error) {
+	return newestFirst(ctx, from, h.commitsDeepening(ctx, deepening[0]), func(c *object.Commit) (bool, error) {
 		limit--
 		return visit(c.Message) && limit > 0, nil
 	})
 }
 
-// maxLastWith bounds how many commits LastWith looks at.
-const maxLastWith = 10_000
+// AuthorOf is the name of a commit's author, "" when the clone does not have the commit: nothing is fetched for it.
+func (h *History) AuthorOf(revision string) string {
+	if !plumbing.IsHash(revision) {
+		return ""
+	}
+	c, err := h.objects.commit(plumbing.NewHash(revision))
+	if err != nil {
+		return ""
+	}
+	return c.Author.Name
+}
 
-// LastWith returns the newest first-parent ancestor of HEAD that has one of the files, or nil. It reads only the clone.
-func (s *Store) LastWith(names ...string) (at *Snapshot, file string) {
-	if s.workspace == nil {
-		return nil, ""
+// FirstParents returns a commit and its first-parent ancestors, newest first and at most limit. Missing commits are fetched
+// without files.
+func (h *History) FirstParents(ctx context.Context, revision string, limit int) ([]string, error) {
+	id, err := parseRevision(revision)
+	if err != nil {
+		return nil, err
 	}
-	id, err := s.workspace.resolve(context.Background(), s.objects, "HEAD")
-	for range maxLastWith {
-		if err != nil || !s.objects.hasSnapshot(id) {
-			break
+	load, commits := h.commitsDeepening(ctx, limit), []string{revision}
+	for len(commits) < limit {
+		c, err := load(id)
+		if err != nil || len(c.ParentHashes) == 0 {
+			return commits, err
 		}
-		if at, err = s.objects.snapshot(id); err != nil {
-			break
-		}
-		for _, name := range names {
-			if _, ok := at.Blob(name); ok {
-				return at, name
-			}
-		}
-		if len(at.parents) == 0 {
-			break
-		}
-		id = plumbing.NewHash(at.parents[0])
+		id = c.ParentHashes[0]
+		commits = append(commits, id.String())
 	}
-	return nil, ""
+	return commits, nil
 }

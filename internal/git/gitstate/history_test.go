@@ -27,11 +27,11 @@ func TestHistory(t *testing.T) {
 		s := open(t, gitstate.Options{RemoteURL: remote})
 		head := fetch(t, s, "main")
 		// Commits known without their files are no hindrance.
-		if ok, err := s.IsAncestor(ctx, ids[30], head.Revision()); err != nil || !ok {
+		if ok, err := s.History.IsAncestor(ctx, ids[30], head.Revision()); err != nil || !ok {
 			t.Fatalf("IsAncestor = %v, %v", ok, err)
 		}
 		var got, files []string
-		err := s.History(ctx, head.Revision(), func(c *gitstate.Snapshot) (bool, error) {
+		err := s.History.Walk(ctx, head.Revision(), func(c *gitstate.Snapshot) (bool, error) {
 			data, err := c.ReadFile("n")
 			got, files = append(got, c.Revision()), append(files, strings.TrimSpace(string(data)))
 			return true, err
@@ -51,13 +51,13 @@ func TestHistory(t *testing.T) {
 	visit := func(more bool, err error) func(*gitstate.Snapshot) (bool, error) {
 		return func(*gitstate.Snapshot) (bool, error) { visits++; return more, err }
 	}
-	if err := s.History(ctx, ids[59], visit(false, nil)); err != nil || visits != 1 {
+	if err := s.History.Walk(ctx, ids[59], visit(false, nil)); err != nil || visits != 1 {
 		t.Errorf("stopped: %d visits, %v; want 1", visits, err)
 	}
-	if err := s.History(ctx, ids[59], visit(true, stop)); !errors.Is(err, stop) || visits != 2 {
+	if err := s.History.Walk(ctx, ids[59], visit(true, stop)); !errors.Is(err, stop) || visits != 2 {
 		t.Errorf("failed: %d visits, %v", visits, err)
 	}
-	if err := s.History(ctx, strings.Repeat("ab", 20), visit(true, nil)); err == nil {
+	if err := s.History.Walk(ctx, strings.Repeat("ab", 20), visit(true, nil)); err == nil {
 		t.Error("unknown commit: want an error")
 	}
 }
@@ -79,7 +79,7 @@ func TestHistoryOfPartialClone(t *testing.T) {
 	})
 	s := open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
 	visits := 0
-	err := s.History(t.Context(), ids[59], func(c *gitstate.Snapshot) (bool, error) {
+	err := s.History.Walk(t.Context(), ids[59], func(c *gitstate.Snapshot) (bool, error) {
 		visits++
 		_, err := c.ReadFile("n")
 		return true, err

@@ -73,7 +73,7 @@ func TestGitsSettingsOfHTTP(t *testing.T) {
 			}
 			credentials := tokenFor(tc.url)
 			credentials.Web = tc.web
-			head, _, err := open(t, gitstate.Options{Workspace: clone, Credentials: credentials}).Head(t.Context(), "main")
+			head, _, err := open(t, gitstate.Options{Workspace: clone, Credentials: credentials}).Remote.Head(t.Context(), "main")
 			if len(tc.says) == 0 && (err != nil || head != ids[0]) {
 				t.Fatalf("Head = %q, %v; want %s", head, err, ids[0])
 			}

@@ -75,7 +75,7 @@ func TestHTTPWithToken(t *testing.T) {
 	if got := fetch(t, s, "main").Revision(); got != ids[69] {
 		t.Errorf("main = %s, want %s", got, ids[69])
 	}
-	if ok, err := s.IsAncestor(t.Context(), ids[0], ids[69]); err != nil || !ok {
+	if ok, err := s.History.IsAncestor(t.Context(), ids[0], ids[69]); err != nil || !ok {
 		t.Errorf("IsAncestor = %v, %v; want true", ok, err)
 	}
 	publish(t, s, "b", "one", map[string]string{"f": "1"})
@@ -137,7 +137,7 @@ func TestLostAnswerIsFoundOut(t *testing.T) {
 					timeout = 6 * time.Second
 				}
 				s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: timeout})
-				r, err := s.Update(t.Context(), "b", put("ours", map[string]string{"ours": "1"}))
+				r, err := s.Publisher.Update(t.Context(), "b", put("ours", map[string]string{"ours": "1"}))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -183,7 +183,7 @@ func TestLostRequestIsRepeated(t *testing.T) {
 				next.ServeHTTP(w, r)
 			})
 			s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-			r, err := s.Update(t.Context(), "b", put("ours", map[string]string{"f": "1"}))
+			r, err := s.Publisher.Update(t.Context(), "b", put("ours", map[string]string{"f": "1"}))
 			if err != nil || r.Attempts != 2 {
 				t.Errorf("Update = %+v, %v; want success in 2 attempts", r, err)
 			}
@@ -236,7 +236,7 @@ func TestHTTPRefusals(t *testing.T) {
 				Credentials: transport.Credentials{Token: c.token, TokenURLs: []string{url}},
 			})
 			head := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "1"})
-			_, err := s.Publish(t.Context(), "b", head.Revision(), "")
+			_, err := s.Publisher.Publish(t.Context(), "b", head.Revision(), "")
 			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != c.want {
 				t.Fatalf("error = %v, want %s", err, c.want)
@@ -280,7 +280,7 @@ func TestFetchErrors(t *testing.T) {
 		s := open(t, gitstate.Options{
 			RemoteURL: c.url, Timeout: 5 * time.Second, Credentials: transport.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
 		})
-		_, err := s.Fetch(t.Context(), "b")
+		_, err := s.Remote.Fetch(t.Context(), "b")
 		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != c.want || fault.Fix == "" {
 			t.Errorf("%s: error = %v, want %s", name, err, c.want)
@@ -299,7 +299,7 @@ func TestCancelledFetch(t *testing.T) {
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { cancel(); <-r.Context().Done() }))
 	defer slow.Close()
 	s := open(t, gitstate.Options{RemoteURL: slow.URL + "/x.git"})
-	if _, err := s.Fetch(ctx, "b"); !errors.Is(err, context.Canceled) {
+	if _, err := s.Remote.Fetch(ctx, "b"); !errors.Is(err, context.Canceled) {
 		t.Errorf("error = %v, want context.Canceled", err)
 	}
 }
@@ -322,7 +322,7 @@ func TestHTTPGitFallback(t *testing.T) {
 			t.Errorf("%s: main = %s, want %s", name, got, ids[0])
 		}
 		publish(t, s, "b", "m", map[string]string{"f": name})
-		_, err := open(t, gitstate.Options{Workspace: clone}).Fetch(t.Context(), "main")
+		_, err := open(t, gitstate.Options{Workspace: clone}).Remote.Fetch(t.Context(), "main")
 		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s, not allowed: error = %v, want Auth", name, err)
@@ -381,7 +381,7 @@ func TestExtraHeaders(t *testing.T) {
 		publish(t, s, "b", "m", map[string]string{"f": name})
 	}
 	gittest.Run(t, clone, "config", "--add", "http."+server+".extraHeader", "X-Late: 1")
-	_, err = open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}}).Fetch(t.Context(), "main")
+	_, err = open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}}).Remote.Fetch(t.Context(), "main")
 	if err == nil || !strings.Contains(err.Error(), "sign in at the gateway, not with ***") {
 		t.Errorf("error = %v", err)
 	}

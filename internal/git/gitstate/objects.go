@@ -45,7 +45,7 @@ type objects struct {
 var _ storer.EncodedObjectStorer = (*objects)(nil)
 
 // openObjects makes the private repository in dir and layers it over the clone's objects.
-func openObjects(dir string, w *workspace) (*objects, error) {
+func openObjects(dir string, c *Clone) (*objects, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("private Git repository: %w", err)
@@ -67,12 +67,12 @@ func openObjects(dir string, w *workspace) (*objects, error) {
 	if err := o.private.SetReference(head); err != nil {
 		return nil, fmt.Errorf("private Git repository: %w", err)
 	}
-	if w == nil {
+	if c == nil {
 		return o, nil
 	}
-	o.partial = w.partial
-	o.git = &catFile{gitDir: dir, objectDir: filepath.Join(w.commonDir, "objects"), environ: w.environ}
-	for _, d := range w.objectDirs {
+	o.partial = c.partial
+	o.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
+	for _, d := range c.objectDirs {
 		git := dotgit.New(osfs.New(filepath.Dir(d)))
 		layer := filesystem.NewObjectStorageWithOptions(git, shared, filesystem.Options{KeepDescriptors: true})
 		o.clone = append(o.clone, layer)

@@ -75,10 +75,10 @@ func TestForeignCloneRunsNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.Close() }()
-	if got := s.RemoteURL(); got != "https://127.0.0.1:1/a.git" {
+	if got := s.Remote.URL(); got != "https://127.0.0.1:1/a.git" {
 		t.Errorf("the remote is %q", got)
 	}
-	if _, known := s.Modified(t.Context(), []string{"."}); known {
+	if _, known := s.Clone.Modified(t.Context(), []string{"."}); known {
 		t.Error("git status ran in an untrusted clone")
 	}
 	if _, err := s.Resolve(t.Context(), "HEAD^{/one}"); err != nil {
@@ -87,7 +87,7 @@ func TestForeignCloneRunsNothing(t *testing.T) {
 	if id, err := s.Resolve(t.Context(), strings.Repeat("1", 40)+"~1"); err == nil {
 		t.Errorf("a missing commit resolves to %s", id)
 	}
-	work, err := s.WorktreeFiles(t.Context())
+	work, err := s.Clone.WorktreeFiles(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

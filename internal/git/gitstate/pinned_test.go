@@ -25,7 +25,7 @@ func TestPinnedBranchDoesNotMoveDuringAPush(t *testing.T) {
 			}
 			hook(t, remote, "pre-receive", "unset GIT_QUARANTINE_PATH GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES; test -e once || git update-ref refs/heads/leases "+other+"; touch once")
 			var saw []string
-			r, err := s.UpdatePinned(t.Context(), "desired", []string{"leases"}, func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+			r, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 				saw = append(saw, strings.TrimSpace(heads["leases"].Subject()))
 				if slices.Contains(saw, "taken") {
 					return nil, nil
@@ -59,12 +59,12 @@ func TestPinsOfABranchThatStays(t *testing.T) {
 			return []gitstate.Change{{Message: text, Edits: edits(map[string]string{"unit": text})}}, nil
 		}
 	}
-	if _, err := s.UpdatePinned(t.Context(), "desired", []string{"leases"}, build("one")); err != nil {
+	if _, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, build("one")); err != nil {
 		t.Fatal(err)
 	}
 	at := publish(t, s, "leases", "first", map[string]string{"mark": ""}).After.Revision()
 	for _, text := range []string{"two", "three"} {
-		if _, err := s.UpdatePinned(t.Context(), "desired", []string{"leases"}, build(text)); err != nil {
+		if _, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, build(text)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,14 +12,12 @@ import (
 // MayPublish checks for permission to push a branch, without changing it. It repeats the push that created the last known
 // head. That push must lose the compare-and-swap, but the server checks credentials, rules and hooks first, and only their
 // refusal is returned. For a missing branch the head of other is used. A branch that cannot be probed counts as writable.
-func (s *Store) MayPublish(ctx context.Context, ref, other string) error {
+func (p *Publisher) MayPublish(ctx context.Context, ref, other string) error {
 	if err := checkBranch(ref); err != nil {
 		return err
 	}
-	s.mu.Lock()
-	at, seen := s.heads[ref]
-	others := s.heads[other]
-	s.mu.Unlock()
+	at, seen := p.remote.lastHead(ref)
+	others, _ := p.remote.lastHead(other)
 	c := &packp.Command{Name: plumbing.NewBranchReferenceName(ref)}
 	switch {
 	case !seen:
@@ -27,7 +25,7 @@ func (s *Store) MayPublish(ctx context.Context, ref, other string) error {
 	case at.IsZero() && !others.IsZero():
 		c.Old, c.New = others, others
 	case !at.IsZero():
-		head, err := s.objects.commit(at)
+		head, err := p.objects.commit(at)
 		if err != nil || len(head.ParentHashes) == 0 {
 			return err
 		}
@@ -35,7 +33,7 @@ func (s *Store) MayPublish(ctx context.Context, ref, other string) error {
 	default:
 		return nil
 	}
-	refusal := s.remote.Probe(ctx, c)
+	refusal := p.remote.conn.Probe(ctx, c)
 	if refusal == nil {
 		return nil
 	}
@@ -44,4 +42,10 @@ func (s *Store) MayPublish(ctx context.Context, ref, other string) error {
 		return refusal
 	}
 	return nil
+}
+
+// MayPush returns a *[PushURLError] if the push URL names another repository. Another protocol for the same repository is
+// fine.
+func (p *Publisher) MayPush() error {
+	return p.pushURLErr
 }

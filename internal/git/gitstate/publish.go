@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -12,42 +14,58 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
+// A Publisher moves the remote's branches by compare-and-swap.
+type Publisher struct {
+	objects    *objects
+	remote     *Remote
+	history    *History
+	committer  *Committer
+	retry      Retry
+	pushURLErr error // see MayPush
+	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
+	restricted atomic.Bool
+
+	mu         sync.Mutex
+	queues     map[string]*queue             // by branch
+	additional map[string]AdditionalRefsFunc // by branch
+}
+
 // Publish moves a branch from expected ("" if it must not exist) to its descendant head, and returns the published
 // revision. After a failed push it checks the remote: the push counts as published if the branch is at head, contains
 // head, or is at a commit with the same tree and parent. Otherwise the error is a *[transport.PushError].
-func (s *Store) Publish(ctx context.Context, ref, head, expected string) (revision string, err error) {
-	return s.publishExpecting(ctx, ref, head, expected, nil, nil)
+func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (revision string, err error) {
+	return p.publishExpecting(ctx, ref, head, expected, nil, nil)
 }
 
 // publishExpecting is Publish with conditions on other branches: pins are locked during the push, others are checked at
 // its start.
-func (s *Store) publishExpecting(ctx context.Context, ref, head, expected string, pins, others []RefUpdate) (revision string, err error) {
+func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, pins, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
 		from, to := plumbing.NewHash(head), plumbing.NewHash(expected)
-		if forward, _, err := s.objects.walkHistory(ctx, from, to, to); err != nil {
+		if forward, _, err := p.objects.walkHistory(ctx, from, to, to); err != nil {
 			return "", fmt.Errorf("publish %s: %w", ref, err)
 		} else if !forward {
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
 		}
 	}
-	return s.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), others)
+	return p.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), others)
 }
 
 // Push updates several branches atomically. It also succeeds if all are already at their new commits. Commits that the
 // store did not create must be on the remote; see [Store.EnsurePushable]. Unlike Publish, it does not require a
 // fast-forward.
-func (s *Store) Push(ctx context.Context, updates []RefUpdate) error {
+func (p *Publisher) Push(ctx context.Context, updates []RefUpdate) error {
 	if len(updates) == 0 {
 		return nil
 	}
-	_, err := s.publish(ctx, updates, nil)
+	_, err := p.publish(ctx, updates, nil)
 	return err
 }
 
 // publish pushes updates and additional atomically. If the outcome is unknown, only updates are checked, because the
 // additional refs may have moved again.
-func (s *Store) publish(ctx context.Context, updates, additional []RefUpdate, others ...RefUpdate) (revision string, err error) {
-	if err := s.MayPush(); err != nil {
+func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate, others ...RefUpdate) (revision string, err error) {
+	if err := p.MayPush(); err != nil {
 		return "", err
 	}
 	all := slices.Concat(updates, additional)
@@ -69,41 +87,32 @@ func (s *Store) publish(ctx context.Context, updates, additional []RefUpdate, ot
 	}
 	var pack []byte
 	if !deletes {
-		if pack, err = s.objects.pack(heads); err != nil {
+		if pack, err = p.objects.pack(heads); err != nil {
 			return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 		}
 	}
-	refusal := s.remote.Push(ctx, commands, pack, expect)
+	refusal := p.remote.conn.Push(ctx, commands, pack, expect)
 	if refusal == nil {
-		s.published(heads)
-		s.recordHeads(all)
+		p.published(heads)
+		p.remote.recordHeads(all)
 		return updates[0].New, nil
 	}
 	switch refusal.Kind {
 	case transport.Auth, transport.NotFound, transport.Locked, transport.Limited:
 		return "", refusal // nothing was accepted
 	}
-	revision, moved, checkErr := s.landed(ctx, updates, refusal.Unconfirmed)
-	moved = moved || checkErr == nil && s.anyMoved(additional)
+	revision, moved, checkErr := p.landed(ctx, updates, refusal.Unconfirmed)
+	moved = moved || checkErr == nil && p.remote.anyMoved(additional)
 	switch {
 	case checkErr != nil:
 		refusal.Detail += "; the remote could not be asked for the outcome: " + checkErr.Error()
 	case revision != "":
-		s.published(heads)
+		p.published(heads)
 		return revision, nil
 	case moved && refusal.Kind == transport.Other:
 		refusal.MarkMoved()
 	}
 	return "", refusal
-}
-
-// recordHeads caches the heads after a push.
-func (s *Store) recordHeads(updates []RefUpdate) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, u := range updates {
-		s.heads[u.Ref] = plumbing.NewHash(u.New)
-	}
 }
 
 func command(u RefUpdate) (*packp.Command, error) {
@@ -129,13 +138,13 @@ func command(u RefUpdate) (*packp.Command, error) {
 }
 
 // published records that the remote has these commits with their history.
-func (s *Store) published(heads []plumbing.Hash) {
+func (p *Publisher) published(heads []plumbing.Hash) {
 	for queue := slices.Clone(heads); len(queue) > 0; queue = queue[1:] {
-		if !s.objects.marked(s.objects.created, queue[0]) {
+		if !p.objects.marked(p.objects.created, queue[0]) {
 			continue
 		}
-		s.objects.mark(s.objects.created, queue[0], false)
-		if c, err := s.objects.commit(queue[0]); err == nil {
+		p.objects.mark(p.objects.created, queue[0], false)
+		if c, err := p.objects.commit(queue[0]); err == nil {
 			queue = append(queue, c.ParentHashes...)
 		}
 	}
@@ -147,7 +156,7 @@ const outcomeTimeout = 10 * time.Second
 // landed checks whether a failed push took effect, and if so returns the revision of the first ref. moved reports a ref at
 // neither its old nor its new commit. If unclear is set the response was lost, and others may already have built on our
 // commit.
-func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (revision string, moved bool, err error) {
+func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unclear bool) (revision string, moved bool, err error) {
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), outcomeTimeout)
@@ -157,7 +166,7 @@ func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (
 	for i, u := range updates {
 		refs[i] = u.Ref
 	}
-	heads, err := s.Fetch(ctx, refs...)
+	heads, err := p.remote.Fetch(ctx, refs...)
 	if err != nil {
 		return "", false, err
 	}
@@ -171,7 +180,7 @@ func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (
 		if at == u.New {
 			continue
 		}
-		ours, err := s.publishedAs(ctx, heads[u.Ref], u, unclear)
+		ours, err := p.publishedAs(ctx, heads[u.Ref], u, unclear)
 		if err != nil {
 			return "", moved, err
 		}
@@ -189,11 +198,11 @@ func (s *Store) landed(ctx context.Context, updates []RefUpdate, unclear bool) (
 }
 
 // publishedAs returns the revision under which a branch contains the update's content, or "".
-func (s *Store) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unclear bool) (string, error) {
+func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unclear bool) (string, error) {
 	if head == nil || head.Revision() == u.Expected || u.New == "" {
 		return "", nil
 	}
-	want, err := s.objects.snapshot(plumbing.NewHash(u.New))
+	want, err := p.objects.snapshot(plumbing.NewHash(u.New))
 	if err != nil {
 		return "", err
 	}
@@ -203,7 +212,7 @@ func (s *Store) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, un
 	if !unclear {
 		return "", nil
 	}
-	found, err := s.reaches(ctx, plumbing.NewHash(head.Revision()), plumbing.NewHash(u.New), plumbing.NewHash(u.Expected))
+	found, err := p.history.reaches(ctx, plumbing.NewHash(head.Revision()), plumbing.NewHash(u.New), plumbing.NewHash(u.Expected))
 	if err != nil || !found {
 		return "", err
 	}

@@ -19,7 +19,7 @@ import (
 // next commits files on top of a snapshot without publishing.
 func next(t testing.TB, s *gitstate.Store, base *gitstate.Snapshot, files map[string]string) *gitstate.Snapshot {
 	t.Helper()
-	tree, err := s.BuildTree(base, edits(files))
+	tree, err := s.Committer.BuildTree(base, edits(files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func next(t testing.TB, s *gitstate.Store, base *gitstate.Snapshot, files map[st
 	if base.Revision() != "" {
 		parents = []string{base.Revision()}
 	}
-	c, err := s.Commit(t.Context(), tree, parents, "m")
+	c, err := s.Committer.Commit(t.Context(), tree, parents, "m")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,13 +49,13 @@ func TestPublishCreatesAndExtends(t *testing.T) {
 	remote, ids := sourceRemote(t, 1)
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	first := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "1"})
-	got, err := s.Publish(ctx, "gitopsctr/desired/dev", first.Revision(), "")
+	got, err := s.Publisher.Publish(ctx, "gitopsctr/desired/dev", first.Revision(), "")
 	if err != nil || got != first.Revision() {
 		t.Fatalf("Publish = %s, %v; want %s", got, err, first.Revision())
 	}
 	second := next(t, s, first, map[string]string{"f": "2"})
 	third := next(t, s, second, map[string]string{"g": "3"})
-	if _, err := s.Publish(ctx, "gitopsctr/desired/dev", third.Revision(), first.Revision()); err != nil {
+	if _, err := s.Publisher.Publish(ctx, "gitopsctr/desired/dev", third.Revision(), first.Revision()); err != nil {
 		t.Fatal(err)
 	}
 	want := third.Revision() + "\n" + second.Revision() + "\n" + first.Revision()
@@ -115,7 +115,7 @@ func TestPublishRefusesMovedRef(t *testing.T) {
 		if expected == "" {
 			base = gitstate.EmptySnapshot()
 		}
-		_, err := s.Publish(ctx, "b", next(t, s, base, map[string]string{"f": name}).Revision(), expected)
+		_, err := s.Publisher.Publish(ctx, "b", next(t, s, base, map[string]string{"f": name}).Revision(), expected)
 		var refusal *transport.PushError
 		if !errors.As(err, &refusal) || refusal.Kind != transport.Moved || refusal.Ref != "b" || refusal.Fix == "" {
 			t.Errorf("%s: error = %#v, want Moved", name, err)
@@ -146,7 +146,7 @@ func TestPublishIsComparedByServer(t *testing.T) {
 			if name == "created" {
 				ref, expected = "new", gitstate.EmptySnapshot()
 			}
-			_, err := s.Publish(t.Context(), ref, next(t, s, expected, map[string]string{"f": "2"}).Revision(), expected.Revision())
+			_, err := s.Publisher.Publish(t.Context(), ref, next(t, s, expected, map[string]string{"f": "2"}).Revision(), expected.Revision())
 			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != transport.Moved {
 				t.Errorf("error = %v, want Moved", err)
@@ -165,14 +165,14 @@ func TestPublishCountsEqualCommitAsOurs(t *testing.T) {
 	fetch(t, b, "b")
 	files := map[string]string{"g": "same"}
 	theirs := next(t, a, base, files)
-	if _, err := a.Publish(ctx, "b", theirs.Revision(), base.Revision()); err != nil {
+	if _, err := a.Publisher.Publish(ctx, "b", theirs.Revision(), base.Revision()); err != nil {
 		t.Fatal(err)
 	}
 	ours := next(t, b, base, files)
 	if ours.Revision() == theirs.Revision() {
 		t.Fatal("the commits do not differ")
 	}
-	got, err := b.Publish(ctx, "b", ours.Revision(), base.Revision())
+	got, err := b.Publisher.Publish(ctx, "b", ours.Revision(), base.Revision())
 	if err != nil || got != theirs.Revision() {
 		t.Errorf("Publish = %s, %v; want the published %s", got, err, theirs.Revision())
 	}
@@ -194,7 +194,7 @@ func TestPublishRefusals(t *testing.T) {
 			remote := gittest.Bare(t)
 			hook(t, remote, "pre-receive", "echo run >> calls\n"+c.script)
 			s := open(t, gitstate.Options{RemoteURL: remote})
-			_, err := s.Update(t.Context(), "b", put("m", map[string]string{"f": "1"}))
+			_, err := s.Publisher.Update(t.Context(), "b", put("m", map[string]string{"f": "1"}))
 			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != c.want {
 				t.Fatalf("error = %v, want %s", err, c.want)
@@ -214,7 +214,7 @@ func TestPublishToRefBelowAnother(t *testing.T) {
 	t.Parallel()
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	publish(t, s, "state", "m", map[string]string{"f": "1"})
-	_, err := s.Update(t.Context(), "state/dev", put("m", map[string]string{"f": "1"}))
+	_, err := s.Publisher.Update(t.Context(), "state/dev", put("m", map[string]string{"f": "1"}))
 	var refusal *transport.PushError
 	if !errors.As(err, &refusal) || refusal.Kind != transport.Other || !strings.Contains(refusal.Fix, "rename") {
 		t.Errorf("error = %v, want Other with the remedy to rename", err)
@@ -230,7 +230,7 @@ func TestPushIsAtomic(t *testing.T) {
 	b := publish(t, s, "b", "m", map[string]string{"f": "2"}).After
 	a2 := next(t, s, a, map[string]string{"f": "3"})
 
-	err := s.Push(ctx, []gitstate.RefUpdate{
+	err := s.Publisher.Push(ctx, []gitstate.RefUpdate{
 		{Ref: "a", New: a2.Revision(), Expected: a.Revision()},
 		{Ref: "b", New: b.Revision(), Expected: a.Revision()},
 	})
@@ -242,7 +242,7 @@ func TestPushIsAtomic(t *testing.T) {
 		t.Errorf("a moved to %s although the fence failed", got)
 	}
 
-	if err := s.Push(ctx, []gitstate.RefUpdate{
+	if err := s.Publisher.Push(ctx, []gitstate.RefUpdate{
 		{Ref: "a", New: a2.Revision(), Expected: a.Revision()},
 		{Ref: "b", Expected: b.Revision()},
 		{Ref: "c", New: b.Revision()},
@@ -271,7 +271,7 @@ func TestConcurrentPublishers(t *testing.T) {
 		wg.Go(func() {
 			for j := range receipts {
 				path := fmt.Sprintf("units/u%d-%d.yaml", i, j)
-				if _, err := s.Update(t.Context(), "gitopsctr/observed/dev", put("Observe", map[string]string{path: fmt.Sprintln(i, j)})); err != nil {
+				if _, err := s.Publisher.Update(t.Context(), "gitopsctr/observed/dev", put("Observe", map[string]string{path: fmt.Sprintln(i, j)})); err != nil {
 					t.Error(err)
 				}
 			}
@@ -298,7 +298,7 @@ func TestPublishNeverDropsHistory(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	head := publish(t, s, "b", "m", map[string]string{"f": "1"}).After
 	orphan := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "2"})
-	if _, err := s.Publish(t.Context(), "b", orphan.Revision(), head.Revision()); err == nil {
+	if _, err := s.Publisher.Publish(t.Context(), "b", orphan.Revision(), head.Revision()); err == nil {
 		t.Error("a commit that is not built on the head was published")
 	}
 	if got := gittest.Run(t, remote, "rev-parse", "b"); got != head.Revision() {

@@ -33,7 +33,7 @@ func TestPushURL(t *testing.T) {
 				gittest.Run(t, clone, "config", "--add", "remote.origin.pushurl", at)
 			}
 			s := open(t, gitstate.Options{Workspace: clone})
-			err := s.MayPush()
+			err := s.Publisher.MayPush()
 			var refused *gitstate.PushURLError
 			switch {
 			case err == nil && test.refused == "":

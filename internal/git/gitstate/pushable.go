@@ -21,7 +21,7 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 		return true, nil
 	}
 	if _, err := s.objects.commit(id); errors.Is(err, plumbing.ErrObjectNotFound) {
-		for _, tip := range s.remote.Refs() {
+		for _, tip := range s.Remote.conn.Refs() {
 			if tip == id {
 				return true, nil
 			}
@@ -30,7 +30,7 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 		var failed *transport.FetchError
 		switch {
 		case err == nil && s.objects.marked(s.objects.imported, id):
-			return s.objects.markForPush(ctx, id, s.remote.Refs())
+			return s.objects.markForPush(ctx, id, s.Remote.conn.Refs())
 		case err == nil:
 			return true, nil
 		case ctx.Err() != nil, errors.As(err, &failed) && failed.Kind.Transient():
@@ -41,13 +41,13 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 		return false, err
 	}
 	if s.objects.marked(s.objects.imported, id) {
-		return s.objects.markForPush(ctx, id, s.remote.Refs())
+		return s.objects.markForPush(ctx, id, s.Remote.conn.Refs())
 	}
-	on, err := s.IsOnRemote(ctx, revision, func(string) bool { return false })
+	on, err := s.History.IsOnRemote(ctx, revision, func(string) bool { return false })
 	if on || err != nil {
 		return on, err
 	}
-	return s.objects.markForPush(ctx, id, s.remote.Refs())
+	return s.objects.markForPush(ctx, id, s.Remote.conn.Refs())
 }
 
 // markForPush marks a commit and the ancestors that the remote lacks for the next pack. It returns false if any is

@@ -8,33 +8,35 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // IsOnRemote reports whether a commit is reachable from a branch or tag of the remote, or is the head of a pull request.
 // Branches for which leave returns true are ignored. Cached refs suffice for a yes; before a no, they are listed again.
-func (s *Store) IsOnRemote(ctx context.Context, revision string, leave func(branch string) bool) (bool, error) {
+func (h *History) IsOnRemote(ctx context.Context, revision string, leave func(branch string) bool) (bool, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
 		return false, err
 	}
-	noted := s.remote.Refs()
+	noted := h.remote.conn.Refs()
 	if noted != nil {
-		if on, err := s.isOn(ctx, id, noted, leave); on || err != nil {
+		if on, err := h.isOn(ctx, id, noted, leave); on || err != nil {
 			return on, err
 		}
 	}
-	if _, err := s.Heads(ctx, ""); err != nil {
+	if _, err := h.remote.Heads(ctx, ""); err != nil {
 		return false, err
 	}
-	refs := s.remote.Refs()
+	refs := h.remote.conn.Refs()
 	if maps.Equal(refs, noted) {
 		return false, nil
 	}
-	return s.isOn(ctx, id, refs, leave)
+	return h.isOn(ctx, id, refs, leave)
 }
 
 // isOn reports whether a commit is on any of the refs but those to leave out.
-func (s *Store) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, leave func(branch string) bool) (bool, error) {
+func (h *History) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, leave func(branch string) bool) (bool, error) {
 	var tips []plumbing.Hash
 	for name, tip := range refs {
 		branch, isBranch := strings.CutPrefix(name, headsPrefix)
@@ -52,15 +54,15 @@ func (s *Store) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plum
 	tips = slices.Compact(tips)
 	for _, depth := range append([]int{-1}, deepening[:]...) {
 		if depth >= 0 {
-			_, missing, err := s.objects.reachedFrom(ctx, tips, id)
+			_, missing, err := h.objects.reachedFrom(ctx, tips, id)
 			if err != nil || len(missing) == 0 {
 				return false, err
 			}
-			if err := s.deepen(ctx, missing, depth); err != nil {
+			if err := h.deepen(ctx, missing, depth); err != nil {
 				return false, err
 			}
 		}
-		if found, _, err := s.objects.reachedFrom(ctx, tips, id); found || err != nil {
+		if found, _, err := h.objects.reachedFrom(ctx, tips, id); found || err != nil {
 			return found, err
 		}
 	}
@@ -94,4 +96,23 @@ func (o *objects) reachedFrom(ctx context.Context, tips []plumbing.Hash,
 		queue = append(queue, c.ParentHashes...)
 	}
 	return false, missing, nil
+}
+
+// Serves reports whether a new clone could fetch a commit from the remote: it is on a branch or tag, or the server still
+// hands it out by ID.
+func (h *History) Serves(ctx context.Context, revision string) (bool, error) {
+	if reachable, err := h.IsOnRemote(ctx, revision, func(string) bool { return false }); err != nil || reachable {
+		return reachable, err
+	}
+	id, byID := plumbing.NewHash(revision), false
+	err := h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		if byID = a.Serves(id); !byID {
+			return transport.Request{}
+		}
+		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
+	}, h.objects.receiveToDisk)
+	if refused := (*transport.FetchError)(nil); errors.As(err, &refused) && refused.Kind == transport.NotFound {
+		return false, nil
+	}
+	return byID && err == nil, err
 }

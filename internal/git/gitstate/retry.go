@@ -9,6 +9,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
+// Retry limits the retries of [Publisher.Update]. Zero fields select the defaults.
+type Retry struct {
+	Races    int           // limit of lost races; default 500, so that the window decides
+	Attempts int           // limit of outages; default 500, so that the window decides
+	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
+	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
+	Gather   time.Duration // how long an update waits for others at most, see [Publisher.Gather]; default 1 second
+}
+
 const (
 	// maxReadWait is the longest Retry-After that a read honours.
 	maxReadWait = time.Minute
@@ -51,4 +60,23 @@ func (r Retry) publish(ctx context.Context, push func() error) error {
 		}
 		return err
 	})
+}
+
+func (r Retry) withDefaults() Retry {
+	if r.Races <= 0 {
+		r.Races = 500
+	}
+	if r.Attempts <= 0 {
+		r.Attempts = 500
+	}
+	if r.Window <= 0 {
+		r.Window = 2 * time.Minute
+	}
+	if r.Delay <= 0 {
+		r.Delay = 50 * time.Millisecond
+	}
+	if r.Gather <= 0 {
+		r.Gather = time.Second
+	}
+	return r
 }

@@ -84,7 +84,7 @@ func TestReadsAreRetried(t *testing.T) {
 				}
 				next.ServeHTTP(w, r)
 			})
-			head, _, err := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Head(t.Context(), "main")
+			head, _, err := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Head(t.Context(), "main")
 			var fault *transport.FetchError
 			if errors.As(err, &fault); want.kind == "" && (err != nil || head != ids[0]) || want.kind != "" && (fault == nil || fault.Kind != want.kind) {
 				t.Errorf("Head = %q, %v; want %q, error of kind %q", head, err, ids[0], want.kind)
@@ -114,7 +114,7 @@ func TestTruncatedHistoryIsFetchedAgain(t *testing.T) {
 		})
 		s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
 		files := 0
-		err := s.History(t.Context(), ids[19], func(at *gitstate.Snapshot) (bool, error) {
+		err := s.History.Walk(t.Context(), ids[19], func(at *gitstate.Snapshot) (bool, error) {
 			files += len(contents(t, at))
 			return true, nil
 		})

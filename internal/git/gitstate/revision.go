@@ -22,15 +22,20 @@ func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 		if commit, err := s.objects.peel(id); err == nil {
 			return commit.String(), nil
 		}
-		if err := s.fetchCommit(ctx, id); err != nil {
+		if err := s.Remote.fetchCommit(ctx, id); err != nil {
 			return "", err
 		}
 		return id.String(), nil
 	}
-	if s.workspace == nil {
+	return s.Clone.resolveCommit(ctx, s.objects, revision)
+}
+
+// resolveCommit is resolve with errors for the user.
+func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) (string, error) {
+	if c == nil {
 		return "", fmt.Errorf("revision %q is not a full commit id, and there is no clone to look it up in", revision)
 	}
-	id, err := s.workspace.resolve(ctx, s.objects, revision)
+	id, err := c.resolve(ctx, o, revision)
 	switch {
 	case errors.Is(err, errAmbiguous):
 		return "", fmt.Errorf("revision %q: %w; use more digits", revision, err)
@@ -49,7 +54,7 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 	}
 	if abbreviation.MatchString(revision) {
 		// Looking for a commit that does not exist brings the whole history, without files.
-		if _, err := s.reaches(ctx, from, plumbing.ZeroHash, plumbing.ZeroHash); err != nil {
+		if _, err := s.History.reaches(ctx, from, plumbing.ZeroHash, plumbing.ZeroHash); err != nil {
 			return "", fmt.Errorf("revision %q: %w", revision, err)
 		}
 		id, err := s.objects.expandIn(from, revision)
@@ -66,7 +71,7 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 			return "", err
 		}
 	}
-	switch in, err := s.IsAncestor(ctx, full, head); {
+	switch in, err := s.History.IsAncestor(ctx, full, head); {
 	case err != nil:
 		return "", err
 	case !in:
@@ -83,25 +88,25 @@ var (
 )
 
 // resolve returns the commit that a revision names for "git rev-parse", peeling tags.
-func (w *workspace) resolve(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
+func (c *Clone) resolve(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
 	if strings.HasPrefix(revision, "-") {
 		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
 	}
-	out, err := w.git(ctx, nil, "rev-parse", "--verify", "--quiet", revision)
+	out, err := c.git(ctx, nil, "rev-parse", "--verify", "--quiet", revision)
 	if id := strings.TrimSpace(string(out)); err == nil && plumbing.IsHash(id) {
 		return o.peel(plumbing.NewHash(id))
 	}
-	return w.resolveWithoutGit(o, revision) // Git may be missing, and does not see the history that we fetched
+	return c.resolveWithoutGit(o, revision) // Git may be missing, and does not see the history that we fetched
 }
 
 // resolveWithoutGit accepts a ref or commit ID followed by ~N and ^N, and refuses all other syntax. go-git's own
 // resolver is not used because it ignores suffixes that it does not implement, such as @{upstream}.
-func (w *workspace) resolveWithoutGit(o *objects, revision string) (plumbing.Hash, error) {
+func (c *Clone) resolveWithoutGit(o *objects, revision string) (plumbing.Hash, error) {
 	parts := simpleRevision.FindStringSubmatch(revision)
 	if parts == nil || checkBranch(parts[1]) != nil {
 		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
 	}
-	id, err := w.resolveName(o, parts[1])
+	id, err := c.resolveName(o, parts[1])
 	if err != nil {
 		return plumbing.ZeroHash, err
 	}
@@ -115,18 +120,18 @@ func (w *workspace) resolveWithoutGit(o *objects, revision string) (plumbing.Has
 			generations, parent = min(n, 1), n
 		}
 		for range generations {
-			c, err := o.commit(id)
-			if err != nil || parent > len(c.ParentHashes) {
+			commit, err := o.commit(id)
+			if err != nil || parent > len(commit.ParentHashes) {
 				return plumbing.ZeroHash, cmp.Or(err, plumbing.ErrObjectNotFound)
 			}
-			id = c.ParentHashes[parent-1]
+			id = commit.ParentHashes[parent-1]
 		}
 	}
 	return o.peel(id)
 }
 
 // resolveName follows Git's precedence: full ID, ref, abbreviated ID.
-func (w *workspace) resolveName(o *objects, name string) (plumbing.Hash, error) {
+func (c *Clone) resolveName(o *objects, name string) (plumbing.Hash, error) {
 	if plumbing.IsHash(name) {
 		return o.peel(plumbing.NewHash(name))
 	}
@@ -134,7 +139,7 @@ func (w *workspace) resolveName(o *objects, name string) (plumbing.Hash, error) 
 		name = "HEAD"
 	}
 	for _, rule := range plumbing.RefRevParseRules {
-		ref, err := storer.ResolveReference(w.refs(), plumbing.ReferenceName(fmt.Sprintf(rule, name)))
+		ref, err := storer.ResolveReference(c.refs(), plumbing.ReferenceName(fmt.Sprintf(rule, name)))
 		if err == nil && !ref.Hash().IsZero() {
 			return o.peel(ref.Hash())
 		}

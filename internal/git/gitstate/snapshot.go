@@ -1,8 +1,6 @@
 package gitstate
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"strings"
@@ -49,18 +47,6 @@ func (s *Snapshot) Message() string { return s.message }
 // Author is the name of the commit's author, "" for the empty snapshot.
 func (s *Snapshot) Author() string { return s.author }
 
-// AuthorOf is the name of a commit's author, "" when the clone does not have the commit: nothing is fetched for it.
-func (s *Store) AuthorOf(revision string) string {
-	if !plumbing.IsHash(revision) {
-		return ""
-	}
-	c, err := s.objects.commit(plumbing.NewHash(revision))
-	if err != nil {
-		return ""
-	}
-	return c.Author.Name
-}
-
 // Time returns the committer date, or the zero time for the empty snapshot.
 func (s *Snapshot) Time() time.Time { return s.when }
 
@@ -84,161 +70,6 @@ func (s *Snapshot) ReadBlob(id string) ([]byte, error) {
 		return nil, fmt.Errorf("blob %q: %w", id, fs.ErrNotExist)
 	}
 	return s.objects.blob(plumbing.NewHash(id))
-}
-
-// Fetch reads the current heads of branches as one consistent view of the remote. Missing branches are absent from the
-// result. Only new objects are downloaded, without history.
-func (s *Store) Fetch(ctx context.Context, refs ...string) (map[string]*Snapshot, error) {
-	heads := map[string]plumbing.Hash{}
-	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		r := transport.Request{Depth: 1}
-		clear(heads)
-		for _, ref := range refs {
-			id, ok := a.Refs[headsPrefix+ref]
-			if !ok {
-				continue
-			}
-			heads[ref] = id
-			if !s.objects.hasSnapshot(id) {
-				r.Wants = append(r.Wants, id)
-			}
-		}
-		if len(r.Wants) > 0 {
-			r.Haves = s.objects.completeCommits()
-		}
-		return r
-	}, s.objects.receive)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", strings.Join(refs, ", "), err)
-	}
-	out := make(map[string]*Snapshot, len(heads))
-	for ref, id := range heads {
-		snapshot, err := s.objects.snapshot(id)
-		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", ref, err)
-		}
-		s.objects.mark(s.objects.created, id, false) // the remote has it
-		out[ref] = snapshot
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, ref := range refs {
-		s.heads[ref] = heads[ref]
-	}
-	return out, nil
-}
-
-// markContended records that another run publishes the branch, so its head is fetched before every publication.
-func (s *Store) markContended(ref string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.shared[ref] = true
-}
-
-// known returns the cached heads of refs, or false if one is not cached or ref is contended.
-func (s *Store) known(ref string, refs []string) (map[string]*Snapshot, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.shared[ref] {
-		return nil, false
-	}
-	out := map[string]*Snapshot{}
-	for _, ref := range refs {
-		id, ok := s.heads[ref]
-		switch {
-		case !ok:
-			return nil, false
-		case id.IsZero():
-			continue
-		}
-		snapshot, err := s.objects.snapshot(id)
-		if err != nil {
-			return nil, false
-		}
-		out[ref] = snapshot
-	}
-	return out, true
-}
-
-// Head reads the present head of a branch from the remote; false when the branch does not exist.
-func (s *Store) Head(ctx context.Context, ref string) (revision string, ok bool, err error) {
-	err = s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		var id plumbing.Hash
-		id, ok = a.Refs[headsPrefix+ref]
-		revision = ""
-		if ok {
-			revision = id.String()
-		}
-		return transport.Request{}
-	}, nil)
-	if err != nil {
-		return "", false, fmt.Errorf("read %s: %w", ref, err)
-	}
-	return revision, ok, nil
-}
-
-// Heads lists the branches whose short names start with a prefix, with their present heads.
-func (s *Store) Heads(ctx context.Context, prefix string) (map[string]string, error) {
-	heads := map[string]string{}
-	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		clear(heads)
-		for name, id := range a.Refs {
-			if short, ok := strings.CutPrefix(name, headsPrefix); ok && strings.HasPrefix(short, prefix) {
-				heads[short] = id.String()
-			}
-		}
-		return transport.Request{}
-	}, nil)
-	if err != nil {
-		return nil, fmt.Errorf("list branches %s*: %w", prefix, err)
-	}
-	return heads, nil
-}
-
-// SourceSnapshot reads the tree of any commit by its full id: from the clone, or else from the remote.
-func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot, error) {
-	id, err := parseRevision(revision)
-	if err != nil {
-		return nil, err
-	}
-	found, err := s.remoteSnapshot(ctx, id)
-	if err != nil && ctx.Err() == nil {
-		if other := s.fromExternal(ctx, revision); other != nil {
-			return other, nil
-		}
-	}
-	return found, err
-}
-
-// remoteSnapshot reads a commit from the clone or the remote.
-func (s *Store) remoteSnapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, error) {
-	if !s.objects.hasSnapshot(id) {
-		if err := s.fetchCommit(ctx, id); err != nil {
-			return nil, err
-		}
-	}
-	return s.objects.snapshot(id)
-}
-
-// fetchCommit downloads one commit with its tree. Servers that give only branch heads are asked for everything.
-func (s *Store) fetchCommit(ctx context.Context, id plumbing.Hash) error {
-	err := s.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		if a.Serves(id) {
-			return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
-		}
-		return transport.Request{Wants: a.Tips()}
-	}, s.objects.receiveToDisk)
-	if err == nil {
-		if _, err = s.objects.commit(id); err == nil {
-			s.objects.mark(s.objects.complete, id, true)
-			return nil
-		}
-	}
-	var remoteError *transport.FetchError
-	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.As(err, &remoteError) && remoteError.Kind == transport.NotFound {
-		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, s.remote.String())
-	}
-	return fmt.Errorf("fetch commit %s: %w", id, err)
 }
 
 // hasSnapshot reports whether a commit and its whole tree can be read without the remote.

@@ -17,7 +17,7 @@ func TestFetchReadsHeads(t *testing.T) {
 	remote, ids := sourceRemote(t, 2)
 	s := open(t, gitstate.Options{RemoteURL: remote})
 
-	heads, err := s.Fetch(t.Context(), "main", "absent")
+	heads, err := s.Remote.Fetch(t.Context(), "main", "absent")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,11 +45,11 @@ func TestFetchReadsHeads(t *testing.T) {
 func TestFetchFromEmptyRemote(t *testing.T) {
 	t.Parallel()
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	heads, err := s.Fetch(t.Context(), "main")
+	heads, err := s.Remote.Fetch(t.Context(), "main")
 	if err != nil || len(heads) != 0 {
 		t.Errorf("Fetch = %v, %v; want nothing", heads, err)
 	}
-	if _, ok, err := s.Head(t.Context(), "main"); ok || err != nil {
+	if _, ok, err := s.Remote.Head(t.Context(), "main"); ok || err != nil {
 		t.Errorf("Head = %v, %v; want absent", ok, err)
 	}
 }
@@ -60,13 +60,13 @@ func TestHeadIsFresh(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	for _, want := range []string{ids[1], ids[0]} {
 		gittest.Run(t, remote, "update-ref", "refs/heads/main", want)
-		got, ok, err := s.Head(t.Context(), "main")
+		got, ok, err := s.Remote.Head(t.Context(), "main")
 		if err != nil || !ok || got != want {
 			t.Errorf("Head = %s, %v, %v; want %s", got, ok, err, want)
 		}
 	}
 	gittest.Run(t, remote, "update-ref", "refs/heads/gitopsctr/desired/dev", ids[0])
-	heads, err := s.Heads(t.Context(), "gitopsctr/")
+	heads, err := s.Remote.Heads(t.Context(), "gitopsctr/")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func TestSnapshotReportsLinksAndSubmodules(t *testing.T) {
 	if _, err := odd.ReadFile("link"); err == nil {
 		t.Error("a symbolic link was read as a file")
 	}
-	if _, err := s.BuildTree(odd, []gitstate.Edit{{Path: "x"}}); err == nil {
+	if _, err := s.Committer.BuildTree(odd, []gitstate.Edit{{Path: "x"}}); err == nil {
 		t.Error("a tree with a symbolic link was accepted for publication")
 	}
 }

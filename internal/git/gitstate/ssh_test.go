@@ -145,14 +145,14 @@ func TestSSH(t *testing.T) {
 		"unknown user": {SSHKeyFile: otherFile, KnownHostsFiles: []string{known}},
 		"wrong host":   {SSHKeyFile: keyFile, KnownHostsFiles: []string{wrong}},
 	} {
-		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: c}).Fetch(t.Context(), "main")
+		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: c}).Remote.Fetch(t.Context(), "main")
 		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s: error = %v, want Auth", title, err)
 		}
 	}
 	_, err := open(t, gitstate.Options{RemoteURL: url + "x", Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).
-		Fetch(t.Context(), "main")
+		Remote.Fetch(t.Context(), "main")
 	var fault *transport.FetchError
 	if !errors.As(err, &fault) || fault.Kind != transport.NotFound {
 		t.Errorf("no such repository: error = %v, want NotFound", err)

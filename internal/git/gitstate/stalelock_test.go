@@ -26,14 +26,14 @@ func TestStaleLockIsNamed(t *testing.T) {
 	if err := os.Chtimes(lock, old, old); err != nil {
 		t.Fatal(err)
 	}
-	_, err := s.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
+	_, err := s.Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
 	var push *transport.PushError
 	if !errors.As(err, &push) || push.Kind != transport.Locked || !strings.Contains(push.Fix, "remove the stale lock: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
 		t.Fatalf("want the lock named, got %v", err)
 	}
 	// Behind a server its age cannot be seen: it is named once it has been in the way for a while.
 	url := serve(t, remote, nil)
-	_, err = open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Races: 2}}).Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
+	_, err = open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Races: 2}}).Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
 	if !errors.As(err, &push) || !strings.Contains(push.Fix, "remove the stale lock on the server: ") || !strings.HasSuffix(push.Fix, "b.lock") {
 		t.Errorf("behind a server: want the lock named, got %v", err)
 	}
@@ -41,7 +41,7 @@ func TestStaleLockIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	time.AfterFunc(300*time.Millisecond, func() { _ = os.Remove(lock) })
-	if _, err := s.Update(t.Context(), "b", put("second", map[string]string{"a": "2"})); err != nil {
+	if _, err := s.Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"})); err != nil {
 		t.Errorf("a lock that went away: %v", err)
 	}
 }
@@ -57,7 +57,7 @@ func TestCancelledPushLeavesNoLock(t *testing.T) {
 	defer cancel()
 	done := make(chan error, 1)
 	go func() {
-		_, err := s.Update(ctx, "b", put("second", map[string]string{"a": "2"}))
+		_, err := s.Publisher.Update(ctx, "b", put("second", map[string]string{"a": "2"}))
 		done <- err
 	}()
 	for {

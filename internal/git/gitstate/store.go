@@ -8,12 +8,11 @@
 package gitstate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -27,15 +26,6 @@ type Identity struct{ Name, Email string }
 
 // DefaultIdentity fills the empty fields of an [Identity].
 var DefaultIdentity = Identity{Name: "gitopsctr", Email: "gitopsctr@users.noreply.github.com"}
-
-// Retry limits the retries of [Store.Update]. Zero fields select the defaults.
-type Retry struct {
-	Races    int           // limit of lost races; default 500, so that the window decides
-	Attempts int           // limit of outages; default 500, so that the window decides
-	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
-	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
-	Gather   time.Duration // how long an update waits for others at most, see [Store.Gather]; default 1 second
-}
 
 // Options configure a [Store].
 type Options struct {
@@ -51,7 +41,7 @@ type Options struct {
 	// RemoteURL replaces the URL that the clone's configuration has for RemoteName.
 	RemoteURL   string
 	Credentials transport.Credentials
-	// ExternalCredentials override Credentials for [Store.OpenExternal].
+	// ExternalCredentials override Credentials for [Externals.Open].
 	ExternalCredentials transport.Credentials
 	Identity            Identity
 	// SigningKey, if set, signs every commit.
@@ -63,143 +53,149 @@ type Options struct {
 	Retry   Retry
 }
 
-// A Store is the Git state of one remote as one run sees it. Its methods are safe for concurrent use.
+// A Store is one run's view of a repository. It looks up commits in the clone, the remote and external repositories; its
+// fields do the rest. All are safe for concurrent use.
 type Store struct {
-	workspace   *workspace // nil without a clone
-	objects     *objects
-	remote      *transport.Remote
-	identity    Identity
-	signingKey  *SigningKey
-	now         func() time.Time
-	retry       Retry
-	idleTimeout time.Duration
-	tempDir     string // to remove on Close
-	// pushURLErr is set where Git would push to another repository than the one that is read.
-	pushURLErr *PushURLError
+	Clone     *Clone // nil without a clone
+	Remote    *Remote
+	History   *History
+	Committer *Committer
+	Publisher *Publisher
+	Externals *Externals
 
-	mu     sync.Mutex
-	queues map[string]*queue // by branch name
-	// heads are the branches as they were seen or left last: the zero hash is one that does not exist.
-	heads      map[string]plumbing.Hash
-	shared     map[string]bool               // branches that others publish too
-	additional map[string]AdditionalRefsFunc // by branch name
-	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
-	restricted atomic.Bool
-
-	credentials, externalCredentials transport.Credentials
-	externals                        map[string]*External // by address
-	sourceRepositories               func(revision string) []string
+	objects *objects
+	tempDir string // removed by Close
 }
 
 // Open reads the clone's configuration and creates the private repository. It does not use the network. The caller must
 // close the Store.
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
-	s := &Store{
-		identity: o.Identity, signingKey: o.SigningKey, now: o.Now, idleTimeout: o.Timeout,
-		retry: o.Retry.withDefaults(), queues: map[string]*queue{},
-		heads: map[string]plumbing.Hash{}, shared: map[string]bool{},
-		additional: map[string]AdditionalRefsFunc{}, credentials: o.Credentials, externalCredentials: o.ExternalCredentials,
-		externals: map[string]*External{},
-	}
-	if s.now == nil {
-		s.now = time.Now
-	}
-	if s.identity.Name == "" {
-		s.identity.Name = DefaultIdentity.Name
-	}
-	if s.identity.Email == "" {
-		s.identity.Email = DefaultIdentity.Email
-	}
-	if o.RemoteName == "" {
-		o.RemoteName = "origin"
-	}
+	s := &Store{}
+	o.setDefaults()
+	external := transport.Options{Credentials: o.Credentials, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window)}
 	var settings *config.Config
 	if o.Workspace != "" {
-		if s.workspace, err = openWorkspace(o.Workspace); err != nil {
+		if s.Clone, err = openClone(o.Workspace); err != nil {
 			return nil, err
 		}
-		s.workspace.environ = o.Environ
-		settings = s.workspace.settings()
-		if err := s.workspace.checkObjectFormat(settings); err != nil {
+		s.Clone.environ = o.Environ
+		settings = s.Clone.settings()
+		if err := s.Clone.checkObjectFormat(settings); err != nil {
 			return nil, err
 		}
+		external.Dir, external.Git = s.Clone.root, s.Clone.git
 		o.Credentials.Web.Proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
 	}
 	url := o.RemoteURL
 	if url == "" {
-		if s.workspace == nil {
+		if s.Clone == nil {
 			return nil, errors.New("no remote repository: neither a clone nor a remote URL is given")
 		}
-		if url, err = s.workspace.remoteURL(ctx, o.RemoteName); err != nil {
+		if url, err = s.Clone.remoteURL(ctx, o.RemoteName); err != nil {
 			return nil, err
 		}
 	}
-	if s.remote, err = s.newRemote(url, o.Credentials); err != nil {
+	own := external
+	own.Credentials = o.Credentials
+	conn, err := transport.New(url, own)
+	if err != nil {
 		return nil, err
 	}
-	if s.workspace != nil && o.RemoteURL == "" {
-		s.checkPushURL(ctx, settings, o.RemoteName, url)
-	}
-	dir := o.Dir
-	if dir == "" {
-		if dir, err = os.MkdirTemp("", "gitopsctr-git-"); err != nil {
+	if o.Dir == "" {
+		if s.tempDir, err = os.MkdirTemp("", "gitopsctr-git-"); err != nil {
 			return nil, fmt.Errorf("private Git repository: %w", err)
 		}
-		s.tempDir = dir
 	}
-	if s.objects, err = openObjects(dir, s.workspace); err != nil {
-		return nil, errors.Join(err, s.removeTempDir())
+	if s.objects, err = openObjects(cmp.Or(o.Dir, s.tempDir), s.Clone); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(s.tempDir))
+	}
+
+	s.Remote = &Remote{conn: conn, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
+	s.History = &History{objects: s.objects, remote: s.Remote}
+	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
+	s.Publisher = &Publisher{
+		objects: s.objects, remote: s.Remote, history: s.History, committer: s.Committer, retry: o.Retry,
+		queues: map[string]*queue{}, additional: map[string]AdditionalRefsFunc{},
+	}
+	if o.RemoteURL == "" {
+		s.Publisher.pushURLErr = s.Clone.checkPushURL(ctx, settings, o.RemoteName, url, conn.String())
+	}
+	s.Externals = &Externals{
+		clone: s.Clone, remote: s.Remote, options: external, override: o.ExternalCredentials, opened: map[string]*External{},
 	}
 	return s, nil
 }
 
+func (o *Options) setDefaults() {
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	o.Identity.Name = cmp.Or(o.Identity.Name, DefaultIdentity.Name)
+	o.Identity.Email = cmp.Or(o.Identity.Email, DefaultIdentity.Email)
+	o.RemoteName = cmp.Or(o.RemoteName, "origin")
+	o.Retry = o.Retry.withDefaults()
+}
+
 // Close releases files and connections; with Options.Dir unset it removes the private repository.
 func (s *Store) Close() error {
-	s.remote.Close()
-	return errors.Join(s.objects.close(), s.removeTempDir())
+	s.Remote.conn.Close()
+	return errors.Join(s.objects.close(), os.RemoveAll(s.tempDir))
 }
 
-// RemoteURL is the URL of the remote without user name and password, insteadOf rules applied.
-func (s *Store) RemoteURL() string { return s.remote.String() }
-
-// Root is the top level of the clone's worktree; "" when the Store was opened without a clone.
-func (s *Store) Root() string {
-	if s.workspace == nil {
-		return ""
+// SourceSnapshot reads the tree of any commit by its full id: from the clone, or else from the remote.
+func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot, error) {
+	id, err := parseRevision(revision)
+	if err != nil {
+		return nil, err
 	}
-	return s.workspace.root
+	found, err := s.Remote.snapshot(ctx, id)
+	if err != nil && ctx.Err() == nil {
+		if other := s.Externals.find(ctx, revision); other != nil {
+			return other, nil
+		}
+	}
+	return found, err
 }
 
-func (s *Store) newRemote(address string, c transport.Credentials) (*transport.Remote, error) {
-	o := transport.Options{Credentials: c, IdleTimeout: s.idleTimeout, MaxWait: min(maxReadWait, s.retry.Window)}
-	if s.workspace != nil {
-		o.Dir, o.Git = s.workspace.root, s.workspace.git
+// Known reads the commit that a revision names in the clone. It returns false if the commit is missing or incomplete.
+func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
+	revision, err := s.Resolve(ctx, ref)
+	if err != nil {
+		return nil, false
 	}
-	return transport.New(address, o)
+	id := plumbing.NewHash(revision)
+	if !s.objects.hasSnapshot(id) {
+		return nil, false
+	}
+	snapshot, err := s.objects.snapshot(id)
+	return snapshot, err == nil
 }
 
-func (s *Store) removeTempDir() error {
-	if s.tempDir == "" {
-		return nil
-	}
-	return os.RemoveAll(s.tempDir)
-}
+// maxLastWith bounds how many commits LastWith looks at.
+const maxLastWith = 10_000
 
-func (r Retry) withDefaults() Retry {
-	if r.Races <= 0 {
-		r.Races = 500
+// LastWith returns the newest first-parent ancestor of HEAD that has one of the files, or nil. It reads only the clone.
+func (s *Store) LastWith(names ...string) (at *Snapshot, file string) {
+	if s.Clone == nil {
+		return nil, ""
 	}
-	if r.Attempts <= 0 {
-		r.Attempts = 500
+	id, err := s.Clone.resolve(context.Background(), s.objects, "HEAD")
+	for range maxLastWith {
+		if err != nil || !s.objects.hasSnapshot(id) {
+			break
+		}
+		if at, err = s.objects.snapshot(id); err != nil {
+			break
+		}
+		for _, name := range names {
+			if _, ok := at.Blob(name); ok {
+				return at, name
+			}
+		}
+		if len(at.parents) == 0 {
+			break
+		}
+		id = plumbing.NewHash(at.parents[0])
 	}
-	if r.Window <= 0 {
-		r.Window = 2 * time.Minute
-	}
-	if r.Delay <= 0 {
-		r.Delay = 50 * time.Millisecond
-	}
-	if r.Gather <= 0 {
-		r.Gather = time.Second
-	}
-	return r
+	return nil, ""
 }

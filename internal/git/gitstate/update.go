@@ -17,7 +17,7 @@ type Change struct {
 	Together string
 }
 
-// An UpdateResult describes a finished [Store.Update].
+// An UpdateResult describes a finished [Publisher.Update].
 type UpdateResult struct {
 	// Before and After are the branch's head as it was read, and as it was left. Before has the revision "" when the
 	// branch did not exist. They are the same snapshot when nothing was to do.
@@ -32,45 +32,45 @@ type UpdateResult struct {
 // Update reads a branch, commits the changes that build returns and pushes them, starting over after a lost race. A
 // missing branch is created from the empty snapshot. build may be called several times and from another goroutine; its
 // error is returned unchanged. Concurrent updates of one branch share a push.
-func (s *Store) Update(ctx context.Context, ref string, build func(current *Snapshot) ([]Change, error)) (UpdateResult, error) {
-	return s.UpdateReading(ctx, ref, nil, func(current *Snapshot, _ map[string]*Snapshot) ([]Change, error) { return build(current) })
+func (p *Publisher) Update(ctx context.Context, ref string, build func(current *Snapshot) ([]Change, error)) (UpdateResult, error) {
+	return p.UpdateReading(ctx, ref, nil, func(current *Snapshot, _ map[string]*Snapshot) ([]Change, error) { return build(current) })
 }
 
 // UpdateReading is Update for changes that depend on other branches. build also gets their heads, which are not older than
 // this call. Missing branches are absent.
-func (s *Store) UpdateReading(
+func (p *Publisher) UpdateReading(
 	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, others: others, build: build, done: make(chan struct{})})
+	return p.update(ref, &update{ctx: ctx, others: others, build: build, done: make(chan struct{})})
 }
 
-// UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Store.Gather], and takes the updates
+// UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Publisher.Gather], and takes the updates
 // that have gathered along.
-func (s *Store) UpdateNow(
+func (p *Publisher) UpdateNow(
 	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, others: others, urgent: true, build: build, done: make(chan struct{})})
+	return p.update(ref, &update{ctx: ctx, others: others, urgent: true, build: build, done: make(chan struct{})})
 }
 
 // UpdatePinned is UpdateReading that fails the push if any of the other branches has moved; the atomic push locks them
 // all. A missing branch, or any branch on a server without atomic pushes, is only checked at the start of the push.
-func (s *Store) UpdatePinned(
+func (p *Publisher) UpdatePinned(
 	ctx context.Context, ref string, pins []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
-	return s.update(ref, &update{ctx: ctx, others: pins, pinned: true, build: build, done: make(chan struct{})})
+	return p.update(ref, &update{ctx: ctx, others: pins, pinned: true, build: build, done: make(chan struct{})})
 }
 
-func (s *Store) update(ref string, u *update) (UpdateResult, error) {
+func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 	ctx := u.ctx
-	q := s.queue(ref)
+	q := p.queue(ref)
 	q.add(u)
 	select {
 	case <-u.done:
 	case q.turn <- struct{}{}:
 		if !u.finished() {
-			q.gather(ctx, s.retry.Gather)
+			q.gather(ctx, p.retry.Gather)
 			begun := time.Now()
-			s.publishBatch(ref, q.drain())
+			p.publishBatch(ref, q.drain())
 			q.published(begun, time.Now())
 		}
 		<-q.turn
@@ -102,8 +102,8 @@ const gatherShare = 3
 
 // Gather turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
 // of the time. Turning it off publishes the waiting updates at once.
-func (s *Store) Gather(ref string, on bool) {
-	q := s.queue(ref)
+func (p *Publisher) Gather(ref string, on bool) {
+	q := p.queue(ref)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
@@ -150,13 +150,13 @@ type update struct {
 	err    error
 }
 
-func (s *Store) queue(ref string) *queue {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	q := s.queues[ref]
+func (p *Publisher) queue(ref string) *queue {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	q := p.queues[ref]
 	if q == nil {
 		q = &queue{turn: make(chan struct{}, 1), urgent: make(chan struct{}, 1)}
-		s.queues[ref] = q
+		p.queues[ref] = q
 	}
 	return q
 }
@@ -210,13 +210,13 @@ func (u *update) finish(err error) {
 }
 
 // publishBatch carries out updates until each is published or has failed. It is cancelled when all of them are.
-func (s *Store) publishBatch(ref string, updates []*update) {
+func (p *Publisher) publishBatch(ref string, updates []*update) {
 	ctx, cancel := joinContexts(updates)
 	defer cancel()
 	attempt := 0
-	err := s.retry.publish(ctx, func() (err error) {
+	err := p.retry.publish(ctx, func() (err error) {
 		attempt++
-		if updates, err = s.tryBatch(ctx, ref, updates, attempt); len(updates) == 0 {
+		if updates, err = p.tryBatch(ctx, ref, updates, attempt); len(updates) == 0 {
 			return nil
 		}
 		return err

@@ -24,7 +24,7 @@ func TestUpdateChainsChangesInOnePush(t *testing.T) {
 	remote := gittest.Bare(t)
 	hook(t, remote, "post-receive", "cat >> pushes")
 	s := open(t, gitstate.Options{RemoteURL: remote})
-	r, err := s.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	r, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		if current.Revision() != "" {
 			t.Errorf("current = %s, want the empty snapshot", current.Revision())
 		}
@@ -60,7 +60,7 @@ func TestUpdateWithNothingToDo(t *testing.T) {
 		"no changes": func(*gitstate.Snapshot) ([]gitstate.Change, error) { return nil, nil },
 		"no edits":   put("m", nil),
 	} {
-		r, err := s.Update(t.Context(), "absent", build)
+		r, err := s.Publisher.Update(t.Context(), "absent", build)
 		if err != nil || r.Before != r.After || len(r.Commits) != 0 || r.Attempts != 0 {
 			t.Errorf("%s: Update = %+v, %v", name, r, err)
 		}
@@ -82,7 +82,7 @@ func TestUpdateBuildsAnewAfterLostRace(t *testing.T) {
 	other := open(t, gitstate.Options{RemoteURL: remote})
 	publish(t, s, "b", "m", map[string]string{"f": "0"})
 	var seen []string
-	r, err := s.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	r, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		data, err := current.ReadFile("f")
 		if err != nil {
 			return nil, err
@@ -110,7 +110,7 @@ func TestUpdateGivesUp(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Races: 3}})
 	other := open(t, gitstate.Options{RemoteURL: remote})
 	builds := 0
-	_, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 		builds++
 		publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(builds)})
 		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"g": "1"})}}, nil
@@ -125,7 +125,7 @@ func TestUpdateReturnsBuildError(t *testing.T) {
 	t.Parallel()
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	want := errors.New("no")
-	if _, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	if _, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 		return nil, want
 	}); !errors.Is(err, want) {
 		t.Errorf("error = %v, want %v", err, want)
@@ -142,7 +142,7 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	var once sync.Once
 	var first, others sync.WaitGroup
 	first.Go(func() {
-		_, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		_, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 			once.Do(func() { close(started) })
 			<-proceed
 			return []gitstate.Change{{Message: "first", Edits: edits(map[string]string{"first": "1"})}}, nil
@@ -160,7 +160,7 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 			want[path] = "x"
 		}
 		others.Go(func() {
-			r, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+			r, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 				if i == 7 {
 					return nil, errors.New("seven")
 				}
@@ -174,7 +174,7 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	}
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := s.Update(cancelled, "b", put("no", map[string]string{"no": ""})); !errors.Is(err, context.Canceled) {
+	if _, err := s.Publisher.Update(cancelled, "b", put("no", map[string]string{"no": ""})); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled update: %v", err)
 	}
 	close(proceed)
@@ -204,13 +204,13 @@ func TestGather(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Retry: gitstate.Retry{Gather: time.Minute}})
 	publish(t, s, "b", "first", map[string]string{"f": ""})
 	gitstate.TookLong(s, "b")
-	s.Gather("b", true)
+	s.Publisher.Gather("b", true)
 	results := make([]gitstate.UpdateResult, 5)
 	var group sync.WaitGroup
 	for i := range results {
 		group.Go(func() {
 			var err error
-			if results[i], err = s.Update(t.Context(), "b", put("m", map[string]string{fmt.Sprint(i): ""})); err != nil {
+			if results[i], err = s.Publisher.Update(t.Context(), "b", put("m", map[string]string{fmt.Sprint(i): ""})); err != nil {
 				t.Error(err)
 			}
 		})
@@ -218,7 +218,7 @@ func TestGather(t *testing.T) {
 	for gitstate.Waiting(s, "b") < len(results) {
 		time.Sleep(time.Millisecond)
 	}
-	s.Gather("b", false)
+	s.Publisher.Gather("b", false)
 	group.Wait()
 	for _, r := range results {
 		if r.After != results[0].After || len(r.Commits) != 1 {
@@ -238,7 +238,7 @@ func TestUpdateOnKnownHeads(t *testing.T) {
 	publish(t, s, "side", "m", map[string]string{"f": "0"})
 	publish(t, other, "b", "theirs", map[string]string{"f": "1"})
 	refuse := errors.New("f is 1")
-	_, err := s.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		if data, err := current.ReadFile("f"); err != nil || string(data) != "1" {
 			return nil, err // nothing to do, as far as the old head goes
 		}
@@ -250,7 +250,7 @@ func TestUpdateOnKnownHeads(t *testing.T) {
 	fetch(t, s, "side")
 	publish(t, other, "side", "theirs", map[string]string{"f": "2"})
 	var seen []string
-	if _, err := s.UpdateReading(t.Context(), "b", []string{"side"}, func(_ *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	if _, err := s.Publisher.UpdateReading(t.Context(), "b", []string{"side"}, func(_ *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 		data, err := heads["side"].ReadFile("f")
 		seen = append(seen, string(data))
 		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"g": string(data)})}}, err
@@ -281,7 +281,7 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 	update := func(message, together string, files map[string]string, fault error) *gitstate.UpdateResult {
 		out := &gitstate.UpdateResult{}
 		all.Go(func() {
-			r, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+			r, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 				return []gitstate.Change{{Message: message, Together: together, Edits: edits(files)}}, fault
 			})
 			if !errors.Is(err, fault) {
@@ -292,7 +292,7 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 		return out
 	}
 	all.Go(func() {
-		if _, err := s.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		if _, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 			once.Do(func() { close(started) })
 			<-proceed
 			return nil, nil

@@ -31,18 +31,18 @@ var (
 // Close releases the working directory.
 func (w *Worktree) Close() error { return w.dir.Close() }
 
-var errNoWorkspace = errors.New("there is no clone to read the working directory of")
+var errNoClone = errors.New("there is no clone to read the working directory of")
 
 // WorktreeFiles lists the clone's working directory. The caller must close the result.
-func (s *Store) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
-	if s.workspace == nil {
-		return nil, errNoWorkspace
+func (c *Clone) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
+	if c == nil {
+		return nil, errNoClone
 	}
-	paths, err := s.workspace.listFiles(ctx)
+	paths, err := c.listFiles(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list the working directory: %w", err)
 	}
-	dir, err := os.OpenRoot(s.workspace.root)
+	dir, err := os.OpenRoot(c.root)
 	if err != nil {
 		return nil, fmt.Errorf("open the working directory: %w", err)
 	}
@@ -130,10 +130,10 @@ func (d disk) size(name string, _ entry) (int64, error) {
 func (d disk) link(name string, _ entry) (string, error) { return d.root.Readlink(name) }
 
 // listFiles lists tracked and untracked, not ignored paths, sorted. Paths need not exist.
-func (w *workspace) listFiles(ctx context.Context) ([]string, error) {
-	out, err := w.git(ctx, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+func (c *Clone) listFiles(ctx context.Context) ([]string, error) {
+	out, err := c.git(ctx, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	if errors.Is(err, exec.ErrNotFound) {
-		return w.listFilesWithoutGit(ctx)
+		return c.listFilesWithoutGit(ctx)
 	} else if err != nil {
 		return nil, err
 	}
@@ -150,11 +150,11 @@ func (w *workspace) listFiles(ctx context.Context) ([]string, error) {
 
 // Modified returns the sorted files below dirs that differ from HEAD. known is false if Git cannot be used. It runs "git
 // status" because "git diff HEAD" is quadratic with many paths.
-func (s *Store) Modified(ctx context.Context, dirs []string) (files []string, known bool) {
-	if s.workspace == nil || s.workspace.untrusted { // git status runs the filters of the clone's configuration
+func (c *Clone) Modified(ctx context.Context, dirs []string) (files []string, known bool) {
+	if c == nil || c.untrusted { // git status runs the filters of the clone's configuration
 		return nil, false
 	}
-	out, err := s.workspace.git(ctx, nil, withPaths(dirs, "status", "--porcelain", "-z", "--no-renames",
+	out, err := c.git(ctx, nil, withPaths(dirs, "status", "--porcelain", "-z", "--no-renames",
 		"--untracked-files=no", "--ignore-submodules")...)
 	if err != nil {
 		return nil, false
@@ -171,7 +171,7 @@ func (s *Store) Modified(ctx context.Context, dirs []string) (files []string, kn
 		}
 	}
 	if len(both) > 0 {
-		out, err := s.workspace.git(ctx, nil,
+		out, err := c.git(ctx, nil,
 			withPaths(both, "diff", "--name-only", "-z", "--no-renames", "--no-ext-diff", "--no-textconv", "HEAD")...)
 		if err != nil {
 			return nil, false

@@ -23,14 +23,14 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 	if err != nil {
 		return nil, err
 	}
-	work, err := s.WorktreeFiles(ctx)
+	work, err := s.Clone.WorktreeFiles(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, work.Close()) }()
 
 	// Files that Git considers unchanged keep their blobs, whatever line-ending conversion or a sparse checkout did to them.
-	modified, known := s.Modified(ctx, nil)
+	modified, known := s.Clone.Modified(ctx, nil)
 	files := map[string]File{}
 	for _, f := range head.Files("") {
 		if _, changed := slices.BinarySearch(modified, f.Path); known && !changed || worktreeMode(f.Mode) == filemode.Submodule {
@@ -52,7 +52,7 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 	if root.id == head.root.id {
 		return head, nil
 	}
-	return s.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
+	return s.Committer.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
 }
 
 func (w *Worktree) blobContent(f File) ([]byte, error) {

@@ -16,8 +16,8 @@ import (
 )
 
 // listFilesWithoutGit is listFiles for machines without Git. It does not read global ignore files.
-func (w *workspace) listFilesWithoutGit(ctx context.Context) ([]string, error) {
-	tracked, err := w.index()
+func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
+	tracked, err := c.index()
 	if err != nil {
 		return nil, err
 	}
@@ -25,19 +25,19 @@ func (w *workspace) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 	for _, e := range tracked.Entries {
 		paths = append(paths, e.Name)
 	}
-	patterns, err := gitignore.ReadPatterns(osfs.New(w.root), nil)
+	patterns, err := gitignore.ReadPatterns(osfs.New(c.root), nil)
 	if err != nil {
 		return nil, fmt.Errorf("ignore files: %w", err)
 	}
-	ignore := gitignore.NewMatcher(append(w.excludes(), patterns...))
-	err = filepath.WalkDir(w.root, func(p string, d fs.DirEntry, err error) error {
-		if err != nil || p == w.root {
+	ignore := gitignore.NewMatcher(append(c.excludes(), patterns...))
+	err = filepath.WalkDir(c.root, func(p string, d fs.DirEntry, err error) error {
+		if err != nil || p == c.root {
 			return err
 		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		relative, err := filepath.Rel(w.root, p)
+		relative, err := filepath.Rel(c.root, p)
 		if err != nil {
 			return err
 		}
@@ -62,8 +62,8 @@ func (w *workspace) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 }
 
 // excludes are the patterns of the clone's info/exclude file.
-func (w *workspace) excludes() []gitignore.Pattern {
-	data, err := os.ReadFile(filepath.Join(w.commonDir, "info", "exclude"))
+func (c *Clone) excludes() []gitignore.Pattern {
+	data, err := os.ReadFile(filepath.Join(c.commonDir, "info", "exclude"))
 	if err != nil {
 		return nil
 	}
@@ -76,9 +76,9 @@ func (w *workspace) excludes() []gitignore.Pattern {
 	return out
 }
 
-func (w *workspace) index() (*index.Index, error) {
+func (c *Clone) index() (*index.Index, error) {
 	idx := &index.Index{}
-	file, err := os.Open(filepath.Join(w.gitDir, "index"))
+	file, err := os.Open(filepath.Join(c.gitDir, "index"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return idx, nil
 	} else if err != nil {

@@ -76,7 +76,7 @@ func (v *View) checkLost(ctx context.Context) error {
 		Remote:            v.repository.Remote,
 		ObservedRevisions: revisions, Newest: revisions[0]}
 	if seen, ok := v.repository.Store.Known(ctx, "refs/remotes/"+lost.Remote+"/"+v.Refs.Desired); ok {
-		if after, err := v.repository.Store.IsAncestor(ctx, lost.Newest, seen.Revision()); err == nil && after {
+		if after, err := v.repository.Store.History.IsAncestor(ctx, lost.Newest, seen.Revision()); err == nil && after {
 			lost.NewestIsKnownToClone = seen.Revision() != lost.Newest
 			lost.Newest, lost.NewestNeedsNoDownload = seen.Revision(), true
 		}

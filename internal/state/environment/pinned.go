@@ -13,7 +13,7 @@ import (
 // KeepPins makes every publication of a branch with desired state of the environment, the desired one or a candidate of it, pin the
 // source commits that its Stacks name (chapter E 9).
 func (r *Repository) KeepPins(s *Scope, branch string) {
-	r.Store.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
+	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 		refs, err := r.pinsOf(ctx, s, branch, head)
 		if len(refs.Updates) > 0 && branch == s.Refs.Desired {
 			r.pinned.Store(branch, true)
@@ -58,7 +58,7 @@ func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 		}
 		return r.keeper(v.Scope).Complete(ctx, desired, v.Desired.Revision(), required)
 	}
-	heads, err := r.Store.Fetch(ctx, desired)
+	heads, err := r.Store.Remote.Fetch(ctx, desired)
 	if err != nil {
 		return fmt.Errorf("look at pins: %w", err)
 	}

@@ -179,10 +179,10 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 			return fault
 		}
 		switch own.Ref {
-		case r.Store.CurrentBranch():
+		case r.Store.Clone.CurrentBranch():
 			fault.What = "the branch that the worktree is on, with the source"
 			return fault
-		case r.Store.KnownDefaultBranch(r.Remote):
+		case r.Store.Clone.KnownDefaultBranch(r.Remote):
 			fault.What = "the default branch of the remote"
 			return fault
 		}
@@ -214,7 +214,7 @@ func (r *Repository) CheckHeads(refs []RoleRef, heads map[string]*gitstate.Snaps
 		head := heads[own.Ref]
 		fault := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
 		switch {
-		case !r.Offline && own.Ref == r.Store.DefaultBranch():
+		case !r.Offline && own.Ref == r.Store.Remote.DefaultBranch():
 			fault.What = "the default branch of the remote"
 		case head != nil:
 			fault.What = foreignContent(own.Role, head)

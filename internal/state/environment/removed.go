@@ -47,7 +47,7 @@ func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
 		return nil
 	}
 	before, _, _ := strings.Cut(p.DesiredTemplate, "{environment}")
-	branches, err := r.Store.Branches(ctx, before)
+	branches, err := r.Store.Remote.Branches(ctx, before)
 	if err != nil {
 		return nil
 	}

@@ -103,7 +103,7 @@ func (r *Repository) Heads(ctx context.Context, refs ...string) (map[string]*git
 		return nil, nil
 	}
 	if !r.Offline {
-		return r.Store.Fetch(ctx, refs...)
+		return r.Store.Remote.Fetch(ctx, refs...)
 	}
 	out := map[string]*gitstate.Snapshot{}
 	for _, ref := range refs {

@@ -115,7 +115,7 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	if published == nil {
 		refs = append(refs, v.Refs.Desired)
 	}
-	heads, err := v.repository.Store.Fetch(ctx, refs...)
+	heads, err := v.repository.Store.Remote.Fetch(ctx, refs...)
 	if err != nil {
 		return err
 	}

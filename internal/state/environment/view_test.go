@@ -68,7 +68,7 @@ func TestRefreshFollowsTheBranches(t *testing.T) {
 
 func publish(t *testing.T, r *environment.Repository, ref, path string, data []byte) *gitstate.Snapshot {
 	t.Helper()
-	result, err := r.Store.Update(t.Context(), ref, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := r.Store.Publisher.Update(t.Context(), ref, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 		return []gitstate.Change{{Message: "publish " + path, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
 	})
 	if err != nil {

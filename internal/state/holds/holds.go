@@ -95,7 +95,7 @@ func (h *Hold) encode() []byte {
 // Place publishes a hold. Units that an earlier hold keeps stay held. It also returns that earlier hold, or nil, as it was at
 // the time of the push.
 func Place(ctx context.Context, store *gitstate.Store, h *Hold) (placed, earlier *Hold, err error) {
-	result, err := store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := store.Publisher.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		earlier, _ = Read(current) // an unreadable hold is replaced
 		next := *h
 		if earlier != nil {
@@ -117,10 +117,10 @@ func Lift(ctx context.Context, store *gitstate.Store, h *Hold) error {
 	if recorded, err := recordLift(ctx, store, h); recorded || err != nil {
 		return err
 	}
-	err := store.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(h.Desired), Expected: h.Revision}})
+	err := store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(h.Desired), Expected: h.Revision}})
 	var push *transport.PushError
 	if errors.As(err, &push) && push.Kind == transport.Moved {
-		if heads, err := store.Fetch(ctx, Ref(h.Desired)); err == nil && heads[Ref(h.Desired)] == nil {
+		if heads, err := store.Remote.Fetch(ctx, Ref(h.Desired)); err == nil && heads[Ref(h.Desired)] == nil {
 			return nil // somebody else has just lifted it
 		}
 		return fmt.Errorf("the hold on %s was changed by another run; check its status: %w", h.Environment, err)
@@ -155,7 +155,7 @@ func (h *Hold) began(ctx context.Context, store *gitstate.Store, desired string)
 		return h.Tree == "", nil
 	}
 	merged := false
-	err := store.History(ctx, desired, func(s *gitstate.Snapshot) (bool, error) {
+	err := store.History.Walk(ctx, desired, func(s *gitstate.Snapshot) (bool, error) {
 		merged = s.TreeID() == h.Tree && s.Revision() != h.Target
 		return !merged && s.Revision() != h.From, nil
 	})
@@ -170,7 +170,7 @@ func Replace(ctx context.Context, store *gitstate.Store, h, next *Hold) error {
 	if next == nil {
 		return Lift(ctx, store, h)
 	}
-	_, err := store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := store.Publisher.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		if current.Revision() != h.Revision {
 			return nil, nil
 		}

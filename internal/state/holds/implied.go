@@ -58,7 +58,7 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 
 // commitAt reads one commit through History, which fetches its ancestors in the same round trip.
 func commitAt(ctx context.Context, store *gitstate.Store, revision string) (commit *gitstate.Snapshot, err error) {
-	err = store.History(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
+	err = store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
 		commit = s
 		return false, nil
 	})
@@ -87,7 +87,7 @@ const liftedTree = "lifted"
 
 // recordLift replaces a hold by a record that it was lifted, if deleting its branch would bring it back as an implied hold.
 func recordLift(ctx context.Context, store *gitstate.Store, h *Hold) (recorded bool, err error) {
-	heads, err := store.Fetch(ctx, h.Desired)
+	heads, err := store.Remote.Fetch(ctx, h.Desired)
 	if err != nil {
 		return false, err
 	}
@@ -97,7 +97,7 @@ func recordLift(ctx context.Context, store *gitstate.Store, h *Hold) (recorded b
 	}
 	lifted := *h
 	lifted.Units, lifted.Tree = nil, liftedTree
-	_, err = store.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err = store.Publisher.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		if current.Revision() == h.Revision {
 			return []gitstate.Change{{Message: "Lift the hold on " + h.Environment, Edits: []gitstate.Edit{{Path: file, Content: lifted.encode()}}}}, nil
 		}

@@ -14,7 +14,7 @@ const keptMark = "; kept after its run: "
 
 // Keep says in a lease that the caller holds why it stays when the caller is gone: something has to be done first by a person.
 func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) error {
-	_, err := s.git.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		held, err := Find(current, l.QualifiedName)
 		if err != nil || held == nil || held.Token != l.Token {
 			return nil, err

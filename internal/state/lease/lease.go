@@ -90,7 +90,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 		return nil, err
 	}
 	got := fresh
-	_, err = s.git.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err = s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		got = fresh
 		held, err := Find(current, c.Unit)
 		if err != nil {

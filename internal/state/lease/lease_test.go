@@ -228,7 +228,7 @@ func TestReadsForeignLeases(t *testing.T) {
 	t.Cleanup(func() { _ = git.Close() })
 	yaml := "schema: 1\nkind: UnitEffectLease\nunitName: app\nqualifiedName: app\nuid: d1-1\ntoken: lease-1\nowner: someone\ndesiredRevision: " + strings.Repeat("c", 40) + "\n"
 	publish := func(files map[string]string) *gitstate.Snapshot {
-		result, err := git.Update(t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		result, err := git.Publisher.Update(t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
 			c := gitstate.Change{Message: "x"}
 			for path, content := range files {
 				c.Edits = append(c.Edits, gitstate.Edit{Path: ".gitopsctr/effect-leases/units/" + path, Content: []byte(content)})

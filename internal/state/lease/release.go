@@ -33,7 +33,7 @@ func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision 
 }
 
 func (s *Store) remove(ctx context.Context, message, unit, uid, token string) (revision string, err error) {
-	result, err := s.git.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		held, err := Find(current, unit)
 		switch {
 		case err != nil:

@@ -15,12 +15,12 @@ const lookBack = 64
 // Since tells when a lease was taken, by the commit that made it. Where that lies further back than is looked, exact is false
 // and the lease is older than the time. The zero time means that nothing is known.
 func (s *Store) Since(ctx context.Context, l *resource.EffectLease) (at time.Time, exact bool, err error) {
-	heads, err := s.git.Fetch(ctx, s.ref)
+	heads, err := s.git.Remote.Fetch(ctx, s.ref)
 	if err != nil || heads[s.ref] == nil {
 		return time.Time{}, false, err
 	}
 	looked := 0
-	err = s.git.History(ctx, heads[s.ref].Revision(), func(c *gitstate.Snapshot) (bool, error) {
+	err = s.git.History.Walk(ctx, heads[s.ref].Revision(), func(c *gitstate.Snapshot) (bool, error) {
 		at, looked = c.Time(), looked+1
 		exact = strings.HasPrefix(c.Message(), "Acquire effect lease for ") && strings.Contains(c.Message(), "("+l.Token+")")
 		return !exact && looked < lookBack, nil

@@ -15,7 +15,7 @@ func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapsho
 	check func(at *gitstate.Snapshot) (Status, error)) (*gitstate.Snapshot, error) {
 	var found *gitstate.Snapshot
 	missing, last := "", ""
-	err := store.History(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	err := store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		if missing != "" && receiptBlobs(at, missing) == last {
 			return true, nil
 		}

@@ -34,7 +34,7 @@ func (e *ConflictError) Error() string {
 // later push. The fallback is a single retaining lock.
 func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, required []Pin) (gitstate.AdditionalRefs, error) {
 	var none gitstate.AdditionalRefs
-	refs, err := k.Store.Branches(ctx, "")
+	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil || len(required) == 0 && refs[lockRef(branch)] == "" {
 		return none, err
 	}

@@ -19,7 +19,7 @@ func lockRef(branch string) string { return Locks + escape(branch) }
 func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, revision string, retain []Pin) (gitstate.RefUpdate, error) {
 	sum := sha256.Sum256([]byte(branch + "\x00" + revision))
 	message := "publication fence " + hex.EncodeToString(sum[:16])
-	lock, err := k.Store.EmptyCommit(ctx, message)
+	lock, err := k.Store.Committer.EmptyCommit(ctx, message)
 	if err == nil && len(retain) > 0 {
 		parents := []string{lock.Revision()} // an empty first parent, so that the commit does not appear to delete files
 		for _, pin := range retain {
@@ -27,7 +27,7 @@ func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, re
 				parents = append(parents, pin.Revision)
 			}
 		}
-		lock, err = k.Store.EmptyCommit(ctx, message, parents...)
+		lock, err = k.Store.Committer.EmptyCommit(ctx, message, parents...)
 	}
 	if err != nil {
 		return gitstate.RefUpdate{}, err
@@ -41,7 +41,7 @@ func (k *Keeper) unretained(ctx context.Context, refs map[string]string, branch 
 	if len(pins) == 0 || refs[ref] == "" {
 		return pins, nil
 	}
-	heads, err := k.Store.Fetch(ctx, ref)
+	heads, err := k.Store.Remote.Fetch(ctx, ref)
 	if err != nil || heads[ref] == nil {
 		return pins, err
 	}
@@ -60,5 +60,5 @@ func (k *Keeper) retain(ctx context.Context, refs map[string]string, branch stri
 		return err
 	}
 	refs[lock.Ref] = lock.New
-	return k.Store.Push(ctx, []gitstate.RefUpdate{lock, still(branch, refs[branch])})
+	return k.Store.Publisher.Push(ctx, []gitstate.RefUpdate{lock, still(branch, refs[branch])})
 }

@@ -16,7 +16,7 @@ import (
 // killed runs left refs behind. Owner refs of earlier heads alone, which the Python implementation keeps, do not cause a
 // push.
 func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
-	refs, err := k.Store.Branches(ctx, "")
+	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
 		return err // whoever published meanwhile looks after it
 	}
@@ -40,7 +40,7 @@ func (k *Keeper) Complete(ctx context.Context, desired, head string, required []
 // Tidy creates missing pins, and removes outdated owner refs, unowned pins and expired claims. The pins of the desired
 // head and of mergeable candidates stay. It uses cached refs, and does nothing if one of them has moved.
 func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin) error {
-	refs, err := k.Store.Branches(ctx, "")
+	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
 		return err
 	}
@@ -73,7 +73,7 @@ func (k *Keeper) update(
 		if lock := lockRef(desired); refs[lock] != "" {
 			updates = append(updates, still(lock, refs[lock]))
 		}
-		return k.Store.Push(ctx, updates)
+		return k.Store.Publisher.Push(ctx, updates)
 	}
 	if err := push(slices.Concat(creations, deletions)); !transport.Rejected(err) {
 		return err
@@ -117,7 +117,7 @@ func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string,
 	for _, base := range commit.Parents() {
 		former := false
 		if base != head {
-			if former, err = k.Store.IsAncestor(ctx, base, head); err != nil {
+			if former, err = k.Store.History.IsAncestor(ctx, base, head); err != nil {
 				return false, err
 			}
 		}
@@ -139,17 +139,17 @@ func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []P
 	if err != nil || len(additional.Updates) <= 1 { // only the lock
 		return err
 	}
-	refs, err := k.Store.Branches(ctx, Locks)
+	refs, err := k.Store.Remote.Branches(ctx, Locks)
 	if err != nil {
 		return err
 	}
 	if open, err := k.unretained(ctx, refs, branch, required); err != nil || len(open) == 0 {
 		return err
 	}
-	if err := k.Store.Push(ctx, append(additional.Updates, still(branch, candidate))); !transport.Rejected(err) {
+	if err := k.Store.Publisher.Push(ctx, append(additional.Updates, still(branch, candidate))); !transport.Rejected(err) {
 		return err
 	}
-	return k.Store.Push(ctx, append(additional.Fallback, still(branch, candidate)))
+	return k.Store.Publisher.Push(ctx, append(additional.Fallback, still(branch, candidate)))
 }
 
 // still returns an update that only asserts the head of a branch.

@@ -67,12 +67,12 @@ func TestCloneIsNeverWritten(t *testing.T) {
 	if _, err := s.SourceSnapshot(ctx, ids[2]); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := s.IsAncestor(ctx, ids[0], ids[5]); err != nil || !got {
+	if got, err := s.History.IsAncestor(ctx, ids[0], ids[5]); err != nil || !got {
 		t.Errorf("IsAncestor = %v, %v; want true", got, err)
 	}
 	publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "1"})
 	publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "2"})
-	w, err := s.WorktreeFiles(ctx)
+	w, err := s.Clone.WorktreeFiles(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,11 +165,11 @@ func TestRootAndRemoteURL(t *testing.T) {
 		t.Errorf("Root = %s, %v; want %s", got, err, want)
 	}
 	s := open(t, gitstate.Options{Workspace: clone})
-	if got := s.RemoteURL(); got != remote {
+	if got := s.Remote.URL(); got != remote {
 		t.Errorf("RemoteURL = %s, want %s", got, remote)
 	}
 	fetch(t, s, "main")
-	if got := open(t, gitstate.Options{Workspace: clone, RemoteName: "secret"}).RemoteURL(); got != "https://git.example.com/x.git" {
+	if got := open(t, gitstate.Options{Workspace: clone, RemoteName: "secret"}).Remote.URL(); got != "https://git.example.com/x.git" {
 		t.Errorf("RemoteURL = %s, want it without user and password", got)
 	}
 	if _, err := gitstate.Root(t.TempDir()); err == nil {
@@ -239,7 +239,7 @@ func messyClone(t *testing.T) (clone string, want map[string]fs.FileMode) {
 
 func checkWorktree(t *testing.T, s *gitstate.Store, want map[string]fs.FileMode) {
 	t.Helper()
-	w, err := s.WorktreeFiles(t.Context())
+	w, err := s.Clone.WorktreeFiles(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,17 +12,8 @@ import (
 	"github.com/go-git/go-git/v5/config"
 )
 
-// Root finds the top level of the worktree that dir lies in.
-func Root(dir string) (string, error) {
-	w, err := openWorkspace(dir)
-	if err != nil {
-		return "", err
-	}
-	return w.root, nil
-}
-
-// A workspace is the user's clone. It is only ever read.
-type workspace struct {
+// A Clone is the user's clone, which is only ever read. The exported methods treat a nil Clone as empty.
+type Clone struct {
 	root       string   // top level of the worktree
 	gitDir     string   // holds HEAD and index
 	commonDir  string   // holds config, refs and objects; equals gitDir outside linked worktrees
@@ -34,7 +25,24 @@ type workspace struct {
 	partial   bool // objects may be missing because the clone was made with a filter
 }
 
-func openWorkspace(dir string) (*workspace, error) {
+// Root finds the top level of the worktree that dir lies in.
+func Root(dir string) (string, error) {
+	c, err := openClone(dir)
+	if err != nil {
+		return "", err
+	}
+	return c.root, nil
+}
+
+// Root is the top level of the clone's worktree; "" when the Store was opened without a clone.
+func (c *Clone) Root() string {
+	if c == nil {
+		return ""
+	}
+	return c.root
+}
+
+func openClone(dir string) (*Clone, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("repository %s: %w", dir, err)
@@ -44,7 +52,7 @@ func openWorkspace(dir string) (*workspace, error) {
 	}
 	for at := abs; ; at = filepath.Dir(at) {
 		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
-			return newWorkspace(at)
+			return newClone(at)
 		}
 		if at == filepath.Dir(at) {
 			return nil, fmt.Errorf("%s is not inside a Git worktree; run in a clone of the repository, or check it out first", dir)
@@ -52,14 +60,14 @@ func openWorkspace(dir string) (*workspace, error) {
 	}
 }
 
-func newWorkspace(root string) (*workspace, error) {
-	w := &workspace{root: root, gitDir: filepath.Join(root, ".git")}
-	info, err := os.Stat(w.gitDir)
+func newClone(root string) (*Clone, error) {
+	c := &Clone{root: root, gitDir: filepath.Join(root, ".git")}
+	info, err := os.Stat(c.gitDir)
 	if err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
 	if !info.IsDir() { // linked worktree or submodule
-		line, err := os.ReadFile(w.gitDir)
+		line, err := os.ReadFile(c.gitDir)
 		if err != nil {
 			return nil, fmt.Errorf("repository %s: %w", root, err)
 		}
@@ -67,27 +75,27 @@ func newWorkspace(root string) (*workspace, error) {
 		if !ok {
 			return nil, fmt.Errorf("repository %s: the file .git does not name a Git directory", root)
 		}
-		w.gitDir = absoluteFrom(root, strings.TrimSpace(target))
+		c.gitDir = absoluteFrom(root, strings.TrimSpace(target))
 	}
-	w.commonDir = w.gitDir
-	switch common, err := os.ReadFile(filepath.Join(w.gitDir, "commondir")); {
+	c.commonDir = c.gitDir
+	switch common, err := os.ReadFile(filepath.Join(c.gitDir, "commondir")); {
 	case err == nil:
-		w.commonDir = absoluteFrom(w.gitDir, strings.TrimSpace(string(common)))
+		c.commonDir = absoluteFrom(c.gitDir, strings.TrimSpace(string(common)))
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
-	w.untrusted = !ours(w.root, w.gitDir, w.commonDir, filepath.Join(w.commonDir, "config"))
-	if err := w.addObjectDir(filepath.Join(w.commonDir, "objects"), 0); err != nil {
+	c.untrusted = !ours(c.root, c.gitDir, c.commonDir, filepath.Join(c.commonDir, "config"))
+	if err := c.addObjectDir(filepath.Join(c.commonDir, "objects"), 0); err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
-	return w, nil
+	return c, nil
 }
 
 // maxAlternateDepth is Git's own limit on alternates of alternates.
 const maxAlternateDepth = 5
 
 // addObjectDir adds an object directory and, as Git does, those that its alternates file names.
-func (w *workspace) addObjectDir(dir string, depth int) error {
+func (c *Clone) addObjectDir(dir string, depth int) error {
 	info, err := os.Stat(dir)
 	switch {
 	case err != nil && depth == 0:
@@ -95,14 +103,14 @@ func (w *workspace) addObjectDir(dir string, depth int) error {
 	case err != nil || !info.IsDir() || depth > maxAlternateDepth || filepath.Base(dir) != "objects":
 		return nil // what is missing there is fetched from the remote
 	}
-	for _, known := range w.objectDirs {
+	for _, known := range c.objectDirs {
 		if known == dir {
 			return nil
 		}
 	}
-	w.objectDirs = append(w.objectDirs, dir)
+	c.objectDirs = append(c.objectDirs, dir)
 	if promisors, err := filepath.Glob(filepath.Join(dir, "pack", "*.promisor")); err == nil && len(promisors) > 0 {
-		w.partial = true
+		c.partial = true
 	}
 	alternates, err := os.ReadFile(filepath.Join(dir, "info", "alternates"))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -115,7 +123,7 @@ func (w *workspace) addObjectDir(dir string, depth int) error {
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
-		if err := w.addObjectDir(absoluteFrom(dir, line), depth+1); err != nil {
+		if err := c.addObjectDir(absoluteFrom(dir, line), depth+1); err != nil {
 			return err
 		}
 	}
@@ -131,13 +139,13 @@ func absoluteFrom(base, path string) string {
 
 // remoteURL is the URL of a remote with insteadOf rules applied: by Git when it is installed, since only Git knows the
 // user's and the system's configuration, else from the clone's own configuration file.
-func (w *workspace) remoteURL(ctx context.Context, name string) (string, error) {
-	if out, err := w.git(ctx, nil, "remote", "get-url", "--", name); err == nil {
+func (c *Clone) remoteURL(ctx context.Context, name string) (string, error) {
+	if out, err := c.git(ctx, nil, "remote", "get-url", "--", name); err == nil {
 		if url := strings.TrimSpace(string(out)); url != "" {
 			return url, nil
 		}
 	}
-	file, err := os.Open(filepath.Join(w.commonDir, "config"))
+	file, err := os.Open(filepath.Join(c.commonDir, "config"))
 	if err != nil {
 		return "", fmt.Errorf("remote %q: %w", name, err)
 	}

@@ -1,0 +1,209 @@
+package gitstate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+)
+
+// A Remote reads the branches of the state repository and remembers their heads.
+type Remote struct {
+	conn    *transport.Remote
+	objects *objects
+
+	mu        sync.Mutex
+	heads     map[string]plumbing.Hash // as last fetched or pushed; zero for a missing branch
+	contended map[string]bool          // branches that other runs publish too
+}
+
+// URL is the URL of the remote without user name and password, insteadOf rules applied.
+func (r *Remote) URL() string { return r.conn.String() }
+
+// DefaultBranch returns the branch of the remote's HEAD. It is "" before the first fetch, and if HEAD is detached or
+// unborn.
+func (r *Remote) DefaultBranch() string {
+	return r.conn.DefaultBranch()
+}
+
+// Fetch reads the current heads of branches as one consistent view of the remote. Missing branches are absent from the
+// result. Only new objects are downloaded, without history.
+func (r *Remote) Fetch(ctx context.Context, refs ...string) (map[string]*Snapshot, error) {
+	heads := map[string]plumbing.Hash{}
+	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		request := transport.Request{Depth: 1}
+		clear(heads)
+		for _, ref := range refs {
+			id, ok := a.Refs[headsPrefix+ref]
+			if !ok {
+				continue
+			}
+			heads[ref] = id
+			if !r.objects.hasSnapshot(id) {
+				request.Wants = append(request.Wants, id)
+			}
+		}
+		if len(request.Wants) > 0 {
+			request.Haves = r.objects.completeCommits()
+		}
+		return request
+	}, r.objects.receive)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", strings.Join(refs, ", "), err)
+	}
+	out := make(map[string]*Snapshot, len(heads))
+	for ref, id := range heads {
+		snapshot, err := r.objects.snapshot(id)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", ref, err)
+		}
+		r.objects.mark(r.objects.created, id, false) // the remote has it
+		out[ref] = snapshot
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, ref := range refs {
+		r.heads[ref] = heads[ref]
+	}
+	return out, nil
+}
+
+// Head reads the current head of a branch. ok is false if the branch does not exist.
+func (r *Remote) Head(ctx context.Context, ref string) (revision string, ok bool, err error) {
+	refs, err := listRefs(ctx, r.conn)
+	if err != nil {
+		return "", false, fmt.Errorf("read %s: %w", ref, err)
+	}
+	revision, ok = branchesIn(refs, ref)[ref]
+	return revision, ok, nil
+}
+
+// Heads reads the current heads of the branches with a prefix.
+func (r *Remote) Heads(ctx context.Context, prefix string) (map[string]string, error) {
+	refs, err := listRefs(ctx, r.conn)
+	if err != nil {
+		return nil, fmt.Errorf("list branches %s*: %w", prefix, err)
+	}
+	return branchesIn(refs, prefix), nil
+}
+
+// Branches is Heads as of the last fetch and this run's later pushes. It uses the network only before the first fetch.
+func (r *Remote) Branches(ctx context.Context, prefix string) (map[string]string, error) {
+	if refs := r.conn.Refs(); refs != nil {
+		return branchesIn(refs, prefix), nil
+	}
+	return r.Heads(ctx, prefix)
+}
+
+func listRefs(ctx context.Context, conn *transport.Remote) (refs map[string]plumbing.Hash, err error) {
+	err = conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		refs = a.Refs
+		return transport.Request{}
+	}, nil)
+	return refs, err
+}
+
+func branchesIn(refs map[string]plumbing.Hash, prefix string) map[string]string {
+	heads := map[string]string{}
+	for name, id := range refs {
+		if short, ok := strings.CutPrefix(name, headsPrefix); ok && strings.HasPrefix(short, prefix) {
+			heads[short] = id.String()
+		}
+	}
+	return heads
+}
+
+// lastHead returns the cached head of a branch. seen is false if it was never fetched or pushed.
+func (r *Remote) lastHead(ref string) (id plumbing.Hash, seen bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	id, seen = r.heads[ref]
+	return id, seen
+}
+
+// cached returns the cached heads of refs, or false if one is not cached or ref is contended.
+func (r *Remote) cached(ref string, refs []string) (map[string]*Snapshot, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.contended[ref] {
+		return nil, false
+	}
+	out := map[string]*Snapshot{}
+	for _, ref := range refs {
+		id, ok := r.heads[ref]
+		switch {
+		case !ok:
+			return nil, false
+		case id.IsZero():
+			continue
+		}
+		snapshot, err := r.objects.snapshot(id)
+		if err != nil {
+			return nil, false
+		}
+		out[ref] = snapshot
+	}
+	return out, true
+}
+
+// markContended records that another run publishes the branch, so its head is fetched before every publication.
+func (r *Remote) markContended(ref string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.contended[ref] = true
+}
+
+// recordHeads caches the heads after a push.
+func (r *Remote) recordHeads(updates []RefUpdate) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, u := range updates {
+		r.heads[u.Ref] = plumbing.NewHash(u.New)
+	}
+}
+
+// anyMoved reports whether the last fetch saw a branch at neither its expected nor its new commit.
+func (r *Remote) anyMoved(updates []RefUpdate) bool {
+	refs := r.conn.Refs()
+	return slices.ContainsFunc(updates, func(u RefUpdate) bool {
+		at := refs[headsPrefix+u.Ref]
+		return at != plumbing.NewHash(u.Expected) && at != plumbing.NewHash(u.New)
+	})
+}
+
+// snapshot reads a commit from the clone or the remote.
+func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, error) {
+	if !r.objects.hasSnapshot(id) {
+		if err := r.fetchCommit(ctx, id); err != nil {
+			return nil, err
+		}
+	}
+	return r.objects.snapshot(id)
+}
+
+// fetchCommit downloads one commit with its tree. Servers that give only branch heads are asked for everything.
+func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
+	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		if a.Serves(id) {
+			return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
+		}
+		return transport.Request{Wants: a.Tips()}
+	}, r.objects.receiveToDisk)
+	if err == nil {
+		if _, err = r.objects.commit(id); err == nil {
+			r.objects.mark(r.objects.complete, id, true)
+			return nil
+		}
+	}
+	var remoteError *transport.FetchError
+	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.As(err, &remoteError) && remoteError.Kind == transport.NotFound {
+		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, r.conn.String())
+	}
+	return fmt.Errorf("fetch commit %s: %w", id, err)
+}
