@@ -132,6 +132,7 @@ nav:
           - spec/g-drivers.md
           - spec/h-inspection.md
           - spec/attempts.md
+          - spec/deployments.md
           - spec/unit-settings.md
           - spec/reviewed-plans.md
           - spec/invariants.md

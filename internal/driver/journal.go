@@ -23,6 +23,9 @@ type Change struct {
 	// Inventory identifies the objects that the step may create, in a format of the driver's choice. Entries accumulate
 	// until a Reconcile or Destroy of the Unit succeeds.
 	Inventory []string
+	// UnrecordedOutputs reports that the step may change outputs that are not part of the result, such as a password.
+	// The Unit's consumers then run again after its next success.
+	UnrecordedOutputs bool
 }
 
 // A ChangeAnnouncer promises that Reconcile and Destroy call Unit.BeginChange before their first side effect. A call that

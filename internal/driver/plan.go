@@ -95,6 +95,10 @@ type Result struct {
 	Artifacts map[string]*document.Node
 	// Inventory, if set, is stored with the Receipt for Unit.Ownership.
 	Inventory *Inventory
+	// State describes the tool's own state, for Unit.PreviousState. It is committed to Git: no secrets.
+	State string
+	// Deferred is the reason why part of the work was postponed. The Unit is not clean until a run returns "".
+	Deferred string
 	// Changes is what the applied plan said, Text its own words, and Warnings what the tool warned of, for reports only.
 	Changes  Changes
 	Text     string

@@ -45,6 +45,8 @@ type Unit struct {
 	SameAt func(ctx context.Context, revision string) (bool, error)
 	// Previous is status.result of the Unit's last Receipt, nil when there is none.
 	Previous *document.Node
+	// PreviousState is Result.State of the last successful run, "" if none was recorded.
+	PreviousState string
 	// PreviousSpec returns the spec that the last Receipt is about, or nil. It is set for a Unit with a payload and a Receipt.
 	PreviousSpec func(ctx context.Context) *document.Node
 	// Ownership reads the current ownership records, from the remote except in a plan. It is set for a Unit with a payload.

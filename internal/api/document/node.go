@@ -58,7 +58,7 @@ type parts struct {
 
 // Items are the elements of a List node.
 func (n *Node) Items() []*Node {
-	if n.parts == nil {
+	if n == nil || n.parts == nil {
 		return nil
 	}
 	return n.parts.items
@@ -66,7 +66,7 @@ func (n *Node) Items() []*Node {
 
 // Fields are the members of a Map node, in document order; keys are unique.
 func (n *Node) Fields() []Field {
-	if n.parts == nil {
+	if n == nil || n.parts == nil {
 		return nil
 	}
 	return n.parts.fields

@@ -27,6 +27,8 @@ type Attempt struct {
 	Step, Planned string
 	// Dirty reports that the infrastructure may have changed since the Unit's Receipt was written.
 	Dirty bool
+	// UnrecordedOutputs reports that outputs which the Receipt does not record may have changed too.
+	UnrecordedOutputs bool
 	// Changed lists completed changes as "action address". ChangedOmitted counts those that did not fit.
 	Changed        []string
 	ChangedOmitted int64
@@ -73,6 +75,7 @@ func DecodeAttempt(file string, data []byte) (*Attempt, error) {
 		Operation: AttemptOperation(n.Get("operation").Str()), Outcome: AttemptOutcome(n.Get("outcome").Str()),
 		Time: at, RunURL: n.Get("runUrl").Str(), Step: n.Get("step").Str(), Planned: n.Get("planned").Str(),
 		Dirty: n.Get("dirty").Bool, Changed: n.Get("changed").Strs(), ChangedOmitted: omitted, Inventory: n.Get("inventory").Strs(),
+		UnrecordedOutputs: n.Get("unrecordedOutputs").Bool,
 	}, nil
 }
 
@@ -88,6 +91,7 @@ func (a *Attempt) Encode() ([]byte, error) {
 		document.NewField("step", document.NewString(a.Step)),
 		document.NewField("planned", document.NewString(a.Planned)),
 		document.NewField("dirty", document.NewBool(a.Dirty)),
+		document.NewField("unrecordedOutputs", document.NewBool(a.UnrecordedOutputs)),
 		document.NewField("changed", document.NewStrings(a.Changed)),
 		document.NewField("changedOmitted", document.NewInt(a.ChangedOmitted)),
 		document.NewField("inventory", document.NewStrings(a.Inventory)))
@@ -108,6 +112,7 @@ var attemptShape = open(object("", needSchemaOne,
 	requiredField("step", anyText, ""),
 	requiredField("planned", anyText, ""),
 	requiredField("dirty", anyFlag, ""),
+	defaultField("unrecordedOutputs", anyFlag, document.NewBool(false), ""),
 	requiredField("changed", anyTexts, ""),
 	requiredField("changedOmitted", anyInteger, ""),
 	requiredField("inventory", anyTexts, "")))

@@ -88,7 +88,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if t.Receipt != nil {
-		u.Previous = t.Receipt.Result
+		u.Previous, u.PreviousState = t.Receipt.Result, t.Receipt.Deployment.State
 		u.Earlier = func(ctx context.Context) map[string]*document.Node { return w.earlierBuild(ctx, t) }
 	}
 	if action != report.Verify && src != nil {

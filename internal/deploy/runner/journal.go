@@ -17,11 +17,12 @@ import (
 // A journal is the write-ahead log of one task (docs/spec/attempts.md). It publishes the Unit's attempt record before the
 // driver's first change and updates it after a failure. The commit that records a success removes it.
 type journal struct {
-	executor *Executor
-	scope    *environment.Scope
-	unit     *observed.Unit
-	revision string // of the desired branch
-	reapply  bool
+	executor    *Executor
+	scope       *environment.Scope
+	unit        *observed.Unit
+	revision    string // of the desired branch
+	reapply     bool
+	generations resource.Generations
 	// unlocked is the observed head that a task without a lease started from; nil under a lease.
 	unlocked *gitstate.Snapshot
 	// operation is "" for a call that must not change anything.
@@ -36,10 +37,12 @@ type journal struct {
 	// The driver's reports so far.
 	step, planned      string
 	changed, inventory []string
+	unrecordedOutputs  bool
 }
 
 func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal {
-	j := &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply, operation: operation}
+	j := &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply,
+		generations: t.Generations, operation: operation}
 	if t.lease == "" {
 		j.unlocked = t.Observed
 	}
@@ -83,9 +86,10 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 		j.planned = c.Planned.String()
 	}
 	inventory := sortedUnion(j.inventory, c.Inventory)
-	if j.begun && len(inventory) == len(j.inventory) {
+	if j.begun && len(inventory) == len(j.inventory) && (j.unrecordedOutputs || !c.UnrecordedOutputs) {
 		return nil
 	}
+	j.unrecordedOutputs = j.unrecordedOutputs || c.UnrecordedOutputs
 	refs := j.scope.Refs
 	_, err := j.executor.store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
@@ -117,7 +121,7 @@ func (j *journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 	if j.reapply {
 		return nil
 	}
-	if done, err := deployed(current, j.unit); err != nil || !done {
+	if done, err := deployed(current, j.unit, j.generations); err != nil || !done {
 		return err
 	}
 	return &stoppedError{reason: deployedElsewhere, deployed: true}

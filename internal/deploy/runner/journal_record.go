@@ -28,7 +28,7 @@ func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 		UnitBlob: j.unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.operation, Outcome: outcome,
 		Time: j.executor.Now(), RunURL: j.executor.Controller.WorkflowURL, Step: j.step, Planned: j.planned,
 		Dirty: previous.Dirty || j.begun, Inventory: sortedUnion(previous.Inventory, j.inventory),
-		Changed: slices.Clone(previous.Changed),
+		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
 	for _, change := range j.changed {
 		switch change = j.recordable(change); {

@@ -9,11 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -147,23 +145,13 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 	if o == nil || t.Reapply || destroy {
 		return "", false, nil
 	}
-	if done, err := deployed(o, t.Unit); err != nil || !done {
+	if done, err := deployed(o, t.Unit, t.Generations); err != nil || !done {
 		return "", false, err
 	}
 	return deployedElsewhere, true, nil
 }
 
 const deployedElsewhere = "another run has just deployed it"
-
-// deployed is observed.State.Deployed for a head of the observed branch.
-func deployed(head *gitstate.Snapshot, u *observed.Unit) (bool, error) {
-	receipt, err := existingReceipt(head, u.Name)
-	if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
-		return false, err
-	}
-	attempt, err := observed.ReadAttempt(head, u.Name)
-	return err == nil && !attempt.Invalidates(), err
-}
 
 // unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed
 // nobody knows what it did, or still does elsewhere; then the lease stays and the result says how to recover it (chapter D,

@@ -70,7 +70,11 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 			if err != nil {
 				return nil, err
 			}
-			change.Edits = append(change.Edits, inventory...)
+			deployment, err := t.journal.deploymentEdits(current, evidence, existing == nil)
+			if err != nil {
+				return nil, err
+			}
+			change.Edits = slices.Concat(change.Edits, inventory, deployment)
 			sound := existing != nil && existing.UnitBlob == t.Unit.Blob
 			if sound && len(existing.Artifacts) > 0 {
 				// Evidence that somebody changed proves nothing any more: it is written anew (chapter D, 4.3).
@@ -87,7 +91,7 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 					return []gitstate.Change{change}, nil
 				}
 				// A repair may replace resources and so change outputs. Artifacts are pinned and never change unasked.
-				if !t.Accept && (len(artifacts) > 0 || !t.journal.repairs(current)) {
+				if !t.Accept && (len(artifacts) > 0 || !t.resumes() && !t.journal.repairs(current)) {
 					return nil, &ConflictError{Unit: t.Unit.Name}
 				}
 				renewed = differentMembers(existing.Result, evidence.Result)

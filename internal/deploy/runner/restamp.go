@@ -23,7 +23,7 @@ const (
 
 // restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
 func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult, ok bool) {
-	if t.Equal != PlanEqual && t.Equal != CarryEqual || t.Receipt == nil {
+	if t.Equal != PlanEqual && t.Equal != CarryEqual || t.Receipt == nil || t.resumes() {
 		return result, false
 	}
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),

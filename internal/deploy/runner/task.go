@@ -20,6 +20,8 @@ type Task struct {
 	Accept          bool   // a result that differs from the recorded one takes its place
 	Contended       bool   // other runs work on the same Units: look before the lease is asked for
 	lease           string // token of the effect lease that is held, "" without
+	// Generations are the current output generations of the Unit's producers. Apply records them.
+	Generations resource.Generations
 	// Replace lists the addresses of resources to replace.
 	Replace []string
 	// Equal is what to do when the document says the same as the one that Receipt is about; "" is for a document that does not.
@@ -71,4 +73,9 @@ func (t Task) driverEnded() {
 	if t.Ended != nil {
 		t.Ended()
 	}
+}
+
+// resumes reports whether the last successful run deferred work, or saw other unrecorded outputs than this one will.
+func (t Task) resumes() bool {
+	return t.Receipt != nil && !complete(t.Receipt.Deployment, t.Generations)
 }

@@ -127,6 +127,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 		edits := []gitstate.Edit{
 			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
 			{Path: inventoryPath(evidence.QualifiedName), Delete: true},
+			{Path: resource.DeploymentPath(evidence.QualifiedName), Delete: true},
 			{Path: resource.AttemptPath(evidence.QualifiedName), Delete: true},
 		}
 		for _, path := range resource.Representations(resource.UnitsPath + "/" + evidence.QualifiedName) {

@@ -186,6 +186,9 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if len(kind.Artifacts) == 0 {
 		t.Accept = t.Accept || r.Reapply // consumers must read the current live values
 	}
+	if t.Generations, err = view.State.InputGenerations(u); err != nil {
+		return none, false, err
+	}
 	t.Images = view.State.ImagePins(r.Unit)
 	if t.Earlier, err = view.State.LastRecorded(r.Unit); err != nil {
 		return none, false, err

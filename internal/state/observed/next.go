@@ -161,6 +161,9 @@ func (s *State) nextObserved(before *State, differences []gitstate.Difference, t
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
 			names[name] = true
 		}
+		if name, ok := resource.QualifiedNameOf(d.Path, resource.DeploymentsPath); ok {
+			names[name] = true
+		}
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.AttemptsPath); ok {
 			touched[name] = true
 		}

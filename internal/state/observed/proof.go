@@ -35,7 +35,7 @@ func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapsho
 
 // receiptBlobs identifies the Receipt of a Unit in an observed tree, in whatever format, with its artifacts and attempt record.
 func receiptBlobs(at *gitstate.Snapshot, unit string) string {
-	all := []string{at.BlobID(resource.AttemptPath(unit))}
+	all := []string{at.BlobID(resource.AttemptPath(unit)), at.BlobID(resource.DeploymentPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
 		blob, _ := at.Blob(path)
 		all = append(all, blob)

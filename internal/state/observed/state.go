@@ -119,6 +119,8 @@ type receiptFile struct {
 type Receipt struct {
 	*resource.Receipt
 	Path, Blob string
+	// Deployment is the record that was written with it.
+	Deployment resource.Deployment
 }
 
 // Load reads the planes. cache, which may be nil, keeps decoded documents from one Load to the next. Every desired Unit is decoded; Receipts are decoded when they are asked for. A document that
@@ -295,6 +297,12 @@ func (s *State) decodeReceipt(name string, f *receiptFile) error {
 		u := s.units[name]
 		if i == 0 || u != nil && decoded.UnitBlob == u.Blob {
 			f.Receipt = &Receipt{Receipt: decoded, Path: path, Blob: f.blobs[i]}
+		}
+	}
+	if u := s.units[name]; u != nil {
+		var err error
+		if f.Deployment, err = ReadDeployment(s.Observed.Tree, name, u.Metadata.UID); err != nil {
+			return fmt.Errorf("read %s: %w", s.Observed.Ref, err)
 		}
 	}
 	return nil

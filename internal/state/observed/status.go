@@ -112,6 +112,9 @@ func (s *State) classify(name string) (Status, error) {
 		} else if attempt.Invalidates() {
 			return status(Ready, reasonAttempted)
 		}
+		if deferred := receipt.Deployment.Deferred; deferred != "" {
+			return status(Ready, deferred)
+		}
 		return status(Clean, reasonCurrent)
 	}
 	return status(Ready, reasonChanged)

@@ -1,0 +1,74 @@
+package resource
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// DeploymentsPath is the directory of deployment records on the observed branch.
+const DeploymentsPath = ".gitopsctr/deployments/units"
+
+// DeploymentPath returns the path of a Unit's deployment record.
+func DeploymentPath(qualified string) string { return DeploymentsPath + "/" + qualified + ".json" }
+
+// A Deployment holds the facts about a Unit's last successful run for which a Receipt has no field
+// (docs/spec/deployments.md). The zero value stands for a missing record.
+type Deployment struct {
+	// UID ties the record to one incarnation of the Unit: older releases leave the file behind when they delete it.
+	UID string
+	// OutputGeneration counts the runs that changed outputs which the Receipt does not record.
+	OutputGeneration int64
+	// InputGenerations are the output generations of the Unit's producers when its driver started.
+	InputGenerations Generations
+	// State describes the tool's own state, in the driver's format.
+	State string
+	// Deferred is the reason why part of the work was postponed, or "".
+	Deferred string
+}
+
+// Generations maps producers to their output generations. Generation 0 is left out.
+type Generations map[string]int64
+
+// Empty reports whether the record says no more than a missing one.
+func (d Deployment) Empty() bool {
+	return d.OutputGeneration == 0 && len(d.InputGenerations) == 0 && d.State == "" && d.Deferred == ""
+}
+
+// DecodeDeployment reads a deployment record.
+func DecodeDeployment(file string, data []byte) (Deployment, error) {
+	n, err := decodeControl(file, data, deploymentShape)
+	if err != nil {
+		return Deployment{}, err
+	}
+	d := Deployment{UID: n.Get("uid").Str(), State: n.Get("state").Str(), Deferred: n.Get("deferred").Str(), InputGenerations: Generations{}}
+	d.OutputGeneration, _ = n.Get("outputGeneration").Int64()
+	for _, f := range n.Get("inputGenerations").Fields() {
+		d.InputGenerations[f.Key], _ = f.Value.Int64()
+	}
+	return d, nil
+}
+
+// Encode returns the content of the record's file.
+func (d Deployment) Encode() ([]byte, error) {
+	inputs := document.NewMap()
+	for _, producer := range slices.Sorted(maps.Keys(d.InputGenerations)) {
+		inputs.Add(document.NewField(producer, document.NewInt(d.InputGenerations[producer])))
+	}
+	return encodeControl(schemaOne, controlKind("UnitDeployment"),
+		document.NewField("uid", document.NewString(d.UID)),
+		document.NewField("outputGeneration", document.NewInt(d.OutputGeneration)),
+		document.NewField("inputGenerations", inputs),
+		document.NewField("state", document.NewString(d.State)),
+		document.NewField("deferred", document.NewString(d.Deferred)))
+}
+
+// deploymentShape accepts unknown fields, so that a later version's record does not stop this one.
+var deploymentShape = open(object("", needSchemaOne,
+	requiredField("kind", oneOf("UnitDeployment"), ""),
+	requiredField("uid", anyText, ""),
+	requiredField("outputGeneration", anyInteger, ""),
+	requiredField("inputGenerations", table("", nil, anyInteger), ""),
+	requiredField("state", anyText, ""),
+	requiredField("deferred", anyText, "")))

@@ -1,0 +1,59 @@
+package runner
+
+import (
+	"maps"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). first reports that the
+// Unit had no Receipt, so that no consumer has read its outputs.
+func (j *journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, first bool) ([]gitstate.Edit, error) {
+	if j.operation == "" {
+		return nil, nil // the result is carried over
+	}
+	d, err := observed.ReadDeployment(current, j.unit.Name, j.unit.Metadata.UID)
+	if err != nil {
+		return nil, err
+	}
+	attempt, err := observed.ReadAttempt(current, j.unit.Name)
+	if err != nil {
+		return nil, err
+	}
+	if !first && (j.unrecordedOutputs || attempt != nil && attempt.UnrecordedOutputs) {
+		d.OutputGeneration++
+	}
+	d.UID, d.InputGenerations, d.State, d.Deferred = j.unit.Metadata.UID, j.generations, result.State, j.recordable(result.Deferred)
+
+	path := resource.DeploymentPath(j.unit.Name)
+	data, err := d.Encode()
+	switch stored := current.BlobID(path); {
+	case err != nil, stored == document.BlobID(data), stored == "" && d.Empty():
+		return nil, err
+	case d.Empty():
+		return []gitstate.Edit{{Path: path, Delete: true}}, nil
+	}
+	return []gitstate.Edit{{Path: path, Content: data}}, nil
+}
+
+// deployed reports whether a head of the observed branch shows a complete run of the Unit with the given inputs.
+func deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Generations) (bool, error) {
+	receipt, err := existingReceipt(head, u.Name)
+	if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
+		return false, err
+	}
+	if attempt, err := observed.ReadAttempt(head, u.Name); err != nil || attempt.Invalidates() {
+		return false, err
+	}
+	d, err := observed.ReadDeployment(head, u.Name, u.Metadata.UID)
+	return err == nil && complete(d, generations), err
+}
+
+// complete reports whether a run deferred nothing and saw the given generations of its producers.
+func complete(d resource.Deployment, generations resource.Generations) bool {
+	return d.Deferred == "" && maps.Equal(d.InputGenerations, generations)
+}
