@@ -66,6 +66,7 @@ var onlyFor = map[string][]string{
 	"github.com/sethvargo/go-githubactions":        {"cmd/action", "report"}, // annotations are written by both
 	module + "/internal/base/hosttest":             {"tests"},
 	module + "/internal/api/resource/resourcetest": {"tests"},
+	module + "/internal/report/reporttest":         {"tests"},
 	module + "/internal/git/gittest":               {"tests"},
 }
 

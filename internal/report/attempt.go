@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -105,31 +104,4 @@ func (f *Failure) masked(hide func(string) string) *Failure {
 		out.Changed[i] = hide(change)
 	}
 	return &out
-}
-
-// lastFailures is the summary's section on Units whose last run, this one or an earlier one, did not succeed.
-func (s summary) lastFailures() section {
-	out := section{name: "unsuccessful run", open: "\n### Unsuccessful runs\n\n"}
-	for _, u := range s.run.Units {
-		f := u.LastFailure
-		if f == nil {
-			continue
-		}
-		text := "- " + inline(u.Unit) + ": " + inline(shorten(f.Headline()+". Changed: "+f.Impact(), 2000))
-		if address := s.site.workflowRun(f.RunURL); address != "" {
-			text += " (" + link("run", address) + ")"
-		}
-		out.parts = append(out.parts, part{text + "\n", rankFailure})
-	}
-	return out
-}
-
-var workflowRunPath = regexp.MustCompile(`^/actions/runs/\d+(/attempts/\d+)?$`)
-
-// workflowRun returns address if it is a workflow run of this repository, and "" otherwise: it was read from a branch.
-func (s site) workflowRun(address string) string {
-	if path, ok := strings.CutPrefix(address, s.base); ok && s.base != "" && workflowRunPath.MatchString(path) {
-		return address
-	}
-	return ""
 }

@@ -4,11 +4,12 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // Cause is the one line of a failure that says why: what went wrong and, of a tool's own words below it, the error that it names first.
 func Cause(failure string) string {
-	lines := PlainLines(strings.TrimSpace(failure))
+	lines := sanitize.Lines(strings.TrimSpace(failure))
 	head := strings.TrimSuffix(strings.TrimSpace(lines[0]), ":")
 	if len(lines) == 1 {
 		return head

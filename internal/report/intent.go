@@ -2,7 +2,8 @@ package report
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // An Intent is what a run is about to do, told before it moves a ref or starts a driver, so that a person can say no.
@@ -59,7 +60,7 @@ func (i Intent) Question() string {
 	var parts []string
 	add := func(verb Verb, format string) {
 		if n[verb] > 0 {
-			parts = append(parts, fmt.Sprintf(format, units(n[verb])))
+			parts = append(parts, fmt.Sprintf(format, wording.Count(n[verb], "unit")))
 		}
 	}
 	if n[WillPublish] > 0 {
@@ -74,75 +75,12 @@ func (i Intent) Question() string {
 		parts = append(parts, "finalize deletions")
 	}
 	if n[MayApply] > 0 {
-		parts = append(parts, "apply up to "+units(n[WillApply]+n[MayApply]))
+		parts = append(parts, "apply up to "+wording.Count(n[WillApply]+n[MayApply], "unit"))
 	} else {
 		add(WillApply, "apply %s")
 	}
 	if len(parts) == 0 {
 		parts = []string{"go on"}
 	}
-	text := strings.Join(parts, ", ")
-	if last := len(parts) - 1; last > 0 {
-		text = strings.Join(parts[:last], ", ") + " and " + parts[last]
-	}
-	return title(text) + " in " + i.Environment + "?"
-}
-
-// intent words what is about to happen, an Act a line; the Units that may follow share one.
-func (t *Transcript) intent(i Intent) []Line {
-	if len(i.Acts) == 0 {
-		return nil
-	}
-	words := "What this " + i.Operation + " will do in "
-	if i.Further {
-		words = "What this " + i.Operation + " will do further in "
-	}
-	lines := []Line{headline(words, i.Environment)}
-	var follow []string
-	for _, a := range i.Acts {
-		if a.Verb == MayApply {
-			follow = append(follow, a.On)
-			continue
-		}
-		on := []span{{entity, a.On}}
-		if a.Kind != "" {
-			on = append(on, span{muted, " (" + a.Kind + ")"})
-		}
-		if a.Reason != "" {
-			on = append(on, span{text, ": " + a.Reason})
-		}
-		lines = append(lines, Line{Word: string(a.Verb), spans: on})
-	}
-	if len(follow) > 0 {
-		lines = append(lines, Line{Word: string(MayApply),
-			spans: []span{{text, wrapList("apply if their inputs change: ", follow)}}})
-	}
-	return lines
-}
-
-// listWidth is where a list of names is broken, so that a line with its word fits a terminal of 80 columns.
-const listWidth = 66
-
-// wrapList joins names after a lead, in lines of listWidth.
-func wrapList(lead string, names []string) string {
-	var b strings.Builder
-	b.WriteString(lead)
-	column := len(lead)
-	for i, name := range names {
-		if i < len(names)-1 {
-			name += ","
-		}
-		switch {
-		case i == 0:
-		case column+1+len(name) > listWidth:
-			b.WriteString("\n")
-			column = 0
-		default:
-			b.WriteString(" ")
-			column++
-		}
-		b.WriteString(name)
-		column += len(name)
-	}
-	return b.String()
+	return wording.Capitalize(wording.All(parts)) + " in " + i.Environment + "?"
 }

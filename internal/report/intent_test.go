@@ -1,11 +1,6 @@
 package report
 
-import (
-	"strings"
-	"testing"
-
-	"github.com/google/go-cmp/cmp"
-)
+import "testing"
 
 func TestQuestionNamesEverything(t *testing.T) {
 	t.Parallel()
@@ -21,27 +16,5 @@ func TestQuestionNamesEverything(t *testing.T) {
 		if got := (Intent{Environment: "dev", Acts: acts}).Question(); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
-	}
-}
-
-// The lines of an intent fit a terminal of 80 columns, as long as names do.
-func TestIntentFitsATerminal(t *testing.T) {
-	t.Parallel()
-	i := Intent{Operation: "converge", Environment: "dev", Acts: []Act{{Verb: WillDestroy, On: "cache", Kind: "Terraform", Reason: "marked for deletion"}}}
-	for _, name := range strings.Fields("frontend-1 frontend-2 frontend-3 frontend-4 frontend-5 frontend-6") {
-		i.Acts = append(i.Acts, Act{Verb: MayApply, On: name})
-	}
-	var got []string
-	for _, line := range (&Transcript{}).Lines(i) {
-		got = append(got, strings.Split(line.String(), "\n")...)
-	}
-	want := []string{
-		"", "==> What this converge will do in dev",
-		"    DESTROY  cache (Terraform): marked for deletion",
-		"    THEN     apply if their inputs change: frontend-1, frontend-2, frontend-3,",
-		"             frontend-4, frontend-5, frontend-6",
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("lines (-want +got):\n%s", diff)
 	}
 }

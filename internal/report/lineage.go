@@ -37,28 +37,3 @@ func (l Lineage) String() string {
 	}
 	return s + fmt.Sprintf("; %s is %s%d commit%s ahead of that", l.Source, more, l.Behind, s2)
 }
-
-// lineage tells where the environment's state came from, "" when it was not promoted.
-func (s summary) lineage() section {
-	l := s.run.Lineage
-	if l == nil {
-		return section{}
-	}
-	return section{name: "lineage", parts: []part{{"\n" + inline(l.String()) + "\n", rankRefs}}}
-}
-
-type jsonLineage struct {
-	Source                string `json:"source"`
-	SourceRevision        string `json:"sourceRevision"`
-	SpecificationRevision string `json:"specificationRevision"`
-	SourceHead            string `json:"sourceHead"`
-	Behind                int    `json:"behind"`
-	AtLeast               bool   `json:"atLeast"`
-}
-
-func jsonLineageOf(l *Lineage) *jsonLineage {
-	if l == nil {
-		return nil
-	}
-	return &jsonLineage{l.Source, l.SourceRevision, l.SpecificationRevision, l.SourceHead, l.Behind, l.AtLeast}
-}

@@ -15,6 +15,9 @@ func ProblemOf(severity Severity, e LogEvent) Problem {
 	return Problem{Severity: severity, Message: e.note().Text}
 }
 
+// NoteOf returns the log line of an event.
+func NoteOf(e LogEvent) Note { return e.note() }
+
 func notef(word, format string, arguments ...any) Note {
 	return Note{Word: word, Text: fmt.Sprintf(format, arguments...)}
 }

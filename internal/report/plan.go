@@ -58,9 +58,6 @@ func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace 
 // Teardown tells whether the Unit is marked for deletion by the plan.
 func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
 
-// loses tells whether something is lost when the plan is carried out, from the world or from what the Unit manages.
-func (u UnitResult) loses() bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }
-
 // Approximate tells whether the plan was made with last values in place of those that are known only after an apply.
 func (u UnitResult) Approximate() bool {
 	return u.Forecast != nil && u.Forecast.Certainty == Approximate
@@ -75,8 +72,8 @@ func (u UnitResult) Unplanned() bool {
 	return u.Outcome == Planned && f.Certainty == DocumentOnly || u.Outcome == Waiting && f.Certainty == Deferred
 }
 
-// predicted says what a plan knows of the Unit's changes. What nobody could plan, or only with old values, is never "no changes".
-func (u UnitResult) predicted() string {
+// Predicted says what a plan knows of the Unit's changes. What nobody could plan, or only with old values, is never "no changes".
+func (u UnitResult) Predicted() string {
 	switch {
 	case u.Unplanned():
 		return "not planned"
@@ -228,4 +225,12 @@ func (c PlanCount) loss() string {
 		add(l.Forget, "resource", l.verb+" no longer be managed")
 	}
 	return strings.Join(parts, ", ")
+}
+
+// RefreshNote qualifies the verdict of a plan that did not read the live infrastructure.
+func (u UnitResult) RefreshNote() string {
+	if u.Changes.Unrefreshed {
+		return ", not refreshed"
+	}
+	return ""
 }

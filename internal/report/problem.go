@@ -81,3 +81,65 @@ func problemOf(fault *document.Error) Problem {
 		Fix:      fault.Fix,
 	}
 }
+
+// Word returns the severity as the status word of a log line.
+func (s Severity) Word() string {
+	switch s {
+	case Error:
+		return "ERROR"
+	case Warning:
+		return "WARN"
+	}
+	return "NOTE"
+}
+
+// A ProblemGroup is one problem and the other places that have it.
+type ProblemGroup struct {
+	First  Problem
+	Others []Problem
+}
+
+// minGroup is the number of occurrences from which a problem is printed only once.
+const minGroup = 3
+
+// GroupProblems merges problems that differ only in their location. Groups are in order of first occurrence.
+func GroupProblems(problems []Problem) []ProblemGroup {
+	cause := func(p Problem) Problem { return Problem{Severity: p.Severity, Message: p.Message, Fix: p.Fix} }
+	byCause := map[Problem][]Problem{}
+	for _, p := range problems {
+		if p.location() != "" {
+			byCause[cause(p)] = append(byCause[cause(p)], p)
+		}
+	}
+	var groups []ProblemGroup
+	grouped := map[Problem]bool{}
+	for _, p := range problems {
+		switch same := byCause[cause(p)]; {
+		case p.location() == "" || len(same) < minGroup:
+			groups = append(groups, ProblemGroup{First: p})
+		case !grouped[cause(p)]:
+			grouped[cause(p)] = true
+			groups = append(groups, ProblemGroup{First: p, Others: same[1:]})
+		}
+	}
+	return groups
+}
+
+// String returns the first problem, followed by one line for each other location.
+func (g ProblemGroup) String() string {
+	lines := []string{g.First.String()}
+	for _, p := range g.Others {
+		lines = append(lines, "also at "+p.location())
+	}
+	return strings.Join(lines, "\n")
+}
+
+func (ProblemGroup) event() {}
+
+func (g ProblemGroup) note() Note {
+	return Note{Word: g.First.Severity.Word(), Text: g.String()}
+}
+
+func (p Problem) location() string {
+	return strings.TrimSuffix(Problem{Unit: p.Unit, Position: p.Position}.String(), ": ")
+}

@@ -10,6 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // The ways to comment on a pull request.
@@ -26,7 +28,7 @@ type comment struct {
 	record string // packed; "" for none
 	key    string
 	by     comments.Run
-	page   report.CommentOptions
+	page   markdown.CommentOptions
 	begun  chan struct{} // closed when the first of them is said
 	err    error         // why there is no thread
 }
@@ -39,7 +41,7 @@ func (s *step) openComment(ctx context.Context, p Process, req Request, event Ev
 	}
 	c := &comment{
 		key: commentKey(p, req), by: comments.Run{SHA: event.HeadSHA, ID: event.RunID, Attempt: event.Attempt}, begun: make(chan struct{}),
-		page: report.CommentOptions{ServerURL: event.ServerURL, Repository: event.Repository, FullText: event.runURL(), Head: event.HeadSHA,
+		page: markdown.CommentOptions{ServerURL: event.ServerURL, Repository: event.Repository, FullText: event.runURL(), Head: event.HeadSHA,
 			BaseRef: event.Candidate.BaseRef, Base: cmp.Or(event.MergeBase, event.Candidate.Base)},
 	}
 	f, err := p.Forge(event.APIURL, event.Repository, req.Token.Reveal())
@@ -54,7 +56,7 @@ func (s *step) openComment(ctx context.Context, p Process, req Request, event Ev
 		defer close(c.begun)
 		ctx, cancel := context.WithTimeout(ctx, forgeTimeout)
 		defer cancel()
-		line, notice := report.Begun(req.Environment, event.HeadSHA, c.page)
+		line, notice := markdown.OutdatedNotice(req.Environment, event.HeadSHA, c.page)
 		_ = c.thread.Begin(ctx, c.key, c.by, line, notice) // what is wrong shows when the plan is posted
 	}()
 	return c
@@ -96,10 +98,10 @@ func (s *step) closeComment(ctx context.Context, c *comment, run report.Run, num
 }
 
 // planText is what a plan says in its comment.
-func planText(key string, by comments.Run, run report.Run, page report.CommentOptions) comments.Text {
-	return comments.Text{Key: key, By: by, Line: report.PlanHeadline(run), Body: func(limit int) string {
+func planText(key string, by comments.Run, run report.Run, page markdown.CommentOptions) comments.Text {
+	return comments.Text{Key: key, By: by, Line: markdown.PlanHeadline(run), Body: func(limit int) string {
 		page.Limit = limit
-		return report.Comment(run, page)
+		return markdown.Comment(run, page)
 	}}
 }
 
@@ -120,7 +122,7 @@ func (s *step) warn(message string) {
 // say writes one line into the log.
 func (s *step) say(text string) {
 	s.log.resume()
-	for _, line := range (&report.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
+	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
 		s.log.say(line)
 	}
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // errNoPullRequest tells that the workflow's run belongs to no open pull request at that commit any more.
@@ -46,7 +48,7 @@ func (s *step) commentFromFile(ctx context.Context, p Process, req Request, even
 	thread := comments.Thread{Forge: f, Number: number, Recreate: req.CommentMode == commentRecreate, Pause: s.pause}
 	by := comments.Run{SHA: event.Run.HeadSHA, ID: event.Run.ID, Attempt: event.Run.Attempt}
 	of := Event{ServerURL: event.ServerURL, Repository: event.Repository, RunID: event.Run.ID}
-	s.tally.commentURL, err = thread.Put(ctx, planText(commentKey(p, req), by, run, report.CommentOptions{
+	s.tally.commentURL, err = thread.Put(ctx, planText(commentKey(p, req), by, run, markdown.CommentOptions{
 		ServerURL: event.ServerURL, Repository: event.Repository, FullText: of.runURL(), Untrusted: true,
 	}))
 	var outdated *comments.OutdatedError
@@ -73,7 +75,7 @@ func readPlanFile(req Request) (report.Run, error) {
 		return report.Run{}, fmt.Errorf("read the plan: %w", err)
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	run, err := report.ReadPlan(file)
+	run, err := export.ReadPlan(file)
 	if err != nil {
 		return report.Run{}, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
 // A trusted workflow posts the plan that a stranger's run left: on the pull request that the forge names for its commit.
@@ -34,7 +35,7 @@ func TestCommentFromAFile(t *testing.T) {
 			event, plan := filepath.Join(dir, "event.json"), filepath.Join(dir, "plan.json")
 			payload := fmt.Sprintf(`{"workflow_run": {"id": 55, "run_attempt": 2, "head_sha": %q, "head_branch": "fix", "head_repository": {"owner": {"login": "mallory"}}}}`, tc.sha)
 			var data strings.Builder
-			if err := report.WriteJSON(&data, tc.plan); err != nil {
+			if err := export.WriteJSON(&data, tc.plan); err != nil {
 				t.Fatal(err)
 			}
 			for file, text := range map[string]string{event: payload, plan: data.String()} {

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // maxDelivered limits the search for pull requests that one run delivered, in commits per branch.
@@ -60,9 +61,9 @@ func (s *step) commentOutcome(ctx context.Context, p Process, req Request, done 
 	}
 	d := &delivery{step: s, forge: f, seen: map[int]bool{}, text: comments.Text{
 		Key: commentKey(p, req), By: comments.Run{SHA: event.SHA, ID: event.RunID, Attempt: event.Attempt},
-		Line: report.OutcomeHeadline(done.Run),
+		Line: markdown.OutcomeHeadline(done.Run),
 		Body: func(limit int) string {
-			return report.OutcomePage(done.Run, report.CommentOptions{ServerURL: event.ServerURL, Repository: event.Repository,
+			return markdown.OutcomePage(done.Run, markdown.CommentOptions{ServerURL: event.ServerURL, Repository: event.Repository,
 				FullText: event.runURL(), Limit: limit})
 		},
 	}}
@@ -117,10 +118,10 @@ func (d *delivery) catchUp(ctx context.Context, branch string, commits []string)
 		d.seen[number] = true
 		thread := d.thread(number)
 		status, err := thread.Status(ctx, d.text.Key)
-		switch settled := report.Settled(status.Line); {
+		switch settled := markdown.Settled(status.Line); {
 		case err != nil:
 			return err
-		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !report.Settled(d.text.Line)):
+		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !markdown.Settled(d.text.Line)):
 			return nil
 		case status.HasOutcome, status.Line != "" && !settled:
 			if err := d.post(ctx, thread); err != nil {

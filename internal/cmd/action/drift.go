@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // driftMark is how the drift issue of an environment is found again.
@@ -59,7 +60,7 @@ func (s *step) keepDriftIssue(ctx context.Context, p Process, req Request, run r
 		return withPermission(err)
 	}
 	title := "Drift in " + req.Environment
-	facts := report.DriftFacts{Now: time.Now()}
+	facts := markdown.DriftFacts{Now: time.Now()}
 	facts.Workflow, facts.WorkflowURL = reapplies(s.gh.Getenv("GITHUB_WORKSPACE"), event)
 	var since string
 	call, _ := req.Call.(*verifyCall)
@@ -73,7 +74,7 @@ func (s *step) keepDriftIssue(ctx context.Context, p Process, req Request, run r
 	// Without the mark the drifted Units are unknown, and only a complete check resolves the issue.
 	resolved := len(facts.Since) == 0 &&
 		(len(issues) == 0 || sinceMark.MatchString(issues[0].Body) || run.Result == report.RunClean && !partial)
-	body := mark + since + comments.Inert(report.DriftIssue(run, report.CommentOptions{
+	body := mark + since + comments.Inert(markdown.DriftIssue(run, markdown.CommentOptions{
 		ServerURL: event.ServerURL, Repository: event.Repository, FullText: event.runURL(), Limit: comments.Limit - len(mark) - len(since),
 	}, facts))
 	switch {

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
 // Engine carries out Requests, each with an engine of its own.
@@ -43,7 +44,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	result.Run, err = e.Redact(result.Run, err)
 	if req.Operation == Status && err == nil {
 		text := &strings.Builder{}
-		err = report.WriteJSON(text, result.Run)
+		err = export.WriteJSON(text, result.Run)
 		result.JSON = text.String()
 	}
 	if errors.As(err, new(*engine.DriverError)) || errors.As(err, new(*engine.DriftError)) || errors.As(err, new(*engine.InvalidError)) {

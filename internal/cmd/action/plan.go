@@ -8,6 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // planForbidden says why a plan fails the step although it succeeded, "" when it does not.
@@ -81,10 +83,10 @@ func (s *step) planFiles(req Request, run report.Run) string {
 
 func writePlanFiles(stem string, run report.Run, trees ...string) error {
 	data := &strings.Builder{}
-	if err := report.WriteJSON(data, run); err != nil {
+	if err := export.WriteJSON(data, run); err != nil {
 		return err
 	}
-	page := report.Comment(run, report.CommentOptions{Limit: report.SummaryLimit})
+	page := markdown.Comment(run, markdown.CommentOptions{Limit: markdown.SummaryLimit})
 	return errors.Join(
 		outfile.Write(stem+".json", []byte(data.String()), 0o644, trees...),
 		outfile.Write(stem+".md", []byte(page), 0o644, trees...),

@@ -19,6 +19,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // Exit codes of the Action (chapter F, 1).
@@ -65,7 +67,7 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 	s.log.mask(gh.GetInput("github-token"))
 	s.all.Environment = gh.GetInput("environment")
 	code := s.run(ctx, p, ops)
-	for _, a := range report.Annotations(s.all) {
+	for _, a := range export.Annotations(s.all) {
 		s.log.annotate(a)
 	}
 	return code
@@ -294,13 +296,13 @@ func (s *step) summarize(req Request, done Result, event Event, of int) {
 	}
 	if req.Operation != Prepare && req.Operation != CheckCandidate && req.Operation != Get {
 		drawn, size := dependencyGraph(done.Run)
-		text += report.Summary(done.Run, report.SummaryOptions{
+		text += markdown.Summary(done.Run, markdown.SummaryOptions{
 			ServerURL: event.ServerURL, Repository: event.Repository, Graph: drawn, GraphSize: size,
-			Limit: max(1000, report.SummaryLimit/of-len(text)-1),
+			Limit: max(1000, markdown.SummaryLimit/of-len(text)-1),
 		})
 	}
 	if done.Text != "" {
-		text += report.Answer(done.Text)
+		text += markdown.CodeBlock(done.Text)
 	}
 	if text != "" {
 		text += "\n"

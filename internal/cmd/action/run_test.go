@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 func everythingRun() report.Run {
@@ -251,7 +252,7 @@ func TestRunKeepsSummariesTogetherBelowTheLimit(t *testing.T) {
 	}
 	j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_ENVIRONMENT": "dev"})
 	j.run(big, big)
-	if got := len(read(t, j.summary)); got > report.SummaryLimit || got < 900_000 {
+	if got := len(read(t, j.summary)); got > markdown.SummaryLimit || got < 900_000 {
 		t.Errorf("%d bytes of summary", got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 )
 
 // bufferLimit is how many bytes of one Unit's output are held back while another Unit has the floor; older lines go.
@@ -15,9 +16,9 @@ const bufferLimit = 4 << 20
 // How a Unit ended stands below its group, where it shows while the group is folded.
 type sink struct {
 	log        *workflow
-	transcript report.Transcript
+	transcript console.Transcript
 	running    []*unitLog // in order of start; the first one has the floor
-	pending    []report.Line
+	pending    []console.Line
 }
 
 // A unitLog is what one running Unit has to say.
@@ -32,7 +33,7 @@ type unitLog struct {
 
 // An entry is one line: of ours, or of the driver.
 type entry struct {
-	ours   report.Line
+	ours   console.Line
 	output string
 	driver bool
 }
@@ -67,7 +68,7 @@ func (s *sink) Close() {
 	s.log.resume()
 }
 
-func (s *sink) start(e report.UnitStarted, lines []report.Line) {
+func (s *sink) start(e report.UnitStarted, lines []console.Line) {
 	u := &unitLog{unit: e.Unit, title: lines[0].Text()} // the first line is the heading
 	for _, line := range lines[1:] {
 		u.entries = append(u.entries, entry{ours: line})
@@ -101,7 +102,7 @@ func (u *unitLog) buffer(e entry) {
 }
 
 // finish ends a Unit's group, at once even if it has not the floor.
-func (s *sink) finish(unit string, lines []report.Line) {
+func (s *sink) finish(unit string, lines []console.Line) {
 	for i, u := range s.running {
 		if u.unit != unit {
 			continue
@@ -162,7 +163,7 @@ func (s *sink) flush() {
 	s.pending = nil
 }
 
-func (s *sink) speak(lines []report.Line) {
+func (s *sink) speak(lines []console.Line) {
 	for _, line := range lines {
 		s.log.say(line)
 	}

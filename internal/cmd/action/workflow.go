@@ -10,6 +10,9 @@ import (
 	"github.com/sethvargo/go-githubactions"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // A workflow writes a step's log: workflow commands, lines of ours, and lines of strangers. While strangers speak the
@@ -35,7 +38,7 @@ func (w *workflow) mask(secret string) {
 
 func (w *workflow) group(title string) {
 	w.resume()
-	w.gh.Group(strings.Join(report.InertLines(title), " "))
+	w.gh.Group(strings.Join(sanitize.EscapedLines(title), " "))
 }
 
 func (w *workflow) endGroup() {
@@ -44,13 +47,13 @@ func (w *workflow) endGroup() {
 }
 
 // annotate places a remark. The library escapes its texts.
-func (w *workflow) annotate(a report.Annotation) {
+func (w *workflow) annotate(a export.Annotation) {
 	w.resume()
 	fields := map[string]string{}
 	if a.Title != "" {
-		fields["title"] = strings.Join(report.InertLines(a.Title), " ")
+		fields["title"] = strings.Join(sanitize.EscapedLines(a.Title), " ")
 	}
-	if a.File != "" && report.InertLines(a.File)[0] == a.File {
+	if a.File != "" && sanitize.EscapedLines(a.File)[0] == a.File {
 		fields["file"] = a.File
 		if a.Line > 0 {
 			fields["line"] = strconv.Itoa(a.Line)
@@ -59,7 +62,7 @@ func (w *workflow) annotate(a report.Annotation) {
 			}
 		}
 	}
-	at, message := w.gh.WithFieldsMap(fields), strings.Join(report.InertLines(a.Message), "\n")
+	at, message := w.gh.WithFieldsMap(fields), strings.Join(sanitize.EscapedLines(a.Message), "\n")
 	switch a.Level {
 	case report.Error:
 		at.Errorf("%s", message)
@@ -71,8 +74,8 @@ func (w *workflow) annotate(a report.Annotation) {
 }
 
 // say writes a line of ours. What it quotes may be foreign, so it is made inert; it does not disturb a stopped runner.
-func (w *workflow) say(line report.Line) {
-	for _, text := range report.InertLines(line.String()) {
+func (w *workflow) say(line console.Line) {
+	for _, text := range sanitize.EscapedLines(line.String()) {
 		w.print(text)
 	}
 }
@@ -80,7 +83,7 @@ func (w *workflow) say(line report.Line) {
 // quote writes a line of a stranger.
 func (w *workflow) quote(line string) {
 	w.stop()
-	for _, text := range report.InertLines(line) {
+	for _, text := range sanitize.EscapedLines(line) {
 		w.print("    | " + text)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/sethvargo/go-githubactions"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // hostile are lines that a driver may print to take over the job.
@@ -52,7 +54,7 @@ func TestNeutralize(t *testing.T) {
 		{"##\u200b[error]x", []string{"## [error]x"}},
 	}
 	for _, tt := range tests {
-		if diff := cmp.Diff(tt.want, report.InertLines(tt.text)); diff != "" {
+		if diff := cmp.Diff(tt.want, sanitize.EscapedLines(tt.text)); diff != "" {
 			t.Errorf("InertLines(%q) (-want +got):\n%s", tt.text, diff)
 		}
 	}
@@ -63,7 +65,7 @@ func FuzzNeutralize(f *testing.F) {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, line := range report.InertLines(text) {
+		for _, line := range sanitize.EscapedLines(text) {
 			if strings.ContainsAny(line, "\r\n") {
 				t.Errorf("%q is not one line", line)
 			}
@@ -134,9 +136,9 @@ func TestTokensCannotBeGuessed(t *testing.T) {
 func TestAnnotate(t *testing.T) {
 	t.Parallel()
 	log, out := testLog()
-	log.annotate(report.Annotation{Level: report.Error, Title: "a, b: c", Message: "one 100%\n::two::", File: "x,y:z.yaml", Line: 3, Column: 4})
-	log.annotate(report.Annotation{Level: report.Warning, Message: "m", File: "a.yaml", Column: 4})
-	log.annotate(report.Annotation{Level: report.Notice, Title: "##[error]t", Message: "##[error]m", File: "##[error]f"})
+	log.annotate(export.Annotation{Level: report.Error, Title: "a, b: c", Message: "one 100%\n::two::", File: "x,y:z.yaml", Line: 3, Column: 4})
+	log.annotate(export.Annotation{Level: report.Warning, Message: "m", File: "a.yaml", Column: 4})
+	log.annotate(export.Annotation{Level: report.Notice, Title: "##[error]t", Message: "##[error]m", File: "##[error]f"})
 	want := `::error col=4,file=x%2Cy%3Az.yaml,line=3,title=a%2C b%3A c::one 100%25%0A: :two::
 ::warning file=a.yaml::m
 ::notice title=## [error]t::## [error]m

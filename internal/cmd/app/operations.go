@@ -9,13 +9,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // runAction is the entry point of the container: everything is told over the one stream that the runner reads.
 func runAction(ctx context.Context, s *cli.IO) int {
 	dir, err := s.Getwd()
 	if err != nil {
-		_, _ = fmt.Fprintf(report.NewInert(s.Out), "gitopsctr: %s\n", err)
+		_, _ = fmt.Fprintf(sanitize.NewWriter(s.Out), "gitopsctr: %s\n", err)
 		return cli.ExitFailure
 	}
 	if workspace := s.Getenv("GITHUB_WORKSPACE"); workspace != "" {

@@ -16,7 +16,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // Version is the program's version; the release build sets it by the linker.
@@ -60,9 +61,9 @@ func (s *IO) Getenv(name string) string {
 // inert is s with streams that no runner takes commands from. What goes into a file is not read by one, and stays as it is.
 func (s *IO) inert() *IO {
 	out := *s
-	out.Err = report.NewInert(s.Err)
+	out.Err = sanitize.NewWriter(s.Err)
 	if _, isRegular := streamKind(s.Out); !isRegular {
-		out.Out = report.NewInert(s.Out)
+		out.Out = sanitize.NewWriter(s.Out)
 	}
 	return &out
 }
@@ -101,7 +102,7 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	case errors.As(err, &exit):
 		return exit.code
 	case errors.As(err, &usage):
-		_, _ = fmt.Fprintf(s.Err, "gitopsctr: %s\n", strings.Join(report.PlainLines(usage.Message), "\n"))
+		_, _ = fmt.Fprintf(s.Err, "gitopsctr: %s\n", strings.Join(sanitize.Lines(usage.Message), "\n"))
 		return ExitUsage
 	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
 		interrupted(s, err)
@@ -113,7 +114,7 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 
 // failed prints one FAILED entry per cause.
 func failed(s *IO, err error) {
-	for _, line := range report.FailureLines(err) {
+	for _, line := range console.FailureLines(err) {
 		_, _ = fmt.Fprintln(s.Err, line)
 	}
 }
@@ -125,7 +126,7 @@ func interrupted(s *IO, err error) {
 		_, _ = fmt.Fprintln(s.Err, "    FAILED   gitopsctr: interrupted; no ref was moved and nothing was run")
 		return
 	}
-	for _, line := range report.PlainLines(strings.TrimSpace(err.Error())) {
+	for _, line := range sanitize.Lines(strings.TrimSpace(err.Error())) {
 		if line != context.Canceled.Error() {
 			_, _ = fmt.Fprintf(s.Err, "    FAILED   gitopsctr: %s\n", line)
 		}

@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 func newDependencies(o *globalOptions) *cobra.Command {
@@ -99,14 +100,14 @@ func (o *globalOptions) printDependencies(d inspect.Dependencies, output string)
 	default:
 		paint := func(s string) string { return s }
 		isTerminal, isRegular := streamKind(o.io.Out)
-		if report.Colour(o.io.Getenv, isTerminal, isRegular) {
-			paint = report.PaintEntity
+		if console.Colour(o.io.Getenv, isTerminal, isRegular) {
+			paint = console.PaintEntity
 		}
 		text = d.Tree(paint)
 	}
 	out := o.io.Out
 	if output == "json" {
-		out = report.InertJSON(out)
+		out = sanitize.JSON(out)
 	}
 	_, err := io.WriteString(out, text)
 	return err

@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 func newDescribe(o *globalOptions) *cobra.Command {
@@ -53,7 +54,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 				}
 				switch o.output {
 				case "json":
-					_, err = report.InertJSON(o.io.Out).Write([]byte(e.Masker.String(string(document.InspectionJSON(d.Node())))))
+					_, err = sanitize.JSON(o.io.Out).Write([]byte(e.Masker.String(string(document.InspectionJSON(d.Node())))))
 				case "yaml":
 					_, err = io.WriteString(o.io.Out, e.Masker.String(string(document.InspectionYAML(d.Node()))))
 				default:
@@ -137,7 +138,7 @@ func (o *globalOptions) printValue(value any, hide func(string) string) error {
 		_, err = o.io.Out.Write(data)
 		return err
 	}
-	_, err = report.InertJSON(o.io.Out).Write(append(data, '\n'))
+	_, err = sanitize.JSON(o.io.Out).Write(append(data, '\n'))
 	return err
 }
 
@@ -206,8 +207,8 @@ always differ.`,
 // printDiff prints a unified diff, in colours where there are some.
 func (o *globalOptions) printDiff(text string) error {
 	isTerminal, isRegular := streamKind(o.io.Out)
-	if report.Colour(o.io.Getenv, isTerminal, isRegular) {
-		text = report.PaintDiff(text)
+	if console.Colour(o.io.Getenv, isTerminal, isRegular) {
+		text = console.PaintDiff(text)
 	}
 	_, err := io.WriteString(o.io.Out, text)
 	return err

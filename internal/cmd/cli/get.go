@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 func newGet(o *globalOptions) *cobra.Command {
@@ -175,7 +176,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 		if len(list.Items) > 0 || len(list.Faults) == 0 {
 			out := o.io.Out
 			if q.Output == inspect.JSON {
-				out = report.InertJSON(out)
+				out = sanitize.JSON(out)
 			}
 			if err := ignoreClosedPipe(q.Write(out, list)); err != nil {
 				return err

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // watch asks again and again, and prints the answer whenever it is another one, with an empty line between. It ends when the
@@ -49,7 +50,7 @@ func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.D
 			}
 			out := o.io.Out
 			if q.Output == inspect.JSON {
-				out = report.InertJSON(out)
+				out = sanitize.JSON(out)
 			}
 			if _, err := fmt.Fprint(out, separator+text); err != nil {
 				return err

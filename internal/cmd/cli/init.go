@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 )
 
@@ -121,6 +121,6 @@ func (o *globalOptions) printNotes(notes []adopt.Note) {
 		if o.verbose {
 			text = note.String()
 		}
-		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", strings.Join(report.PlainLines(text), " "))
+		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", strings.Join(sanitize.Lines(text), " "))
 	}
 }

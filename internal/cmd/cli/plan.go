@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 func newPlan(o *globalOptions) *cobra.Command {
@@ -114,7 +115,7 @@ func (o *globalOptions) writeMarkdown(name string, run report.Run) error {
 		}
 		name = filepath.Join(dir, name)
 	}
-	text := report.Comment(run, report.CommentOptions{})
+	text := markdown.Comment(run, markdown.CommentOptions{})
 	if err := outfile.Write(name, []byte(text), 0o600, o.io.Getenv("GITHUB_WORKSPACE")); err != nil {
 		return fmt.Errorf("write the plan as Markdown: %w", err)
 	}

@@ -18,6 +18,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // Settings are what a command knows of how the engine is to be set up; the composition root does it.
@@ -174,19 +177,19 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 
 // terminal shows what happens on standard error. The reports that status, plan and verify are called for go to standard output, where
 // that is not for a program.
-func (o *globalOptions) terminal(c *cobra.Command) *report.Terminal {
+func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	colour := func(w io.Writer) bool {
 		isTerminal, isRegular := streamKind(w)
-		return report.Colour(o.io.Getenv, isTerminal, isRegular)
+		return console.Colour(o.io.Getenv, isTerminal, isRegular)
 	}
-	t := report.NewTerminal(o.io.Err, colour(o.io.Err))
+	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
 	t.Quiet, t.Verbose = o.quiet, o.verbose
 	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true"
 	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.forPrograms() {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
 	}
 	if o.live() {
-		t.Watch(report.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))
+		t.Watch(console.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))
 	}
 	return t
 }
@@ -200,7 +203,7 @@ func (o *globalOptions) live() bool {
 
 // screen is the size of the terminal on standard error.
 func (o *globalOptions) screen() (width, height int) {
-	if f, ok := report.RawOf(o.io.Err).(*os.File); ok {
+	if f, ok := sanitize.Raw(o.io.Err).(*os.File); ok {
 		if width, height, err := term.GetSize(int(f.Fd())); err == nil && width > 0 && height > 0 {
 			return width, height
 		}
@@ -269,9 +272,9 @@ func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) er
 		run.Problems = append(slices.Clone(run.Problems), report.Problems(err)...)
 	}
 	if o.output == "yaml" {
-		err = report.WriteYAML(o.io.Out, run)
+		err = export.WriteYAML(o.io.Out, run)
 	} else {
-		err = report.WriteJSON(report.InertJSON(o.io.Out), run)
+		err = export.WriteJSON(sanitize.JSON(o.io.Out), run)
 	}
 	return ignoreClosedPipe(err)
 }
@@ -284,7 +287,7 @@ const refresh = 250 * time.Millisecond
 
 // streamKind tells whether a stream is a terminal, or a regular file.
 func streamKind(w io.Writer) (isTerminal, isRegular bool) {
-	f, ok := report.RawOf(w).(*os.File)
+	f, ok := sanitize.Raw(w).(*os.File)
 	if !ok {
 		return false, false
 	}

@@ -11,7 +11,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 func newValidate(o *globalOptions) *cobra.Command {
@@ -43,9 +44,9 @@ project, including references between documents.`,
 				outcome, err := e.Validate(c.Context(), r)
 				switch output {
 				case "github":
-					err = errors.Join(err, report.WriteCommands(report.RawOf(o.io.Out), outcome.Run.Problems))
+					err = errors.Join(err, export.WriteCommands(sanitize.Raw(o.io.Out), outcome.Run.Problems))
 				case "sarif":
-					err = errors.Join(err, report.WriteSARIF(report.InertJSON(o.io.Out), Version, outcome.Run.Problems))
+					err = errors.Join(err, export.WriteSARIF(sanitize.JSON(o.io.Out), Version, outcome.Run.Problems))
 				}
 				return outcome, err
 			})

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // maxSkippedNames is how many files a note about skipped ones names.
@@ -20,5 +20,5 @@ func Skipped(dir string, skipped []string) string {
 	for i, name := range names {
 		names[i] = fmt.Sprintf("%q", strings.TrimPrefix(name, dir+"/"))
 	}
-	return "not read, since the name of a document ends in .yaml, .yml or .json: " + report.Some(names, maxSkippedNames)
+	return "not read, since the name of a document ends in .yaml, .yml or .json: " + wording.Some(names, maxSkippedNames)
 }

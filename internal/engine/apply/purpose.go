@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -97,7 +98,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 	if err := a.addCoverage(ctx, view, c, &text); err != nil {
 		return nil, err
 	}
-	out.Review = &forge.PullRequest{Title: title, Body: report.ProposalBody(text)}
+	out.Review = &forge.PullRequest{Title: title, Body: markdown.ProposalBody(text)}
 	return out, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -60,7 +61,7 @@ func heldProblem(h *holds.Hold) report.Problem {
 func (rep Reporter) Diffs(units []report.ProposedUnit) {
 	for _, u := range units {
 		rep.Emit(report.DiffStarted{ProposedUnit: u})
-		for _, line := range report.PlainLines(u.Diff) {
+		for _, line := range sanitize.Lines(u.Diff) {
 			rep.Emit(report.DiffLine{Text: line})
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -244,6 +245,6 @@ func (t *target) record(p publish.Publication) (*operation.Promotion, error) {
 	} else {
 		record.PublishedRef, record.PublishedRevision = p.TargetRef, p.Revision
 	}
-	out.Summary = report.PromotionSummary(record)
+	out.Summary = markdown.PromotionSummary(record)
 	return out, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // Provenance says what was rolled back, from where, and why. It is part of the candidate id, so a rerun finds its own
@@ -51,7 +52,7 @@ func (b *Candidate) review(units []report.ProposedUnit) *forge.PullRequest {
 	}
 	return &forge.PullRequest{
 		Title: fmt.Sprintf("Roll back %s to %s", b.scope.Environment, report.Abbreviate(b.Target.Revision())),
-		Body: report.ProposalBody(report.Proposal{
+		Body: markdown.ProposalBody(report.Proposal{
 			Lead: fmt.Sprintf("This takes %s back to an earlier desired state that was observed to work. Reason: %s",
 				b.scope.Environment, b.request.Reason),
 			Facts: []report.Fact{

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -39,7 +40,7 @@ func (e *LostDesiredError) Error() string {
 	}
 	return fmt.Sprintf("the branch %s does not exist, but %s has evidence of its commits %s: it was deleted, and this is not a new environment; "+
 		"restore it (%s): %s; only if nothing of %s is deployed any more, delete %s too and start over",
-		e.DesiredRef, e.ObservedRef, report.Some(known, 5), why, push, e.Environment, e.ObservedRef)
+		e.DesiredRef, e.ObservedRef, wording.Some(known, 5), why, push, e.Environment, e.ObservedRef)
 }
 
 // CheckLost refuses an environment whose desired branch is gone while evidence of it is there, for readers that take only the

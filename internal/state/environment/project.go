@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A Project is the Project document of a tree, and the file that holds it.
@@ -105,7 +104,7 @@ func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error
 	known, err := Names(tree, p)
 	known = slices.DeleteFunc(known, func(other string) bool { return other == name })
 	if err == nil && len(known) > 0 {
-		fix = DidYouMean(name, known) + "there are " + report.Some(known, listed) + "; or " + fix
+		fix = DidYouMean(name, known) + "there are " + wording.Some(known, listed) + "; or " + fix
 	}
 	return &missingEnvironmentError{stem, &document.Error{File: stem + ".yaml",
 		Message: fmt.Sprintf("environment %q has no document", name), Fix: fix}}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A StateRefError refuses a branch as one of an environment's own: it is a branch of people, or of something else, and a run
@@ -255,7 +255,7 @@ func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
 	if len(odd) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("which holds %s and no document of %s %s branch", report.Some(odd, 3), article(role), role)
+	return fmt.Sprintf("which holds %s and no document of %s %s branch", wording.Some(odd, 3), article(role), role)
 }
 
 // maxDoubtful bounds how many documents are looked at to learn what a branch is.

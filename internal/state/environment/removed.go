@@ -11,8 +11,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -111,7 +111,7 @@ func (r *Repository) removed(ctx context.Context, name string, missing *missingE
 	}
 	return &document.Error{File: cmp.Or(file, missing.fault.File), Fix: fix, Message: fmt.Sprintf(
 		"environment %q has no document any more, but its Units are still deployed: %s (%s)", name,
-		report.Some(state.Names(), listed), refs.Desired)}, restore != ""
+		wording.Some(state.Names(), listed), refs.Desired)}, restore != ""
 }
 
 // maxPins is how many source commits are looked at for a document.

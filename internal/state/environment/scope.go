@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -113,7 +113,7 @@ type UnknownUnitError struct {
 
 func (e *UnknownUnitError) Error() string {
 	return fmt.Sprintf("environment %s has no Unit %q on %s; %sit has %s", e.Environment, e.Unit, e.Ref,
-		DidYouMean(e.Unit, e.Known), cmp.Or(report.Some(e.Known, listed), "none"))
+		DidYouMean(e.Unit, e.Known), cmp.Or(wording.Some(e.Known, listed), "none"))
 }
 
 // UnknownUnit is the error that the environment has no such Unit; known are those that it has.
@@ -138,5 +138,5 @@ func (s *Scope) UnknownPartition(name string, state *observed.State) error {
 	slices.Sort(known)
 	known = slices.Compact(known)
 	return fmt.Errorf("environment %s has no Unit in partition %q on %s; %sits partitions: %s", s.Environment, name,
-		s.Refs.Desired, DidYouMean(name, known), cmp.Or(report.Some(known, listed), "none"))
+		s.Refs.Desired, DidYouMean(name, known), cmp.Or(wording.Some(known, listed), "none"))
 }

@@ -1,0 +1,131 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// Live is the part of a screen that shows what runs now, a line a Unit: what is done, how long it takes, and the last line of its tool.
+// Below stands how many are done and left. It is drawn again with every event, and is gone when nothing runs.
+type Live struct {
+	w      io.Writer
+	colour bool
+	// size is that of the screen, asked for each time since people change it.
+	size func() (width, height int)
+	now  func() time.Time
+
+	begun   time.Time
+	running map[string]*liveUnit
+	total   int // Units that the run is to work on, as far as it was told
+	done    int
+	drawn   int // lines
+}
+
+type liveUnit struct {
+	action report.Action
+	since  time.Time
+	last   string
+}
+
+// NewLive returns a Live on a terminal. now is the clock.
+func NewLive(w io.Writer, colour bool, size func() (width, height int), now func() time.Time) *Live {
+	return &Live{w: w, colour: colour, size: size, now: now, begun: now(), running: map[string]*liveUnit{}}
+}
+
+func (l *Live) event(e report.Event) {
+	switch e := e.(type) {
+	case report.Intent:
+		for _, a := range e.Acts {
+			if a.Verb == report.WillApply || a.Verb == report.WillDestroy || a.Verb == report.MayApply {
+				l.total++
+			}
+		}
+	case report.UnitStarted:
+		l.running[e.Unit] = &liveUnit{action: e.Action, since: l.now()}
+	case report.UnitOutput:
+		if u := l.running[e.Unit]; u != nil {
+			for _, line := range sanitize.Lines(e.Line) {
+				if line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " ")); strings.ContainsFunc(line,
+					unicode.IsLetter) { // no frames and rules
+					u.last = line
+				}
+			}
+		}
+	case report.UnitFinished:
+		if l.running[e.Result.Unit] != nil {
+			l.done++
+			delete(l.running, e.Result.Unit)
+		}
+	}
+}
+
+// clear takes the view from the screen, so that lines can be written where it was.
+func (l *Live) clear() {
+	if l.drawn > 0 {
+		_, _ = fmt.Fprintf(l.w, "\x1b[%dA\x1b[J", l.drawn)
+		l.drawn = 0
+	}
+}
+
+func (l *Live) draw() {
+	if len(l.running) == 0 {
+		return
+	}
+	width, height := l.size()
+	names := slices.SortedFunc(maps.Keys(l.running), func(a, b string) int {
+		return cmp.Or(l.running[a].since.Compare(l.running[b].since), strings.Compare(a, b))
+	})
+	most := max(1, height-4)
+	longest := 0
+	for _, name := range names[:min(most, len(names))] {
+		longest = max(longest, len(name))
+	}
+	longest = min(longest, max(10, width/3))
+	var b strings.Builder
+	b.WriteString("\n")
+	l.drawn++
+	for _, name := range names[:min(most, len(names))] {
+		u := l.running[name]
+		line := fmt.Sprintf("%-*s  %-7s %6s  ", longest, fit(name, longest), u.action, report.Duration(l.now().Sub(u.since).Truncate(time.Second)))
+		l.line(&b, width, line, u.last)
+		l.drawn++
+	}
+	sum := fmt.Sprintf("%d running, %d done", len(names), l.done)
+	if left := l.total - l.done - len(names); left > 0 {
+		sum += fmt.Sprintf(", up to %d left", left)
+	}
+	l.line(&b, width, "", sum+", "+report.Duration(l.now().Sub(l.begun).Truncate(time.Second)))
+	l.drawn++
+	_, _ = io.WriteString(l.w, b.String())
+}
+
+// line writes one line of the view: what it is about, and words that may be cut.
+func (l *Live) line(b *strings.Builder, width int, head, rest string) {
+	head = "  " + head
+	rest = fit(rest, width-1-len([]rune(head)))
+	if l.colour {
+		head, rest = focus.paint(head), muted.paint(rest)
+	}
+	b.WriteString(strings.TrimRight(head+rest, " ") + "\n")
+}
+
+// fit cuts a text to a width.
+func fit(text string, width int) string {
+	r := []rune(text)
+	switch {
+	case len(r) <= width:
+		return text
+	case width < 1:
+		return ""
+	}
+	return string(r[:width-1]) + "…"
+}

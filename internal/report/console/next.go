@@ -1,0 +1,61 @@
+package console
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// remedied are the remedies in the order of the NEXT line, with their words.
+var remedied = []struct {
+	remedy report.Remedy
+	words  string
+}{
+	{report.RemedyConverge, "converge finishes the deletion of %s"},
+	{report.RemedyApply, "apply or converge publishes %s"},
+	{report.RemedyMerge, "apply proposes, and merging publishes %s"},
+	{report.RemedyPromote, "promote again for %s"},
+	{report.RemedyConsumer, "what reads from %s has to go or change first"},
+	{report.RemedyRecover, "an operator must recover %s"},
+	{"", "%s waits for upstream observations"},
+}
+
+// next is the text of the NEXT line (H 6, 6): what converge runs first, else what makes the waiting Units go on.
+func next(run report.Run) string {
+	var ready []string
+	waits := map[report.Remedy][]string{}
+	materialized, invalid := false, false
+	for _, r := range run.Units {
+		switch r.State {
+		case report.Ready:
+			ready = append(ready, r.Unit)
+		case report.Wait:
+			waits[r.Remedy] = append(waits[r.Remedy], r.Unit)
+		case report.Invalid:
+			invalid = true
+		case report.Materialized:
+			materialized = true
+		}
+	}
+	switch {
+	case len(ready) > 0:
+		return strings.Join(ready, ", ")
+	case invalid:
+		return "none ready; evidence was changed: see INVALID"
+	case len(waits) == 1 && len(waits[""]) > 0:
+		return "none ready; waiting for upstream observations"
+	case len(waits) > 0:
+		var parts []string
+		for _, r := range remedied {
+			if names := waits[r.remedy]; len(names) > 0 {
+				parts = append(parts, fmt.Sprintf(r.words, wording.Some(names, 5)))
+			}
+		}
+		return "none ready; " + strings.Join(parts, "; ")
+	case materialized:
+		return "none; all units are complete"
+	}
+	return "none; all units are clean"
+}

@@ -1,0 +1,66 @@
+package console
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// intent words what is about to happen, an Act a line; the Units that may follow share one.
+func (t *Transcript) intent(i report.Intent) []Line {
+	if len(i.Acts) == 0 {
+		return nil
+	}
+	words := "What this " + i.Operation + " will do in "
+	if i.Further {
+		words = "What this " + i.Operation + " will do further in "
+	}
+	lines := []Line{headline(words, i.Environment)}
+	var follow []string
+	for _, a := range i.Acts {
+		if a.Verb == report.MayApply {
+			follow = append(follow, a.On)
+			continue
+		}
+		on := []span{{entity, a.On}}
+		if a.Kind != "" {
+			on = append(on, span{muted, " (" + a.Kind + ")"})
+		}
+		if a.Reason != "" {
+			on = append(on, span{text, ": " + a.Reason})
+		}
+		lines = append(lines, Line{Word: string(a.Verb), spans: on})
+	}
+	if len(follow) > 0 {
+		lines = append(lines, Line{Word: string(report.MayApply),
+			spans: []span{{text, wrapList("apply if their inputs change: ", follow)}}})
+	}
+	return lines
+}
+
+// listWidth is where a list of names is broken, so that a line with its word fits a terminal of 80 columns.
+const listWidth = 66
+
+// wrapList joins names after a lead, in lines of listWidth.
+func wrapList(lead string, names []string) string {
+	var b strings.Builder
+	b.WriteString(lead)
+	column := len(lead)
+	for i, name := range names {
+		if i < len(names)-1 {
+			name += ","
+		}
+		switch {
+		case i == 0:
+		case column+1+len(name) > listWidth:
+			b.WriteString("\n")
+			column = 0
+		default:
+			b.WriteString(" ")
+			column++
+		}
+		b.WriteString(name)
+		column += len(name)
+	}
+	return b.String()
+}

@@ -1,0 +1,75 @@
+package console
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// shellLoop matches the semicolons of a for loop in a suggested command.
+var shellLoop = regexp.MustCompile(`^; (do gitopsctr|done)\b`)
+
+// remedyBelow puts each clause of a message on its own line. Errors are written as "problem; remedy", which suits JSON,
+// annotations and wrapping; logs show the remedy below the problem.
+//
+// Only the first line is split, because later lines are tool output. Quoted and parenthesized text is kept whole.
+// Redact the message first: a secret is not recognized once it is split.
+func remedyBelow(message string) string {
+	out := []byte{}
+	var quote byte
+	depth := 0
+	for i := 0; i < len(message); i++ {
+		c := message[i]
+		switch {
+		case c == '\n':
+			return string(out) + message[i:]
+		case quote == '"' && (strings.HasPrefix(message[i:], `\"`) || strings.HasPrefix(message[i:], `\\`)):
+			out = append(out, c)
+			i++
+			c = message[i]
+		case quote != 0:
+			if c == quote {
+				quote = 0
+			}
+		case c == '"', c == '`', c == '\'' && (i == 0 || message[i-1] == ' ' || message[i-1] == '='):
+			quote = c
+		case c == '(':
+			depth++
+		case c == ')':
+			depth = max(depth-1, 0)
+		case depth == 0 && strings.HasPrefix(message[i:], "; ") && !shellLoop.MatchString(message[i:]):
+			c = '\n'
+			i++
+		}
+		out = append(out, c)
+	}
+	return string(out)
+}
+
+// isProblem reports whether a note is a warning or an error.
+func isProblem(n report.Note) bool { return n.Word == "WARN" || wordRole(n.Word, "") == failure }
+
+// FailureLines renders the error that ends a command, with one FAILED entry per cause.
+func FailureLines(err error) []Line {
+	problems := report.Problems(err)
+	texts := make([]string, len(problems))
+	for i, p := range problems {
+		texts[i] = p.String()
+	}
+	var lines []Line
+	add := func(message string) {
+		lines = append(lines, Line{Word: "FAILED", spans: []span{{text, "gitopsctr: " + remedyBelow(strings.TrimSpace(message))}}})
+	}
+	if strings.Join(texts, "\n") != err.Error() { // a wrapper added context that the problems lack
+		for _, line := range sanitize.Lines(strings.TrimSpace(err.Error())) {
+			add(line)
+		}
+		return lines
+	}
+	for _, group := range report.GroupProblems(problems) {
+		add(group.String())
+	}
+	return lines
+}

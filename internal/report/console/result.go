@@ -1,0 +1,95 @@
+package console
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// runFinished words the end of a run (D 8.3, H 6 and 8).
+func (t *Transcript) runFinished(run report.Run) []Line {
+	if run.Operation == "status" {
+		if run.Result == report.RunFailed {
+			return nil
+		}
+		return append(t.list(), Line{Word: "NEXT", spans: []span{{text, next(run)}}})
+	}
+	name := map[string]string{"converge": "Convergence", "verify": "Verification"}[run.Operation]
+	if name == "" {
+		name = wording.Capitalize(run.Operation)
+	}
+	lines := []Line{
+		headline(name+" result for ", run.Environment),
+		{Word: "RESULT", spans: []span{{text, verdict(run)}}},
+	}
+	if sentence, ok := report.NoOp(run); ok {
+		lines = append(lines, Line{Word: "DONE", spans: []span{{text, sentence}}})
+	}
+	return lines
+}
+
+// verdict is the text of the RESULT line.
+func verdict(run report.Run) string {
+	n := report.Standing(run.Units)
+	settled := n.Settled
+	if run.Operation == "verify" { // it looks at the world, not at Receipts
+		settled = len(report.Named(run, report.Verified))
+	}
+	tally := fmt.Sprintf("%d/%d units", settled, n.All())
+	gone := ""
+	if n := len(report.Named(run, report.Destroyed)); n > 0 {
+		gone = fmt.Sprintf(", %d deleted", n)
+	}
+	drivers := "no drivers ran"
+	if len(run.DriversRan) > 0 {
+		drivers = "drivers ran for " + many(run.DriversRan)
+	}
+	if run.Operation == "lift-hold" && run.Result != report.RunFailed {
+		return map[report.Result]string{report.RunPublished: "LIFTED: documents may change " + run.Environment + " again",
+			report.RunUnchanged: "UNCHANGED: nothing was held"}[run.Result]
+	}
+	switch run.Result {
+	case report.RunClean:
+		return "CLEAN: " + tally + gone + "; " + drivers
+	case report.RunWaiting:
+		return "WAIT: " + tally + " clean" + gone + "; waiting: " + many(n.Waits) + "; " + drivers
+	case report.RunFailed:
+		if failed := report.Named(run, report.Failed); len(failed) > 0 {
+			return "FAILED: " + many(failed) + "; " + tally + " clean" + gone + "; " + drivers
+		}
+		return "FAILED: " + drivers
+	case report.RunDrifted:
+		return "DRIFT: " + many(report.Named(run, report.Drifted))
+	case report.RunPlanned:
+		if run.Operation == "plan" {
+			return "PLANNED: " + report.CountPlan(run).String()
+		}
+		return "PLANNED: " + report.Tally(run)
+	case report.RunPublished:
+		text := "PUBLISHED: " + run.DesiredRef + " advanced to " + report.Abbreviate(run.DesiredRevision)
+		if left := n.Left(); left != "" && len(n.Ready)+len(n.Waits) > 0 {
+			text += "; " + left
+		}
+		return text
+	case report.RunProposed:
+		return "PROPOSED: " + run.DesiredRef + " stays as it is until the candidate is merged"
+	case report.RunStale:
+		return "STALE: " + run.DesiredRef + " stays as it is; " + drivers
+	case report.RunHeld:
+		if n.All() == 0 {
+			return "HELD: no documents were applied"
+		}
+		return "HELD: no documents were applied; " + tally + gone + " clean; " + drivers
+	case report.RunUnchanged:
+		if left := n.Left(); left != "" && run.Operation != "reconcile" {
+			return "UNCHANGED: " + drivers + "; " + left
+		}
+		return "UNCHANGED: " + drivers
+	}
+	return strings.ToUpper(string(run.Result))
+}
+
+// many names those that a line has room for.
+func many(names []string) string { return wording.Some(names, 30) }

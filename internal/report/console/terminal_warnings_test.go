@@ -1,0 +1,42 @@
+package console
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// The Action annotates every warning of a run. The terminal must show each of them too, and only once.
+func TestTerminalPrintsEveryWarningOnce(t *testing.T) {
+	t.Parallel()
+	finished := report.UnitResult{Unit: "db", Outcome: report.Applied, Warnings: []string{"Deprecated:\nfirst use", "Deprecated:\nsecond use", "from the driver"}}
+	final := finished
+	final.Warnings = append([]string{"added later"}, finished.Warnings...)
+	held, logged := report.DocumentsHeld{Cause: errors.New("frozen after rollback")}, report.Problem{Severity: report.Warning, Message: "also an event", Fix: "retry"}
+	events := []report.Event{
+		report.RunStarted{Operation: "converge", Environment: "dev"}, held, logged,
+		report.UnitStarted{Unit: "db", Action: report.Apply},
+		report.UnitOutput{Unit: "db", Line: "Warning: Deprecated\nfirst use\nWarning: Deprecated\nsecond use"},
+		report.UnitFinished{Result: finished},
+		report.RunFinished{Run: report.Run{Operation: "converge", Result: report.RunHeld, Units: []report.UnitResult{final},
+			Problems: []report.Problem{report.ProblemOf(report.Warning, held), logged, {Severity: report.Warning, Message: "only in the result"}}}},
+	}
+	for _, mode := range []string{"log", "quiet", "report", "verbose report"} {
+		var out strings.Builder
+		terminal := NewTerminal(&out, false)
+		terminal.Quiet, terminal.Verbose = mode == "quiet", mode == "verbose report"
+		if strings.HasSuffix(mode, "report") {
+			terminal.ReportTo(&out, false)
+		}
+		for _, e := range events {
+			terminal.Event(e)
+		}
+		for _, want := range []string{"first use", "second use", "from the driver", "added later", "frozen after rollback", "also an event", "only in the result"} {
+			if n := strings.Count(out.String(), want); n != 1 {
+				t.Errorf("%s: %q is printed %d times", mode, want, n)
+			}
+		}
+	}
+}

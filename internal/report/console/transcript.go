@@ -1,0 +1,247 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// A Transcript words events as the lines of a log (chapters D 3.3, 8.3 and H 6, 8). The terminal and the Actions log
+// share it, so that both say the same. The zero value is ready; it remembers the run that it is in.
+type Transcript struct {
+	operation, environment string
+	listed                 bool // the heading above a status table was written
+}
+
+// A Line is one heading or one status line of a log.
+type Line struct {
+	// Heading lines have no word.
+	Heading bool
+	Word    string
+	spans   []span
+}
+
+// A span is a piece of a line's text and what it is.
+type span struct {
+	role role
+	text string
+}
+
+// Text is the line's text without its word. It may hold line breaks.
+func (l Line) Text() string {
+	var b strings.Builder
+	for _, s := range l.spans {
+		b.WriteString(s.text)
+	}
+	return b.String()
+}
+
+// String lays the line out (chapter H, 8): an empty line and "==> text", or the word in a column of 8. Further lines of
+// the text are aligned below the first. It does not end in a line break.
+func (l Line) String() string { return l.layout(func(_ role, s string) string { return s }) }
+
+func (l Line) layout(paint func(role, string) string) string {
+	var b strings.Builder
+	for _, s := range l.spans {
+		if l.Heading && s.role == entity {
+			s.role = text // it has the heading's colour already
+		}
+		for i, piece := range sanitize.Lines(s.text) {
+			if i > 0 {
+				b.WriteString("\n             ")
+			}
+			b.WriteString(paint(s.role, piece))
+		}
+	}
+	if l.Heading {
+		return "\n==> " + paint(heading, b.String())
+	}
+	padding := strings.Repeat(" ", max(8-len(l.Word), 0)+1)
+	return "    " + paint(wordRole(l.Word, l.Text()), l.Word) + padding + b.String()
+}
+
+// Lines words one event; nil when it says nothing by itself. A driver's output lines are not its business.
+func (t *Transcript) Lines(e report.Event) []Line {
+	switch e := e.(type) {
+	case report.RunStarted:
+		return t.runStarted(e)
+	case report.RefRead:
+		return []Line{refRead(e)}
+	case report.Intent:
+		return t.intent(e)
+	case report.UnitState:
+		return append(t.list(), unitState(e)...)
+	case report.RefUpdated:
+		return []Line{refUpdated(e)}
+	case report.RefKept:
+		return []Line{refKept(e)}
+	case report.UnitStarted:
+		return t.unitStarted(e)
+	case report.UnitRunning:
+		return []Line{{Word: "RUN", spans: []span{{entity, e.Unit}, {text, ": still running after " + report.Duration(e.Elapsed)}}}}
+	case report.UnitFinished:
+		return []Line{unitFinished(e.Result)}
+	case report.Problem:
+		return []Line{{Word: e.Severity.Word(), spans: []span{{text, remedyBelow(e.String())}}}}
+	case report.LogEvent:
+		return t.Lines(report.NoteOf(e))
+	case report.Note:
+		if isProblem(e) {
+			e.Text = remedyBelow(e.Text)
+		}
+		return []Line{{Word: e.Word, spans: []span{{text, e.Text}}}}
+	case report.RunFinished:
+		return t.runFinished(e.Run)
+	}
+	return nil
+}
+
+func (t *Transcript) runStarted(e report.RunStarted) []Line {
+	t.operation, t.environment, t.listed = e.Operation, e.Environment, false
+	switch {
+	case e.Operation == "status":
+		return []Line{headline("Deployment status for ", e.Environment)}
+	case e.Unit != "":
+		return []Line{t.unitHeading(e.Unit)}
+	}
+	return []Line{headline(wording.Capitalize(e.Operation)+" ", e.Environment)}
+}
+
+// list writes the heading of a status table before its first row (H 6, 4).
+func (t *Transcript) list() []Line {
+	if t.operation != "status" || t.listed {
+		return nil
+	}
+	t.listed = true
+	return []Line{headline("Reconciliation status for ", t.environment)}
+}
+
+func (t *Transcript) unitStarted(e report.UnitStarted) []Line {
+	lines := []Line{t.unitHeading(e.Unit)}
+	if e.Reason != "" && e.Action != report.Verify {
+		lines = append(lines, Line{Word: "CHANGED", spans: []span{{text, e.Reason}}})
+	}
+	if e.Action == report.Verify {
+		return append(lines, Line{Word: "VERIFY", spans: []span{{text, e.Kind}}})
+	}
+	return append(lines, Line{Word: "ACTION", spans: []span{{text, string(e.Action) + " " + e.Kind}}})
+}
+
+func (t *Transcript) unitHeading(unit string) Line {
+	if t.environment == "" {
+		return Line{Heading: true, spans: []span{{entity, unit}}}
+	}
+	return Line{Heading: true, spans: []span{{entity, unit}, {text, " · "}, {environment, t.environment}}}
+}
+
+func headline(words, env string) Line {
+	return Line{Heading: true, spans: []span{{text, words}, {environment, env}}}
+}
+
+func refRead(e report.RefRead) Line {
+	word := strings.ToUpper(e.Plane)
+	switch {
+	case e.Revision != "":
+		return Line{Word: word, spans: append([]span{{entity, e.Ref}, {text, " at "}}, described(e.Revision, e.Subject)...)}
+	case e.NotFetched:
+		return Line{Word: word, spans: []span{{entity, e.Ref}, {text, " is not fetched; whether it has receipts is not known offline"}}}
+	case e.Plane == "observed":
+		return Line{Word: word, spans: []span{{entity, e.Ref}, {text, " has no receipts yet"}}}
+	}
+	return Line{Word: word, spans: []span{{entity, e.Ref}, {text, " does not exist"}}}
+}
+
+func refUpdated(e report.RefUpdated) Line {
+	subject, _, _ := strings.Cut(e.Message, "\n")
+	after := described(e.New, subject)
+	if e.Plane != "observed" {
+		return Line{Word: "UPDATE", spans: append([]span{{entity, e.Ref}, {text, " advanced to "}}, after...)}
+	}
+	spans := append([]span{{text, "Observation "}, {entity, e.Ref}, {text, " "}}, described(e.Old, "")...)
+	return Line{Word: "UPDATED", spans: append(append(spans, span{text, " → "}), after...)}
+}
+
+func refKept(e report.RefKept) Line {
+	if e.Plane != "observed" {
+		return Line{Word: "KEEP", spans: []span{{entity, e.Ref}, {text, " is already resolved"}}}
+	}
+	return Line{Word: "UNCHANGED", spans: append([]span{{text, "Observation "}, {entity, e.Ref}, {text, " at "}},
+		described(e.Revision, "")...)}
+}
+
+func unitState(e report.UnitState) []Line {
+	lines := []Line{{Word: string(e.State), spans: unitAnd(e.Unit, e.Reason)}}
+	for _, d := range e.Details {
+		lines = append(lines, Line{Word: d.Word, spans: []span{{text, d.Text}}})
+	}
+	return lines
+}
+
+func unitFinished(r report.UnitResult) Line {
+	word := string(r.Action)
+	switch r.Outcome {
+	case report.Destroyed:
+		done := r.Changes.String()
+		if !r.Changes.Any() {
+			done = "torn down"
+			if r.Action == "" {
+				done = "its deletion is finalized"
+			}
+		}
+		return Line{Word: cmp.Or(word, "DESTROY"),
+			spans: []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}}
+	case report.Applied, report.Planned:
+		done := r.Changes.String()
+		if r.Approximate() {
+			done += " with last values"
+		}
+		done += r.RefreshNote()
+		if n := len(r.Changes.External); n > 0 && r.Outcome == report.Planned {
+			done += fmt.Sprintf(", %d changed outside Git", n)
+		}
+		spans := []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}
+		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome))), spans: spans}
+	case report.Verified:
+		return Line{Word: "CLEAN", spans: unitAnd(r.Unit, cmp.Or(r.Reason, "no drift"))}
+	case report.Drifted:
+		what := r.Changes.String()
+		if !r.Changes.Resourceful() && r.Reason != "" {
+			what = r.Reason
+		}
+		return Line{Word: "DRIFT", spans: unitAnd(r.Unit, what)}
+	case report.Waiting:
+		return Line{Word: "WAIT", spans: unitAnd(r.Unit, r.Reason)}
+	case report.Skipped:
+		return Line{Word: "SKIP", spans: unitAnd(r.Unit, r.Reason)}
+	case report.Failed:
+		spans := unitAnd(r.Unit, remedyBelow(cmp.Or(r.Err, r.Reason)))
+		if word == "" {
+			return Line{Word: "FAILED", spans: spans}
+		}
+		return Line{Word: word, spans: append([]span{{text, "FAILED: "}}, spans...)}
+	}
+	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, r.Reason)}
+}
+
+func unitAnd(unit, reason string) []span {
+	if reason == "" {
+		return []span{{entity, unit}}
+	}
+	return []span{{entity, unit}, {text, ": " + reason}}
+}
+
+// described is a revision as people read it (H 6): 12 digits and the subject.
+func described(rev, subject string) []span {
+	if rev == "" {
+		return []span{{text, "none"}}
+	}
+	spans := []span{{revision, report.Abbreviate(rev)}}
+	if subject != "" {
+		spans = append(spans, span{muted, " (" + subject + ")"})
+	}
+	return spans
+}

@@ -1,0 +1,213 @@
+package export
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf16"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// An Annotation is a remark on a line of an authored file, as a forge shows it. File is "" for one on the run as a whole.
+type Annotation struct {
+	Level          report.Severity
+	Title, Message string
+	File           string // relative to the repository root
+	Line, Column   int    // 0 unknown
+}
+
+// Limits of the Actions runner for annotations: how many of one level a step may have, and the UTF-16 code units of a
+// message and a title.
+const (
+	AnnotationsPerLevel = 10
+	maxMessage          = 4096
+	maxTitle            = 255
+)
+
+// Annotations are the remarks on a run: its Problems, and its failed (error), drifted and waiting (warning) Units, placed
+// where they are authored, and one notice that names the Units that were applied or destroyed. A Unit that a Problem of the same level is about gets no second one. They are ordered by level,
+// errors first, and no level has more than AnnotationsPerLevel: if there are more, the first of the level tells how many
+// and of which Units, so that nothing is dropped unsaid.
+func Annotations(run report.Run) []Annotation {
+	var byLevel [3][]remark
+	add := func(r remark) {
+		i := levelIndex(r.Level)
+		byLevel[i] = append(byLevel[i], r)
+	}
+	said := map[string]bool{}
+	for i, p := range report.AllProblems(run) {
+		if i < len(run.Problems) { // a tool's warning says something else than what becomes of the Unit
+			said[string(p.Severity)+" "+p.Unit] = true
+		}
+		add(remarkOf(run, p))
+	}
+	for _, u := range run.Units {
+		if r, ok := unitRemark(run, u); ok && !said[string(r.Level)+" "+u.Unit] &&
+			(r.Level != report.Notice || !said[string(report.Warning)+" "+u.Unit]) {
+			add(r)
+		}
+	}
+	if r, ok := doneRemark(run); ok {
+		add(r)
+	}
+	var out []Annotation
+	for _, remarks := range byLevel {
+		out = append(out, limited(run, remarks)...)
+	}
+	return out
+}
+
+// A remark is an Annotation and the Unit that it is about.
+type remark struct {
+	Annotation
+	unit string
+}
+
+func remarkOf(run report.Run, p report.Problem) remark {
+	subject := cmp.Or(p.Unit, run.Environment, "gitopsctr")
+	title := map[report.Severity]string{report.Error: "Error in ", report.Warning: "Warning for "}[p.Severity]
+	if title == "" {
+		title = "Note on "
+	}
+	p.Unit = ""
+	file := p.Position
+	p.Position = report.Position{Pointer: file.Pointer}
+	return remark{unit: subject, Annotation: annotation(p.Severity, title+subject, p.String(), file)}
+}
+
+func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
+	in := u.Unit + " in " + run.Environment
+	switch u.Outcome {
+	case report.Failed:
+		return remark{annotation(report.Error, in+" failed", cmp.Or(u.Err, u.Reason, "failed"), faultPosition(u)), u.Unit}, true
+	case report.Drifted:
+		return remark{annotation(report.Warning, in+" has drifted", cmp.Or(u.Reason, u.Changes.String()), u.Position), u.Unit}, true
+	case report.Waiting:
+		if u.Teardown() {
+			break
+		}
+		level := report.Notice // it goes on by itself
+		if u.Stuck {
+			level = report.Warning
+		}
+		return remark{annotation(level, in+" waits", cmp.Or(u.Reason, "waiting"), u.Position), u.Unit}, true
+	}
+	if u.Forecast == nil {
+		return remark{}, false
+	}
+	switch { // of a plan
+	case u.Teardown() && u.Forecast.Remade:
+		return remark{annotation(report.Warning, in+" will be deleted and made anew",
+			"everything that it manages will be destroyed before", u.Position), u.Unit}, true
+	case u.Teardown():
+		return remark{annotation(report.Warning, in+" will be deleted", "everything that it manages will be destroyed", u.Position), u.Unit}, true
+	case u.Losses()+u.Changes.Forget > 0:
+		return remark{annotation(report.Warning, in+" loses resources", u.Changes.String()+": "+u.Reason, u.Position), u.Unit}, true
+	case u.Outcome == report.Planned:
+		return remark{annotation(report.Notice, in+" will run", u.Predicted()+": "+u.Reason, u.Position), u.Unit}, true
+	}
+	return remark{}, false
+}
+
+// toolPosition is how terraform and tofu name the place of an error.
+var toolPosition = regexp.MustCompile(`(?m)^[\s│]*on ([^\s:]+) line (\d+)`)
+
+// faultPosition is the file and the line that a tool names in its error, else where the Unit is authored.
+func faultPosition(u report.UnitResult) report.Position {
+	found := toolPosition.FindStringSubmatch(u.Err)
+	if found == nil || u.SourceDir == "" {
+		return u.Position
+	}
+	file := path.Join(u.SourceDir, found[1])
+	line, err := strconv.Atoi(found[2])
+	if err != nil || !filepath.IsLocal(file) || path.IsAbs(found[1]) || strings.Contains(file, ".terraform/") { // a module that was fetched
+		return u.Position
+	}
+	return report.Position{File: file, Line: line}
+}
+
+// doneRemark says in one line what a run changed.
+func doneRemark(run report.Run) (remark, bool) {
+	var parts []string
+	for _, outcome := range []report.Outcome{report.Applied, report.Destroyed} {
+		if names := report.Named(run, outcome); len(names) > 0 {
+			parts = append(parts, string(outcome)+" "+strings.Join(names, ", "))
+		}
+	}
+	if len(parts) == 0 {
+		return remark{}, false
+	}
+	return remark{annotation(report.Notice, run.Environment+" changed", strings.Join(parts, "; "), report.Position{}), ""}, true
+}
+
+func annotation(level report.Severity, title, message string, at report.Position) Annotation {
+	return Annotation{
+		Level:   level,
+		Title:   clip(strings.Join(sanitize.Lines(title), " "), maxTitle),
+		Message: clip(strings.Join(sanitize.Lines(message), "\n"), maxMessage),
+		File:    strings.Join(sanitize.Lines(at.File), " "),
+		Line:    at.Line,
+		Column:  at.Column,
+	}
+}
+
+func limited(run report.Run, remarks []remark) []Annotation {
+	var out []Annotation
+	if len(remarks) > AnnotationsPerLevel {
+		out = append(out, aggregate(run, remarks))
+		remarks = remarks[:AnnotationsPerLevel-1]
+	}
+	for _, r := range remarks {
+		out = append(out, r.Annotation)
+	}
+	return out
+}
+
+func aggregate(run report.Run, remarks []remark) Annotation {
+	var names []string
+	seen := map[string]bool{}
+	for _, r := range remarks {
+		if !seen[r.unit] {
+			seen[r.unit] = true
+			names = append(names, r.unit)
+		}
+	}
+	level := remarks[0].Level
+	message := fmt.Sprintf("%d %ss; the first %d follow, the log and the job summary have all. They are about: %s",
+		len(remarks), level, AnnotationsPerLevel-1, strings.Join(names, ", "))
+	return annotation(level, fmt.Sprintf("%d %ss in %s", len(remarks), level, run.Environment), message, report.Position{})
+}
+
+func levelIndex(s report.Severity) int {
+	switch s {
+	case report.Error:
+		return 0
+	case report.Warning:
+		return 1
+	}
+	return 2
+}
+
+// clip cuts s to at most limit UTF-16 code units, at a character, and marks the cut.
+func clip(s string, limit int) string {
+	if len(s) <= limit {
+		return s
+	}
+	const mark = "…"
+	n, cut := 0, -1
+	for i, r := range s {
+		if cut < 0 && n+utf16.RuneLen(r) > limit-1 {
+			cut = i
+		}
+		if n += utf16.RuneLen(r); n > limit {
+			return s[:cut] + mark
+		}
+	}
+	return s
+}

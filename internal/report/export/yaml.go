@@ -1,0 +1,27 @@
+package export
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// WriteYAML writes the run as YAML: what WriteJSON writes, member by member, with the names sorted.
+func WriteYAML(w io.Writer, run report.Run) error {
+	var data bytes.Buffer
+	if err := WriteJSON(&data, run); err != nil {
+		return err
+	}
+	text, err := yaml.JSONToYAML(data.Bytes())
+	if err != nil {
+		return fmt.Errorf("write the run as YAML: %w", err)
+	}
+	if _, err := w.Write(text); err != nil {
+		return fmt.Errorf("write the run as YAML: %w", err)
+	}
+	return nil
+}

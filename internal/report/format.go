@@ -1,0 +1,28 @@
+package report
+
+import (
+	"strings"
+	"time"
+)
+
+// Abbreviate shortens a commit id to 12 digits; the prefix "dry:" of a revision that was not published stays.
+func Abbreviate(rev string) string {
+	prefix := ""
+	if rest, dry := strings.CutPrefix(rev, "dry:"); dry {
+		prefix, rev = "dry:", rest
+	}
+	return prefix + rev[:min(12, len(rev))]
+}
+
+// Duration words a duration for people: "0.4s", "12s", "3m5s", "1h2m".
+func Duration(d time.Duration) string {
+	switch {
+	case d < 0:
+		return "0s"
+	case d < 10*time.Second:
+		return d.Round(100 * time.Millisecond).String()
+	case d < time.Hour:
+		return d.Round(time.Second).String()
+	}
+	return strings.TrimSuffix(d.Round(time.Minute).String(), "0s")
+}

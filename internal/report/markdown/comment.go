@@ -1,0 +1,262 @@
+package markdown
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// CommentLimit is the maximum size of a comment. Forges count UTF-16 code units, of which there are never more than UTF-8 bytes.
+const CommentLimit = 65_536
+
+// CommentOptions are what the page of a plan needs besides the Run.
+type CommentOptions struct {
+	// ServerURL and Repository ("owner/name") make links; without them there are none.
+	ServerURL, Repository string
+	// Untrusted marks a plan that untrusted code produced.
+	Untrusted bool
+	// FullText is the address of a page with the whole plan, that of the workflow's run; "" for none.
+	FullText string
+	// Head is the newest commit of the pull request, "" when it is not known. What is planned may be its merge.
+	Head string
+	// BaseRef is the branch that the pull request goes into, Base the commit of it that the plan is built on; "" when not known.
+	BaseRef, Base string
+	// Limit is the greatest size in bytes, 0 for CommentLimit.
+	Limit int
+}
+
+// Comment renders a plan as a pull request comment, with destructive changes first. External text is escaped and cannot mention
+// users. The result fits the limit, lists the omitted parts and always counts the destroyed resources.
+func Comment(run report.Run, o CommentOptions) string {
+	return planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText,
+		site: newSite(o.ServerURL, o.Repository), untrusted: o.Untrusted, reviewed: o.Head, baseRef: o.BaseRef, base: o.Base}.render()
+}
+
+// PlanHeadline is the plan of an environment in one line of Markdown.
+func PlanHeadline(run report.Run) string {
+	if run.Result == report.RunFailed && len(run.Units) == 0 {
+		return "❌ **" + codeSpan(shorten(run.Environment, 100)) + ": the plan failed**"
+	}
+	c, mark := report.CountPlan(run), ""
+	if c.Failed > 0 {
+		mark = "❌ "
+	}
+	if c.Destructive() || c.Forgets() > 0 {
+		mark += "⚠️ "
+	}
+	switch {
+	case mark != "":
+	case c.Change+c.Run+c.Unplanned+c.Waiting == 0:
+		mark = "✅ "
+	default:
+		mark = "📝 "
+	}
+	return mark + "**" + codeSpan(shorten(run.Environment, 100)) + ": " + c.String() + "**"
+}
+
+// planPage renders a plan for the comment and for the job summary alike.
+type planPage struct {
+	run      report.Run
+	limit    int
+	fullText string
+	site     site
+	mermaid  string // the dependency graph, "" for none
+	// graphSize is how many Units it shows, 0 for all.
+	graphSize int
+	// untrusted plans were made by code of another repository.
+	untrusted bool
+	reviewed  string // the head of the pull request
+	// baseRef and base are what it is merged into.
+	baseRef, base string
+}
+
+func (p planPage) render() string {
+	results := slices.Clone(p.run.Units)
+	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(planRank(a), planRank(b)) })
+	head := "### " + wording.Capitalize(p.run.Operation) + " " + codeSpan(shorten(p.run.Environment, 100)) + "\n\n" + PlanHeadline(p.run) + "\n"
+	if p.untrusted {
+		head += "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
+	}
+	page := page{
+		head:  head + p.losses(results),
+		where: p.where(),
+		sections: []section{p.table(results), p.problems(), p.details(results), p.checks(results), unauthored(results), nextSteps(p.run),
+			p.idle(results), p.unchanged(results), summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()},
+	}
+	return page.render(p.limit)
+}
+
+// where points to the omitted parts.
+func (p planPage) where() string {
+	if p.fullText != "" {
+		return "See the [full report](" + p.fullText + ")."
+	}
+	return "See the job log."
+}
+
+// planRank orders Units: failed, destructive, changed, waiting, unchanged.
+func planRank(u report.UnitResult) int {
+	switch {
+	case u.Outcome == report.Failed || u.Outcome == report.Skipped:
+		return rankFailed
+	case loses(u):
+		return rankDestroyed
+	case idles(u):
+		return rankUnchanged
+	case u.Outcome == report.Planned || u.Outcome == report.Drifted || u.Unplanned():
+		return rankAttention
+	case u.Outcome == report.Waiting:
+		return rankWaiting
+	}
+	return rankUnchanged
+}
+
+// idles reports whether the Unit runs without changing anything.
+func idles(u report.UnitResult) bool {
+	return u.Outcome == report.Planned && !u.Changes.Any() && !u.Approximate() && !u.Unplanned() && !u.Teardown() && u.Err == "" &&
+		!u.Changes.Unrefreshed
+}
+
+func (p planPage) table(results []report.UnitResult) section {
+	t := section{name: "row", open: "\n| Unit | Changes | Why |\n| --- | --- | --- |\n"}
+	for _, u := range results {
+		if planRank(u) != rankUnchanged {
+			t.parts = append(t.parts, part{planRow(u), planRank(u)})
+		}
+	}
+	return t
+}
+
+func planRow(u report.UnitResult) string {
+	changes := u.Changes.String()
+	switch {
+	case u.Outcome == report.Failed, u.Outcome == report.Skipped:
+		changes = "**" + string(u.Outcome) + "**"
+	case u.Teardown() && u.Forecast.Remade:
+		changes = "❗ deleted and recreated"
+	case u.Teardown():
+		changes = "❗ deleted"
+		if u.Changes.Any() {
+			changes += ": " + u.Changes.String()
+		}
+	case u.Unplanned():
+		changes = "**not planned**"
+	case u.Outcome == report.Waiting:
+		changes = "waiting"
+	case u.Outcome == report.Planned && u.Approximate() && !u.Changes.Any():
+		changes = "may change"
+	case loses(u):
+		changes = "❗ " + changes
+	}
+	if f := u.Forecast; f != nil && (f.Certainty == report.Approximate || f.Certainty == report.WithFallbacks) && u.Outcome == report.Planned {
+		changes += " (" + string(f.Certainty) + ")"
+	}
+	return "| " + strings.Join([]string{cellCode(shorten(u.Unit, 300)), changes + u.RefreshNote(), why(u)}, " | ") + " |\n"
+}
+
+func (p planPage) problems() section {
+	s := section{name: "problem", open: "\n#### Problems\n\n"}
+	for _, problem := range report.AllProblems(p.run) {
+		s.parts = append(s.parts, part{"- **" + string(problem.Severity) + "** " + codeSpan(shorten(problem.String(),
+			2000)) + "\n", rankProblem})
+	}
+	return s
+}
+
+// unauthored lists deployed Units whose documents were removed, with the command that deletes each.
+func unauthored(results []report.UnitResult) section {
+	s := section{name: "removed unit", open: "\n**Removed from the source but still deployed.** To delete:\n\n"}
+	for _, u := range results {
+		if u.DeleteWith != "" {
+			s.parts = append(s.parts, part{"- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith,
+				1000)) + "\n", rankAttention})
+		}
+	}
+	return s
+}
+
+// unchanged names the Units that stay as they are in one folded line, idle those that run and change nothing.
+func (p planPage) unchanged(results []report.UnitResult) section {
+	return foldedNames(results, "unchanged", func(u report.UnitResult) bool { return planRank(u) == rankUnchanged && u.DeleteWith == "" && !idles(u) })
+}
+
+func (p planPage) idle(results []report.UnitResult) section {
+	return foldedNames(results, "to run without changes", idles)
+}
+
+func foldedNames(results []report.UnitResult, what string, are func(report.UnitResult) bool) section {
+	var names []string
+	for _, u := range results {
+		if are(u) {
+			names = append(names, codeSpan(shorten(u.Unit, 300)))
+		}
+	}
+	if len(names) == 0 {
+		return section{}
+	}
+	s := section{name: "unit " + what, open: "\n<details><summary>" + wording.Count(len(names), "unit") + " " + what + "</summary>\n\n", close: "\n</details>\n"}
+	for _, name := range names {
+		s.parts = append(s.parts, part{"- " + name + "\n", rankUnchanged})
+	}
+	return s
+}
+
+// refs returns the footer with the revisions and tools of the run.
+func (p planPage) refs() section {
+	var texts []string
+	add := func(plane, ref, rev string) {
+		if rev == "" {
+			return
+		}
+		text := plane
+		if ref != "" {
+			text += " " + codeSpan(ref)
+		}
+		if ref != "" {
+			text += " at"
+		}
+		texts = append(texts, text+" "+link(codeSpan(report.Abbreviate(rev)), p.site.commit(rev)))
+	}
+	if p.reviewed != "" && p.reviewed != p.run.SourceRevision {
+		add("Commit", "", p.reviewed)
+		add("merged as", "", p.run.SourceRevision)
+	} else {
+		add("Commit", "", p.run.SourceRevision)
+	}
+	if p.base != p.run.DesiredRevision { // they are equal for a candidate
+		add("Base", p.baseRef, p.base)
+	}
+	add("Desired", p.run.DesiredRef, p.run.DesiredRevision)
+	add("Observed", p.run.ObservedRef, p.run.ObservedRevision)
+	if used := toolsOf(p.run); used != "" {
+		texts = append(texts, codeSpan(used))
+	}
+	if p.fullText != "" {
+		texts = append(texts, link("run", p.fullText))
+	}
+	if p.run.Duration > 0 {
+		texts = append(texts, report.Duration(p.run.Duration))
+	}
+	if len(texts) == 0 {
+		return section{}
+	}
+	return section{name: "revision line", parts: []part{{"\n<sub>" + strings.Join(texts, " · ") + "</sub>\n", rankRefs}}}
+}
+
+func firstLine(s string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
+	return line
+}
+
+// OutdatedNotice returns the index line and the notice that mark a plan as outdated. Both stay true if the new run never reports.
+func OutdatedNotice(environment, commit string, o CommentOptions) (line, notice string) {
+	site := newSite(o.ServerURL, o.Repository)
+	of := link(codeSpan(report.Abbreviate(commit)), site.commit(commit))
+	line = "⏳ **" + codeSpan(shorten(environment, 100)) + "**: " + link("a run", o.FullText) + " started planning " + of
+	notice = "> [!IMPORTANT]\n> **Outdated.** " + link("A run",
+		o.FullText) + " started planning " + of + " and has not reported yet. The plan below is from an earlier run.\n"
+	return line, notice
+}

@@ -1,0 +1,152 @@
+package markdown
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// OutcomeHeadline summarizes a converge in one line of Markdown.
+func OutcomeHeadline(run report.Run) string {
+	mark := "✅ "
+	switch {
+	case run.Result == report.RunFailed:
+		mark = "❌ "
+	case run.Result != report.RunClean && run.Result != report.RunUnchanged && run.Result != report.RunPublished:
+		mark = "⏳ "
+	}
+	text := report.Tally(run)
+	if run.Result == report.RunFailed && len(run.Units) == 0 {
+		text = "the converge failed"
+	}
+	return mark + "**" + codeSpan(shorten(run.Environment, 100)) + ": " + text + "**"
+}
+
+// OutcomePage renders the result of a converge for a merged pull request, within the limit.
+func OutcomePage(run report.Run, o CommentOptions) string {
+	p := planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText,
+		site: newSite(o.ServerURL, o.Repository), reviewed: o.Head}
+	results := slices.Clone(run.Units)
+	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
+	head := "### Deployment to " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
+	// The plan has the reasons of applied Units. Without that column the table fits a phone.
+	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !stands(u) && (!made(u) || u.State == report.Wait) })
+	rows := section{name: "row", open: "\n| Unit | Outcome | Changes |\n| --- | --- | --- |\n"}
+	if reasons {
+		rows.open = "\n| Unit | Outcome | Changes | Why |\n| --- | --- | --- | --- |\n"
+	}
+	failures := section{name: "error", open: "\n#### Errors\n\n"}
+	for _, u := range results {
+		if !stands(u) {
+			rows.parts = append(rows.parts, part{outcomeRow(u, reasons), rowRank(u)})
+		}
+		if u.Outcome == report.Failed && u.Err != "" {
+			text := "<details open><summary>" + codeHTML(u.Unit) + ": failed</summary>\n\n" + p.block(u.Err, "",
+				p.limit/8) + "\n</details>\n"
+			failures.parts = append(failures.parts, part{text, rankFailure})
+		}
+	}
+	return page{head: head, where: p.where(), sections: []section{
+		rows, p.problems(), failures, unauthored(results), outcomeSteps(run),
+		foldedNames(results, "re-stamped (inputs unchanged)", func(u report.UnitResult) bool { return u.Shown() == report.Restamped }),
+		foldedNames(results, "unchanged", func(u report.UnitResult) bool { return u.Shown() == report.Unchanged && u.DeleteWith == "" }), p.refs(),
+	}}.render(p.limit)
+}
+
+// done puts change counts into the past tense.
+var done = strings.NewReplacer(" to create", " created", " to update", " updated", " to replace", " replaced", " to destroy",
+	" destroyed", " to forget", " forgotten",
+	" to move", " moved", " to import", " imported", " outputs to change", " outputs changed", " output to change", " output changed")
+
+// made reports whether the run applied or destroyed the Unit.
+func made(u report.UnitResult) bool {
+	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
+}
+
+func outcomeRow(u report.UnitResult, reasons bool) string {
+	state, changes := string(u.Shown()), "–"
+	switch {
+	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
+		state = "**" + state + "**"
+	case made(u):
+		changes = done.Replace(markedChanges(u))
+		if outputs := changedOutputs(u.Changes); outputs != "" {
+			if !u.Changes.Resourceful() {
+				changes = ""
+			}
+			changes = strings.TrimPrefix(changes+", "+outputs, ", ")
+		}
+	case u.Action != "":
+		changes = markedChanges(u)
+	}
+	cells := []string{cellCode(shorten(u.Unit, 300)), state, changes}
+	switch {
+	case reasons && made(u) && u.State != report.Wait: // else the reason says what it waits for now
+		cells = append(cells, "")
+	case reasons:
+		cells = append(cells, why(u))
+	}
+	return "| " + strings.Join(cells, " | ") + " |\n"
+}
+
+// changedOutputs names the outputs that have another value now, "" for none.
+func changedOutputs(c driver.Changes) string {
+	const most = 5
+	if c.Outputs == 0 {
+		return ""
+	}
+	text := plural(c.Outputs, "output changed", "outputs changed")
+	var names []string
+	for _, name := range c.OutputNames[:min(most, len(c.OutputNames))] {
+		names = append(names, cellCode(shorten(name, 100)))
+	}
+	if len(names) == 0 {
+		return text
+	}
+	if c.Outputs > len(names) {
+		names = append(names, "…")
+	}
+	return text + ": " + strings.Join(names, ", ")
+}
+
+// outcomeSteps lists the remedies for an incomplete deployment.
+func outcomeSteps(run report.Run) section {
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
+	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
+	stuck := 0
+	for _, u := range run.Units {
+		if u.Stuck {
+			stuck++
+		}
+	}
+	switch run.Result {
+	case report.RunFailed:
+		add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
+	case report.RunHeld:
+		add("The changed units are frozen after a rollback. Run `gitopsctr lift-hold` to resume deployments.")
+	case report.RunProposed:
+		add("The environment has a change gate: review and merge the pull request of the candidate.")
+	case report.RunStale:
+		add("A newer commit is already deployed. No action is needed.")
+	}
+	if stuck > 0 {
+		add(fmt.Sprintf("%s manual action; see the table.", plural(stuck, "unit needs", "units need")))
+	} else if run.Result == report.RunWaiting {
+		add("The next run retries the waiting units.")
+	}
+	return s
+}
+
+func plural(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// Settled reports whether a PlanHeadline or OutcomeHeadline leaves nothing to deploy.
+func Settled(headline string) bool { return strings.HasPrefix(headline, "✅") }

@@ -1,0 +1,195 @@
+package markdown
+
+import (
+	"fmt"
+	"html"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+const documentHead = "Desired document:\n\n"
+
+// Errors and plans of up to shortPlan lines are expanded, until the page has expandedLines of them.
+const (
+	shortPlan     = 50
+	expandedLines = 200
+)
+
+// details are the Units one by one, folded where they are long.
+func (p planPage) details(results []report.UnitResult) section {
+	d := section{name: "plan", open: "\n#### Details\n\n"}
+	var detailed int
+	for _, u := range results {
+		if planRank(u) != rankUnchanged {
+			detailed++
+		}
+	}
+	share := max(1500, p.limit*3/5/max(1, detailed))
+	room := expandedLines
+	for _, u := range results {
+		if body := p.body(u, share); planRank(u) != rankUnchanged && body != "\n" {
+			head := codeHTML(u.Unit) + ": " + detailTitle(u)
+			text := folded(head, body)
+			visible, _, _ := strings.Cut(body, "<details><summary>Desired document")
+			if lines := strings.Count(visible, "\n"); lines <= min(shortPlan, room) {
+				room -= lines
+				text = strings.Replace(text, "<details>", "<details open>", 1)
+			}
+			d.parts = append(d.parts, part{text, detailRank(u)})
+		}
+	}
+	return d
+}
+
+// codeHTML shows a name as code where HTML stands.
+func codeHTML(name string) string {
+	return "<code>" + html.EscapeString(sanitize.Line(shorten(name, 300))) + "</code>"
+}
+
+// detailRank places the details of what failed or loses something before the rows of other Units, and all other details
+// behind every row.
+func detailRank(u report.UnitResult) int {
+	if rank := planRank(u); rank <= rankDestroyed {
+		return rank
+	}
+	return rankPlan
+}
+
+func detailTitle(u report.UnitResult) string {
+	switch {
+	case u.Outcome == report.Failed:
+		return "failed"
+	case u.Teardown():
+		return "❗ deletion"
+	case u.Outcome == report.Waiting && !u.Unplanned():
+		return "waiting"
+	}
+	text := u.Predicted()
+	if loses(u) {
+		text = "❗ " + text
+	}
+	if u.Approximate() {
+		text += " (approximate)"
+	}
+	return text
+}
+
+// body returns the details of one Unit in about share bytes.
+func (p planPage) body(u report.UnitResult, share int) string {
+	var b strings.Builder
+	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Forecast != nil || u.Changes.Any()) {
+		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(u.Template, 300)) + ".\n\n")
+	}
+	if u.Err != "" {
+		b.WriteString(p.block(u.Err, "", share/2) + "\n")
+	}
+	b.WriteString(changedResources(u, share/4))
+	b.WriteString(externalChanges(u.Changes, share/8))
+	document := ""
+	if f := u.Forecast; f != nil {
+		b.WriteString(assumptions(u, share/8))
+		if f.Diff != "" && !sameButDigests(f.Diff) {
+			document = documentHead + p.block(f.Diff, "diff", share/4)
+		}
+	}
+	if u.PlanText != "" && (u.Changes.Any() || u.Outcome != report.Planned) {
+		if document != "" { // the plan says what comes of it
+			document = folded("Desired document", strings.TrimPrefix(document, documentHead))
+		}
+		b.WriteString(p.planBlock(u, max(500, share-b.Len()-len(document)-100)) + "\n")
+	}
+	return strings.TrimRight(b.String()+document, "\n") + "\n"
+}
+
+// planBlock shows a Unit's plan. When it has to be shortened, what destroys or replaces is moved to its beginning.
+func (p planPage) planBlock(u report.UnitResult, limit int) string {
+	text := planDiff(u.PlanText)
+	if len(text) > limit && u.Losses() > 0 {
+		text = lossesFirst(text)
+	}
+	return p.block(text, "diff", limit)
+}
+
+// block renders external text in about limit bytes, with a note if it is truncated.
+func (p planPage) block(text, language string, limit int) string {
+	shown := shortenLines(text, limit)
+	block := fenced(shown, language)
+	if len(shown) < len(text) {
+		block += fmt.Sprintf("\n_Truncated from %d KB. %s_\n", max(1, len(text)/1000), p.where())
+	}
+	return block
+}
+
+// assumptions lists the unknown values and fallbacks of a plan.
+func assumptions(u report.UnitResult, limit int) string {
+	f := u.Forecast
+	var lines []string
+	for _, a := range f.Awaited {
+		value, at, cause := codeSpan(shorten(a.Value, 300)), codeSpan(shorten(a.At, 300)), codeSpan(shorten(a.Cause, 300))
+		if u.Approximate() {
+			lines = append(lines, "- **approximate**: "+at+" uses the last value of "+value+" ("+cause+")\n")
+		} else {
+			lines = append(lines, "- waits on "+value+" for "+at+": "+cause+"\n")
+		}
+	}
+	for _, b := range f.Fallbacks {
+		lines = append(lines, "- "+codeSpan(shorten(b.At, 300))+" is a **fallback** for "+codeSpan(shorten(b.Reference,
+			300))+"; the real value may differ\n")
+	}
+	var b strings.Builder
+	for i, line := range lines {
+		if b.Len()+len(line) > limit && i > 0 {
+			fmt.Fprintf(&b, "- and %d more\n", len(lines)-i)
+			break
+		}
+		b.WriteString(line)
+	}
+	if b.Len() > 0 {
+		b.WriteString("\n")
+	}
+	return b.String()
+}
+
+// externalChanges lists the resources that were changed outside Git, in about limit bytes of Markdown.
+func externalChanges(c driver.Changes, limit int) string {
+	if len(c.External) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString("Changed outside Git:\n\n")
+	for i, r := range c.External {
+		if b.Len() > limit {
+			fmt.Fprintf(&b, "- and %d more\n", len(c.External)-i)
+			break
+		}
+		verb := "modified"
+		if r.Action == "destroy" {
+			verb = "deleted"
+		}
+		fmt.Fprintf(&b, "- %s was %s\n", codeSpan(shorten(r.Address, 300)), verb)
+	}
+	return b.String() + "\n"
+}
+
+// checks shows the output of the plan check for each Unit.
+func (p planPage) checks(results []report.UnitResult) section {
+	var checked []report.UnitResult
+	for _, u := range results {
+		if u.CheckOutput != "" {
+			checked = append(checked, u)
+		}
+	}
+	s := section{name: "plan check", open: "\n#### Plan checks\n\n"}
+	for _, u := range checked {
+		verdict := "passed"
+		if u.Blocked {
+			verdict = "failed"
+		}
+		output := p.block(u.CheckOutput, "", max(1000, p.limit/5/len(checked)))
+		s.parts = append(s.parts, part{folded(codeHTML(u.Unit)+": "+verdict, output), detailRank(u)})
+	}
+	return s
+}

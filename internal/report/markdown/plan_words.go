@@ -1,0 +1,124 @@
+package markdown
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// errorLine returns the tool's first error message, or else the first line.
+func errorLine(text string) string {
+	for line := range strings.Lines(text) {
+		if message, ok := wording.ToolError(line); ok {
+			return message
+		}
+	}
+	return firstLine(text)
+}
+
+// digestLine is a changed line of a document whose value is a digest, a commit or the ID of a future Receipt.
+var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
+
+// sameButDigests reports whether a diff changes only digests and revisions.
+func sameButDigests(diff string) bool {
+	changed := false
+	for line := range strings.Lines(diff) {
+		switch {
+		case strings.HasPrefix(line, "---"), strings.HasPrefix(line, "+++"), !strings.HasPrefix(line, "+") && !strings.HasPrefix(line, "-"):
+		case !digestLine.MatchString(strings.TrimRight(line, "\r\n")):
+			return false
+		default:
+			changed = true
+		}
+	}
+	return changed
+}
+
+// resourceActions lists the actions, destructive ones first.
+var resourceActions = []string{"destroy", "replace", "forget", "create", "update", "import", "move"}
+
+// changedResources lists the resources that a Unit's plan changes, by what happens to them: a line for each that is lost, and one for
+// all others of an action. It says how many it leaves out.
+func changedResources(u report.UnitResult, limit int) string {
+	counts := map[string]int{
+		"destroy": u.Changes.Destroy, "replace": u.Changes.Replace, "forget": u.Changes.Forget, "create": u.Changes.Create,
+		"update": u.Changes.Update, "import": u.Changes.Import, "move": u.Changes.Move,
+	}
+	var b strings.Builder
+	for _, action := range resourceActions {
+		var shown []string
+		used := b.Len()
+		for _, r := range u.Changes.Resources {
+			address := codeSpan(shorten(r.Address, 300))
+			if r.Action != action || address == "" {
+				continue
+			}
+			if used += len(address) + 16; used > limit {
+				break
+			}
+			shown = append(shown, address)
+		}
+		rest := max(0, counts[action]-len(shown))
+		switch lost := slices.Contains(resourceActions[:3], action); {
+		case counts[action] == 0 && len(shown) == 0:
+		case lost:
+			for _, address := range shown {
+				b.WriteString("- ❗ " + action + " " + address + "\n")
+			}
+			if rest > 0 {
+				fmt.Fprintf(&b, "- ❗ %d more to %s\n", rest, action)
+			}
+		case len(shown) > 0:
+			b.WriteString("- " + action + " " + strings.Join(shown, ", "))
+			if rest > 0 {
+				fmt.Fprintf(&b, " and %d more", rest)
+			}
+			b.WriteString("\n")
+		}
+	}
+	if b.Len() > 0 {
+		b.WriteString("\n")
+	}
+	return b.String()
+}
+
+// nextSteps lists the actions that the reader should take.
+func nextSteps(run report.Run) section {
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
+	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
+	c := report.CountPlan(run)
+	if c.Failed > 0 || run.Result == report.RunFailed {
+		add("Fix the errors and push again before you merge.")
+	}
+	if c.Unplanned > 0 {
+		add("Review the units that are not planned with care: their changes are unknown and may be destructive.")
+	}
+	if c.Approximate != (report.Losses{}) || c.ApproximateChange+c.May > 0 {
+		add("Approximate plans use the last known values. The new values may change or replace more resources.")
+	}
+	if c.Teardown > 0 {
+		add("The next converge destroys units that are marked for deletion. Existing marks take effect even without this merge.")
+	}
+	if run := c.Change - c.Teardown + c.May + c.Run + c.Unplanned; run > 0 && c.Failed == 0 {
+		add("Merge to deploy " + wording.Count(run, "unit") + ".")
+	}
+	return s
+}
+
+// why returns a Unit's reason, shortened for a table cell.
+func why(u report.UnitResult) string {
+	text := cmp.Or(u.Reason, errorLine(u.Err))
+	if u.Outcome == report.Failed {
+		text = errorLine(cmp.Or(u.Err, u.Reason))
+	}
+	text = strings.Join(strings.Fields(firstLine(text)), " ")
+	if runes := []rune(text); len(runes) > 160 {
+		text = string(runes[:159]) + "…"
+	}
+	return inline(text)
+}

@@ -1,0 +1,289 @@
+package markdown
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// SummaryLimit is the size in bytes that a job summary keeps to. The runner refuses more than 1 MiB per step, and pages
+// near that size were seen to vanish.
+const SummaryLimit = 1_000_000
+
+// SummaryOptions are what a summary needs besides the Run.
+type SummaryOptions struct {
+	// ServerURL and Repository ("owner/name") make links; without them there are none.
+	ServerURL, Repository string
+	// Graph is the Mermaid text of the Units' dependency graph, "" for none.
+	Graph string
+	// GraphSize is how many Units the graph shows, 0 for all of the run.
+	GraphSize int
+	// Limit is the greatest size in bytes, 0 for SummaryLimit.
+	Limit int
+}
+
+// Sizes of the dependency graph, in Units, from which it is folded and left out: a large one is slow and unreadable.
+const (
+	foldedGraph = 30
+	noGraph     = 150
+	foldedUnits = 5 // more unchanged Units than this are folded
+)
+
+// The ranks: what is kept first when a page is too large.
+const (
+	rankFailed = iota
+	rankDestroyed
+	rankProblem
+	rankAttention
+	rankFailure
+	rankWaiting
+	rankRefs
+	rankUnchanged
+	rankPlan
+	rankGraph
+)
+
+// Summary renders the run as the Markdown of a job summary: a headline, a table of the Units, what failed and why, what
+// waits for what, plans, and the graph. Foreign text is escaped. It never exceeds the limit, and says what it leaves out;
+// failures and destroys are kept first, and the name of a failed Unit always.
+func Summary(run report.Run, o SummaryOptions) string {
+	limit := cmp.Or(o.Limit, SummaryLimit)
+	if run.Operation == "plan" {
+		return planPage{run: run, limit: limit, site: newSite(o.ServerURL, o.Repository), mermaid: o.Graph, graphSize: o.GraphSize}.render()
+	}
+	s := summary{run: run, site: newSite(o.ServerURL, o.Repository), limit: limit, graphSize: o.GraphSize}
+	p := page{head: s.headline(), sections: []section{
+		s.table(), s.problems(), s.failures(), s.lastFailures(), s.waiting(), s.plans(), unauthored(s.run.Units), s.unchanged(),
+		s.graph(o.Graph), s.refs(), s.lineage(),
+	}}
+	if rows := s.failedRows(); rows > limit/2 {
+		p.head += s.failedNames(limit / 2)
+	}
+	return p.render(limit)
+}
+
+type summary struct {
+	run   report.Run
+	site  site
+	limit int
+	// graphSize is how many Units the graph shows, 0 for all.
+	graphSize int
+}
+
+func (s summary) headline() string {
+	head := "## " + inline(wording.Capitalize(s.run.Operation)+" "+s.run.Environment) + "\n\n"
+	if s.run.Operation == "validate" {
+		if s.run.Result == report.RunFailed {
+			return head + "**The documents are invalid**\n"
+		}
+		return head + "**The documents are valid**\n"
+	}
+	if sentence, ok := report.NoOp(s.run); ok {
+		return head + inline(sentence) + "\n"
+	}
+	tally := report.Tally(s.run)
+	if s.run.Result == report.RunHeld {
+		tally = "no documents were applied, " + tally
+	}
+	return head + "**" + inline(s.run.Environment) + ": " + tally + "**\n"
+}
+
+// stands tells whether the Unit is as it was, and has nothing to do.
+func stands(u report.UnitResult) bool {
+	return u.Shown() == report.Unchanged || u.Shown() == report.Restamped
+}
+
+const tableHead = "| Unit | State | Action | Changes | Duration | Receipt |\n| --- | --- | --- | --- | --- | --- |\n"
+
+// table lists the Units, those that need attention first; many unchanged ones are left to the folded table.
+func (s summary) table() section {
+	t := section{name: "row", open: "\n" + tableHead}
+	results := slices.Clone(s.run.Units)
+	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
+	for _, u := range results {
+		if !stands(u) || !s.foldsUnchanged() {
+			t.parts = append(t.parts, part{s.row(u), rowRank(u)})
+		}
+	}
+	return t
+}
+
+func (s summary) foldsUnchanged() bool { return s.idle() > foldedUnits }
+
+// idle is how many Units are as they were and have nothing to do.
+func (s summary) idle() int {
+	n := 0
+	for _, u := range s.run.Units {
+		if stands(u) {
+			n++
+		}
+	}
+	return n
+}
+
+func rowRank(u report.UnitResult) int {
+	switch {
+	case u.Outcome == report.Failed:
+		return rankFailed
+	case u.Outcome == report.Destroyed || u.Losses()+u.Changes.Forget > 0:
+		return rankDestroyed
+	case stands(u):
+		return rankUnchanged
+	}
+	return rankAttention
+}
+
+func (s summary) row(u report.UnitResult) string {
+	const none = "–"
+	state, ran, changes, duration, receipt := string(u.Shown()), none, none, none, none
+	if u.Outcome == report.Failed || u.Outcome == report.Drifted || u.Shown() == report.Stuck {
+		state = "**" + state + "**"
+	}
+	if u.Action != "" {
+		ran, duration = strings.ToLower(string(u.Action)), report.Duration(u.Duration)
+		if u.Outcome != report.Failed || u.Changes.Any() { // the changes of a failed run are unknown
+			changes = markedChanges(u)
+			if u.Outcome == report.Destroyed && !u.Changes.Any() {
+				changes = "❗ torn down"
+			}
+		}
+	}
+	if address := s.site.blob(u.ReceiptRevision, u.Receipt); address != "" {
+		receipt = link("receipt", address)
+	} else if u.Receipt != "" {
+		receipt = inline(u.Receipt)
+	}
+	return "| " + strings.Join([]string{inline(u.Unit), state, inline(ran), changes, duration, receipt}, " | ") + " |\n"
+}
+
+// markedChanges are a Unit's changes, with a mark when something is lost.
+func markedChanges(u report.UnitResult) string {
+	if u.Losses()+u.Changes.Forget > 0 {
+		return "❗ " + u.Changes.String()
+	}
+	return u.Changes.String()
+}
+
+func (s summary) failedRows() int {
+	n := 0
+	for _, u := range s.run.Units {
+		if u.Outcome == report.Failed {
+			n += len(s.row(u))
+		}
+	}
+	return n
+}
+
+// failedNames lists the failed Units in the shortest way.
+func (s summary) failedNames(limit int) string {
+	names := report.Named(s.run, report.Failed)
+	var b strings.Builder
+	for i, name := range names {
+		name = inline(name) + "\n"
+		if b.Len()+len(name) > limit {
+			fmt.Fprintf(&b, "and %d more\n", len(names)-i)
+			break
+		}
+		b.WriteString(name)
+	}
+	return "\nFailed:\n" + b.String()
+}
+
+func (s summary) problems() section {
+	p := section{name: "problem", open: "\n### Problems\n\n"}
+	for _, problem := range report.AllProblems(s.run) {
+		text := inline(shorten(problem.String(), 2000))
+		p.parts = append(p.parts, part{"- **" + inline(string(problem.Severity)) + "** " + text + "\n", rankProblem})
+	}
+	return p
+}
+
+func (s summary) unchanged() section {
+	if !s.foldsUnchanged() {
+		return section{}
+	}
+	u := section{
+		name:  "unchanged row",
+		open:  fmt.Sprintf("\n<details><summary>%d unchanged</summary>\n\n%s", s.idle(), tableHead),
+		close: "\n</details>\n",
+	}
+	for _, r := range s.run.Units {
+		if stands(r) {
+			u.parts = append(u.parts, part{s.row(r), rankUnchanged})
+		}
+	}
+	return u
+}
+
+func (s summary) graph(mermaid string) section {
+	g := section{name: "graph"}
+	nodes := cmp.Or(s.graphSize, len(s.run.Units))
+	if mermaid == "" || nodes == 0 {
+		return g
+	}
+	text := fmt.Sprintf("\n_The graph of %d units is too large to draw._\n", nodes)
+	switch diagram := fenced(mermaid, "mermaid"); {
+	case nodes <= foldedGraph:
+		text = "\n### Order\n\n" + diagram
+	case nodes <= noGraph:
+		text = "\n" + folded(fmt.Sprintf("Order of %d units", nodes), diagram)
+	}
+	g.parts = []part{{text, rankGraph}}
+	return g
+}
+
+// refs tells which commits the run read and made.
+func (s summary) refs() section {
+	r := section{name: "ref"}
+	add := func(plane, ref, before, after string) {
+		if ref == "" || after == "" {
+			return
+		}
+		text := "\n" + plane + ": " + inline(ref) + " at " + s.revision(after)
+		if before != "" && before != after {
+			text += ", was " + s.revision(before)
+		}
+		r.parts = append(r.parts, part{text + "\n", rankRefs})
+	}
+	if s.run.SourceRevision != "" {
+		r.parts = append(r.parts, part{"\nCommit: " + s.revision(s.run.SourceRevision) + "\n", rankRefs})
+	}
+	if used := toolsOf(s.run); used != "" {
+		r.parts = append(r.parts, part{"\nTool: " + inline(used) + "\n", rankRefs})
+	}
+	add("Desired", s.run.DesiredRef, s.run.DesiredBefore, s.run.DesiredRevision)
+	add("Observed", s.run.ObservedRef, s.run.ObservedBefore, s.run.ObservedRevision)
+	return r
+}
+
+// toolsOf are the programs that did the run's work, "" when nobody said.
+func toolsOf(run report.Run) string {
+	var all []string
+	for _, u := range run.Units {
+		if u.Tool != "" && !slices.Contains(all, u.Tool) {
+			all = append(all, u.Tool)
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, ", ")
+}
+
+func (s summary) revision(rev string) string {
+	if strings.HasPrefix(rev, "dry:") {
+		return inline(report.Abbreviate(rev))
+	}
+	return link(inline(report.Abbreviate(rev)), s.site.commit(rev))
+}
+
+// lineage tells where the environment's state came from, "" when it was not promoted.
+func (s summary) lineage() section {
+	l := s.run.Lineage
+	if l == nil {
+		return section{}
+	}
+	return section{name: "lineage", parts: []part{{"\n" + inline(l.String()) + "\n", rankRefs}}}
+}
