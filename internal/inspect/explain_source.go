@@ -98,7 +98,7 @@ func (h *sourceHistory) inputs(ctx context.Context, revision string, u *resource
 	if index == nil || s == nil {
 		return nil
 	}
-	selected, err := index.Select(s.Path, s.Inputs, s.Inputs != nil, s.ExtraInputs...)
+	selected, err := index.Select(s)
 	if err != nil {
 		return nil
 	}

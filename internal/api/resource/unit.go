@@ -103,13 +103,13 @@ func (u *Unit) Producers() []string {
 	return slices.Compact(names)
 }
 
-// A Source is the exact source of a desired Unit.
+// A Source locates the files of a Unit.
 type Source struct {
 	// Path is the directory, as authored.
 	Path string `json:"path"`
-	// Revision is the commit, 40 hexadecimal digits.
+	// Revision is the commit. An authored source has one only if a StackTemplate pins it.
 	Revision string `json:"revision"`
-	// DriverVersion and InputHash are what the hash was made with; 0 and "" when they were not recorded.
+	// DriverVersion and InputHash are set only in a desired Unit, and may be absent there.
 	DriverVersion int64  `json:"driverVersion"`
 	InputHash     string `json:"inputHash"`
 	// Inputs are the authored globs; nil means the whole path, an empty list no files.

@@ -54,31 +54,8 @@ func (u *AuthoredUnit) CheckDirect() error {
 	return nil
 }
 
-// An AuthoredSource says where a Unit's files are.
-type AuthoredSource struct {
-	// Path is verbatim; it is part of the Unit's identity.
-	Path string
-	// Inputs are globs below Path. HasInputs tells an empty list (no files) from none (all files of Path).
-	Inputs    []string
-	HasInputs bool
-	// ExtraInputs are globs relative to the repository root.
-	ExtraInputs []string
-	// Revision is the commit that a StackTemplate pins, "" else.
-	Revision string
-}
-
-// Source returns the authored source, nil for a Unit without.
-func (u *AuthoredUnit) Source() *AuthoredSource {
-	n := u.Spec.Get("source")
-	if n.IsNull() {
-		return nil
-	}
-	inputs := n.Get("inputs")
-	return &AuthoredSource{
-		Path: n.Get("path").Str(), Revision: n.Get("revision").Str(), Inputs: inputs.Strs(), HasInputs: !inputs.IsNull(),
-		ExtraInputs: n.Get("extraInputs").Strs(),
-	}
-}
+// Source returns the authored source, or nil.
+func (u *AuthoredUnit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 
 // A Template is a part of an authored spec in which reference expressions may stand.
 type Template struct {

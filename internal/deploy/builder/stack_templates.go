@@ -96,7 +96,7 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 	}
 	if before.ID(src.Path) != now.ID(src.Path) || len(src.ExtraInputs) > 0 {
 		files := func(x *source.Index) ([]source.InputFile, error) {
-			selected, err := x.Select(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...)
+			selected, err := x.Select(src)
 			if err != nil {
 				return nil, err
 			}

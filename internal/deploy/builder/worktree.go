@@ -50,7 +50,7 @@ func (g *Guards) WarnUncommitted(ctx context.Context) {
 
 // changedSources returns the input files that are modified in the worktree.
 func (g *Guards) changedSources(ctx context.Context) []string {
-	var sources []*resource.AuthoredSource
+	var sources []*resource.Source
 	var dirs []string
 	for _, d := range g.Documents.Units {
 		if d.Unit == nil {
@@ -73,7 +73,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	}
 	selected := map[string]bool{}
 	for _, src := range sources {
-		inputs, err := g.Documents.Index.Select(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...)
+		inputs, err := g.Documents.Index.Select(src)
 		if err != nil {
 			continue // reported when the Unit is built
 		}

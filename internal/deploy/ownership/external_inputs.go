@@ -15,9 +15,9 @@ import (
 // compared, and only for Units that have such parts.
 
 // LinkTargets are the targets of links outside of a Unit's source.
-func LinkTargets(tree *source.Index, src *resource.AuthoredSource) []driver.Part {
+func LinkTargets(tree *source.Index, src *resource.Source) []driver.Part {
 	var parts []driver.Part
-	for _, target := range tree.LinksOut(src.Path, src.Inputs, src.HasInputs, src.ExtraInputs...) {
+	for _, target := range tree.LinksOut(src) {
 		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
 	}
 	return parts
@@ -54,8 +54,7 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 	}
 	parts := s.drivers.ExternalInputs(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
 		Tree: tree.FileSystem()})
-	parts = append(parts, LinkTargets(tree, &resource.AuthoredSource{Path: now.Path, Inputs: now.Inputs, HasInputs: now.Inputs != nil,
-		ExtraInputs: now.ExtraInputs})...)
+	parts = append(parts, LinkTargets(tree, now)...)
 	changed, err := s.ChangedParts(ctx, parts, tree, before.Revision)
 	if err != nil {
 		return nil

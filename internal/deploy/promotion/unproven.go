@@ -51,11 +51,8 @@ func brought(ctx context.Context, c *desired.Candidate, specification string, sa
 			slices.Contains(changed, d.Unit) {
 			continue
 		}
-		authored := d.Declaration.Unit.Source()
-		source := resource.Source{Path: authored.Path, Revision: cmp.Or(authored.Revision, specification), ExtraInputs: authored.ExtraInputs}
-		if authored.HasInputs {
-			source.Inputs = append([]string{}, authored.Inputs...)
-		}
+		source := d.Declaration.Unit.Source()
+		source.Revision = cmp.Or(source.Revision, specification)
 		u := &resource.Unit{Kind: d.Declaration.Kind(), Spec: document.NewMap(document.NewField("source", source.Node()))}
 		if now := c.Unit(d.Unit); now != nil && now.Source() != nil && now.Source().Path == source.Path &&
 			same(ctx, now.Source().Revision, source.Revision, u) {

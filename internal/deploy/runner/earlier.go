@@ -81,7 +81,7 @@ func (w *Session) inputs(ctx context.Context, src *resource.Source) ([]inputFile
 	if err != nil {
 		return nil, err
 	}
-	selected, err := index.Select(src.Path, src.Inputs, src.Inputs != nil, src.ExtraInputs...)
+	selected, err := index.Select(src)
 	if err != nil {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func (w *Session) sourceID(ctx context.Context, u *resource.Unit) (string, error
 	if _, exists := index.Real(src.Path); !exists {
 		return "", fs.ErrNotExist
 	}
-	extra, err := index.Select(src.Path, nil, true, src.ExtraInputs...)
+	extra, err := index.SelectExtra(src)
 	if err != nil {
 		return "", err
 	}

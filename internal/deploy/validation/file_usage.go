@@ -47,7 +47,7 @@ func (v *validation) trackedPaths(u *resource.AuthoredUnit, subject driver.Subje
 	for _, part := range v.drivers.ExternalInputs(u.Kind, subject) {
 		tracked = append(tracked, part.Path)
 	}
-	extra, _ := tree.Select(".", src.ExtraInputs, true) // checked with the other inputs
+	extra, _ := tree.SelectExtra(src) // checked with the other inputs
 	for _, in := range extra {
 		tracked = append(tracked, in.Path)
 	}

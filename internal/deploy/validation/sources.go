@@ -92,15 +92,15 @@ func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
 	return trees, err
 }
 
-func (c inputTrees) check(s *resource.AuthoredSource) error {
-	selected, err := c.files.Select(s.Path, s.Inputs, s.HasInputs, s.ExtraInputs...)
+func (c inputTrees) check(s *resource.Source) error {
+	selected, err := c.files.Select(s)
 	if err == nil {
 		err = c.files.CheckPointers(selected)
 	}
 	if err != nil || c.committed == nil {
 		return err
 	}
-	selected, err = c.committed.Select(s.Path, s.Inputs, s.HasInputs, s.ExtraInputs...)
+	selected, err = c.committed.Select(s)
 	if err != nil {
 		return nil //nolint:nilerr // the worktree is what is validated
 	}

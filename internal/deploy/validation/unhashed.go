@@ -27,11 +27,11 @@ func readByTerraform(name string) bool {
 }
 
 // unhashed warns of files that a Terraform run reads and that the Unit's inputs leave out: a change of them would run nothing.
-func (v *validation) unhashed(files *source.Index, u *resource.AuthoredUnit, s *resource.AuthoredSource) {
-	if u.Kind != "Terraform" || !s.HasInputs {
+func (v *validation) unhashed(files *source.Index, u *resource.AuthoredUnit, s *resource.Source) {
+	if u.Kind != "Terraform" || s.Inputs == nil {
 		return
 	}
-	selected, err := files.Select(s.Path, s.Inputs, true)
+	selected, err := files.Select(s)
 	if err != nil {
 		return // reported by sources
 	}

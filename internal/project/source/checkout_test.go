@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // repository has files of every mode, and links that lead out.
@@ -178,7 +180,7 @@ func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		inputs, err := x.Select("s", []string{"**"}, true)
+		inputs, err := x.Select(&resource.Source{Path: "s", Inputs: []string{"**"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -213,7 +215,7 @@ func BenchmarkSelectAndHash(b *testing.B) {
 		}
 		var hasher Hasher
 		for u := range 1000 {
-			inputs, err := x.Select(fmt.Sprintf("units/u%d", u), []string{"**/*.tf"}, true)
+			inputs, err := x.Select(&resource.Source{Path: fmt.Sprintf("units/u%d", u), Inputs: []string{"**/*.tf"}})
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 func TestContentIDs(t *testing.T) {
@@ -47,15 +49,14 @@ func TestLinksOut(t *testing.T) {
 	})
 	for name, test := range map[string]struct {
 		inputs []string
-		has    bool
 		want   []string
 	}{
-		"all files":        {nil, false, []string{"modules", "shared/words"}},
-		"named inputs":     {[]string{"*.tf", "words"}, true, []string{"shared/words"}},
-		"no link among":    {[]string{"*.tf"}, true, nil},
-		"a faulty pattern": {[]string{"nothing*"}, true, nil},
+		"all files":        {nil, []string{"modules", "shared/words"}},
+		"named inputs":     {[]string{"*.tf", "words"}, []string{"shared/words"}},
+		"no link among":    {[]string{"*.tf"}, nil},
+		"a faulty pattern": {[]string{"nothing*"}, nil},
 	} {
-		if diff := cmp.Diff(test.want, x.LinksOut("app", test.inputs, test.has)); diff != "" {
+		if diff := cmp.Diff(test.want, x.LinksOut(&resource.Source{Path: "app", Inputs: test.inputs})); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 const vectors = "../../../testdata/vectors/"
@@ -34,7 +36,7 @@ func TestSelectVectors(t *testing.T) {
 		rows++
 		var inputs []string
 		rest := decodeFirst(t, line, &inputs)
-		got, err := x.Select("s", inputs, true)
+		got, err := x.Select(&resource.Source{Path: "s", Inputs: inputs})
 		if kind, isErr := strings.CutPrefix(rest, "ERR "); isErr {
 			var e *InputError
 			if !errors.Is(err, kinds[kind]) || !errors.As(err, &e) || e.Index != 0 {

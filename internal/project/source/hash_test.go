@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // TestHashVectors compares with the files part of the pre-images of input-hash.json.
@@ -68,7 +70,7 @@ func TestHashVectors(t *testing.T) {
 		if c.Spec.Source.Inputs != nil {
 			patterns = *c.Spec.Source.Inputs
 		}
-		inputs, err := x.Select(c.Spec.Source.Path, patterns, c.Spec.Source.Inputs != nil)
+		inputs, err := x.Select(&resource.Source{Path: c.Spec.Source.Path, Inputs: patterns})
 		if err != nil {
 			t.Errorf("%s: %v", c.Label, err)
 			continue
@@ -89,7 +91,7 @@ func TestHashVectors(t *testing.T) {
 func TestHashOfLinkIsOfItsText(t *testing.T) {
 	t.Parallel()
 	x := index(t, map[string]memoryFile{"u/l": link("x"), "u/x": file("content")})
-	inputs, err := x.Select("u", []string{"l"}, true)
+	inputs, err := x.Select(&resource.Source{Path: "u", Inputs: []string{"l"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +117,7 @@ func TestHasherReadsEachBlobOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inputs, err := x.Select(".", nil, false)
+	inputs, err := x.Select(&resource.Source{Path: "."})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +143,7 @@ func TestHasherForgetsErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inputs, err := x.Select("a", nil, false)
+	inputs, err := x.Select(&resource.Source{Path: "a"})
 	if err != nil {
 		t.Fatal(err)
 	}

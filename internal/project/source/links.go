@@ -5,20 +5,22 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // LinksOut returns the sorted paths of content that a Unit's inputs reach only through symbolic links. The input hash
 // covers a link's text, not its target (docs/spec/b-apply-references.md, section 3.3), so callers compare these paths
-// separately. The arguments are those of Select; an invalid selection has no links.
-func (x *Index) LinksOut(sourcePath string, inputs []string, hasInputs bool, extraInputs ...string) []string {
+// separately. An invalid selection has no links.
+func (x *Index) LinksOut(src *resource.Source) []string {
 	if !x.hasLinks {
 		return nil
 	}
-	at, err := x.lookup(sourcePath)
+	at, err := x.lookup(src.Path)
 	if err != nil || at == nil {
 		return nil
 	}
-	selected, err := x.Select(sourcePath, inputs, hasInputs, extraInputs...)
+	selected, err := x.Select(src)
 	if err != nil {
 		return nil
 	}
@@ -27,8 +29,8 @@ func (x *Index) LinksOut(sourcePath string, inputs []string, hasInputs bool, ext
 		hashed[in.File.Path] = true
 	}
 	found := map[string]bool{}
-	if !hasInputs && x.IsLink(sourcePath) {
-		found[path.Clean(sourcePath)] = true
+	if src.Inputs == nil && x.IsLink(src.Path) {
+		found[path.Clean(src.Path)] = true
 	}
 	for _, in := range selected {
 		if !in.File.Symlink() {

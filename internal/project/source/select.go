@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // Why a path or pattern selects nothing usable. An *InputError wraps one of them.
@@ -106,16 +108,14 @@ type Input struct {
 	Pattern string
 }
 
-// Select returns the inputs of a Unit, sorted by path (chapter B, 3.2). sourcePath and inputs are as authored; without
-// hasInputs, everything that sourcePath selects belongs to the Unit. Errors about a path are an *InputError.
-//
-// extraInputs start at the root of the tree. Their paths get a leading slash, so they cannot collide with the others.
-func (x *Index) Select(sourcePath string, inputs []string, hasInputs bool, extraInputs ...string) ([]Input, error) {
-	selected, err := x.selectBelow(sourcePath, inputs, hasInputs)
-	if err != nil || len(extraInputs) == 0 {
+// Select returns the inputs of a Unit, sorted by path (docs/spec/b-apply-references.md, section 3.2). Errors about a path are
+// an *InputError. The paths of extra inputs get a leading slash, so they cannot collide with the others.
+func (x *Index) Select(src *resource.Source) ([]Input, error) {
+	selected, err := x.selectBelow(src.Path, src.Inputs, src.Inputs != nil)
+	if err != nil || len(src.ExtraInputs) == 0 {
 		return selected, err
 	}
-	extra, err := x.selectBelow(".", extraInputs, true)
+	extra, err := x.SelectExtra(src)
 	if err != nil {
 		if invalid, ok := errors.AsType[*InputError](err); ok {
 			invalid.Extra = true
@@ -128,6 +128,11 @@ func (x *Index) Select(sourcePath string, inputs []string, hasInputs bool, extra
 	}
 	slices.SortFunc(selected, func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
 	return selected, nil
+}
+
+// SelectExtra returns only the extra inputs, with paths from the root of the tree.
+func (x *Index) SelectExtra(src *resource.Source) ([]Input, error) {
+	return x.selectBelow(".", src.ExtraInputs, true)
 }
 
 func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) ([]Input, error) {

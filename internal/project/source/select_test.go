@@ -7,13 +7,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 func TestSelectWithoutInputsNamesFilesFromTheRoot(t *testing.T) {
 	t.Parallel()
 	x := index(t, vectorTree())
 	for _, path := range []string{"s/sub", "s/./sub/", "s/su[b]"} {
-		got, err := x.Select(path, nil, false)
+		got, err := x.Select(&resource.Source{Path: path})
 		if err != nil {
 			t.Fatalf("%s: %v", path, err)
 		}
@@ -26,7 +28,7 @@ func TestSelectWithoutInputsNamesFilesFromTheRoot(t *testing.T) {
 
 func TestSelectEmptyInputsNeedsNoPath(t *testing.T) {
 	t.Parallel()
-	got, err := index(t, vectorTree()).Select("nowhere", []string{}, true)
+	got, err := index(t, vectorTree()).Select(&resource.Source{Path: "nowhere", Inputs: []string{}})
 	if err != nil || len(got) != 0 {
 		t.Errorf("want nothing, got %v, %v", got, err)
 	}
@@ -34,7 +36,7 @@ func TestSelectEmptyInputsNeedsNoPath(t *testing.T) {
 
 func TestSelectReadsBehindLinks(t *testing.T) {
 	t.Parallel()
-	got, err := index(t, vectorTree()).Select("s/linkdir", []string{"etc/*"}, true)
+	got, err := index(t, vectorTree()).Select(&resource.Source{Path: "s/linkdir", Inputs: []string{"etc/*"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +86,7 @@ func TestSelectErrors(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, err := x.Select(tc.path, tc.inputs, tc.inputs != nil)
+			_, err := x.Select(&resource.Source{Path: tc.path, Inputs: tc.inputs})
 			if tc.err == nil {
 				if err != nil {
 					t.Fatalf("want no error, got %v", err)
@@ -130,7 +132,11 @@ func FuzzSelect(f *testing.F) {
 	tree["s/self"], tree["s/out"], tree["other"] = link("."), link("../../x"), file("")
 	x := index(f, tree)
 	f.Fuzz(func(t *testing.T, path, pattern string, hasInputs bool) {
-		inputs, err := x.Select(path, []string{pattern}, hasInputs)
+		src := &resource.Source{Path: path}
+		if hasInputs {
+			src.Inputs = []string{pattern}
+		}
+		inputs, err := x.Select(src)
 		if err != nil {
 			var e *InputError
 			if !errors.As(err, &e) || e.Err == nil {

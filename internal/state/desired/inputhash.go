@@ -66,7 +66,7 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 	if err != nil {
 		return "", in.locate(err)
 	}
-	selected, err := tree.Select(authored.Path, authored.Inputs, authored.HasInputs, authored.ExtraInputs...)
+	selected, err := tree.Select(authored)
 	if err != nil {
 		return "", in.sourceFault(err)
 	}
@@ -81,7 +81,7 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 }
 
 // sourceOf is the tree that a source's files are in: the one of the revision that it names, or that of the run.
-func (b *builder) sourceOf(ctx context.Context, authored *resource.AuthoredSource) (*source.Index, error) {
+func (b *builder) sourceOf(ctx context.Context, authored *resource.Source) (*source.Index, error) {
 	switch {
 	case authored.Revision == "":
 		return b.Source, nil

@@ -80,11 +80,8 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 		return err
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
-	in.source = &resource.Source{Path: authored.Path, Revision: revision, DriverVersion: int64(kind.DriverVersion), InputHash: hash,
-		ExtraInputs: authored.ExtraInputs}
-	if authored.HasInputs {
-		in.source.Inputs = append([]string{}, authored.Inputs...) // an empty list is not nil
-	}
+	in.source = new(*authored)
+	in.source.Revision, in.source.DriverVersion, in.source.InputHash = revision, int64(kind.DriverVersion), hash
 	if current == nil || current.Source() == nil || current.Source().Revision == "" {
 		return nil
 	}

@@ -100,7 +100,7 @@ func TestInputHashVectors(t *testing.T) {
 			normal, err := u.Normal(expression.Normal)
 			check(t, err)
 			from := u.Source()
-			selected, err := index.Select(from.Path, from.Inputs, from.HasInputs)
+			selected, err := index.Select(from)
 			check(t, err)
 			files, err := (&source.Hasher{}).Hash(t.Context(), index, selected)
 			check(t, err)
