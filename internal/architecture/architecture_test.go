@@ -67,6 +67,7 @@ var onlyFor = map[string][]string{
 	module + "/internal/base/hosttest":             {"tests"},
 	module + "/internal/api/resource/resourcetest": {"tests"},
 	module + "/internal/report/reporttest":         {"tests"},
+	module + "/internal/driver/drivertest":         {"tests"},
 	module + "/internal/git/gittest":               {"tests"},
 }
 

@@ -6,39 +6,48 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// An Analyzer reads what a Unit's document and source say before anything runs. It starts nothing and asks nobody; what cannot
-// be read that way is left out.
-type Analyzer interface {
-	Analyze(s Subject) Analysis
+// An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
+//
+// Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
+// ExternalInputs, Files and DeclaresString need a Subject with a Tree.
+type Analysis struct {
+	// Errors keep the Unit from being published.
+	Errors []*Error
+	// Invalid is a value of the spec that the driver will refuse although the schema allows it. It fails validation.
+	Invalid error
+	// Broken is a defect of the source that will fail the run. It is a warning, unless another Unit would be destroyed first.
+	Broken   *Error
+	Warnings []*Error
+	// Claim is nil if the Unit claims nothing, or if that is only known at run time.
+	Claim *Claim
+	// ManualTeardown reports that the Unit's deletion policy forbids Destroy. It depends only on the spec.
+	ManualTeardown bool
+	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
+	StateFiles []string
+
+	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
+	ExternalInputs func() []Part
+	Files          func() FileUsage
+	// Loads reports whether the tool reads a file in source.path just because of its name.
+	Loads func(name string) bool
+	// DeclaresString reports whether the source declares a string for the value at pointer, below spec.
+	DeclaresString func(pointer string) bool
+	// StateLocation returns a string that is equal for equal state locations, given the files in source.path.
+	StateLocation func(files map[string][]byte) string
 }
 
-// Analyzer returns the Analyzer of a kind, or nil if it has none.
-func (r Registry) Analyzer(kind string) Analyzer {
-	s, _ := r[kind].(Analyzer)
-	return s
-}
-
-// Analyze analyzes a Unit of a kind. Kinds that cannot be analyzed have an empty Analysis.
-func (r Registry) Analyze(kind string, s Subject) Analysis {
-	analyzer := r.Analyzer(kind)
-	if analyzer == nil {
-		return Analysis{}
+// Analyze analyzes a Unit of a kind. ExternalInputs and Files of the result are never nil.
+func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
+	if d := r[kind]; d != nil {
+		a = d.Analyze(s)
 	}
-	return analyzer.Analyze(s)
-}
-
-// A Dependent driver makes something of more than a Unit's source: then a change there is a change of the Unit.
-type Dependent interface {
-	// ExternalInputs are the parts of the tree outside of the Unit's source.path that its outcome depends on, which its input hash does not cover.
-	ExternalInputs(s Subject) []Part
-}
-
-// ExternalInputs is that of the driver of a kind; nil where there is nothing of the sort.
-func (r Registry) ExternalInputs(kind string, s Subject) []Part {
-	if d, ok := r[kind].(Dependent); ok {
-		return d.ExternalInputs(s)
+	if a.ExternalInputs == nil {
+		a.ExternalInputs = func() []Part { return nil }
 	}
-	return nil
+	if a.Files == nil {
+		a.Files = func() FileUsage { return FileUsage{} }
+	}
+	return a
 }
 
 // A Subject is a Unit to analyze, authored or desired.
@@ -59,19 +68,6 @@ type Tree interface {
 	ID(path string) string
 	// Real is the path of what is at a path once links are followed, false when nothing is.
 	Real(path string) (string, bool)
-}
-
-// An Analysis holds the findings about a Unit that need no tool run.
-type Analysis struct {
-	// Faults are what can never work, each with a Pointer below spec.
-	Faults []*Error
-	// Warnings are what can work, but may not be what its author meant, each with a Pointer below spec.
-	Warnings []*Error
-	// Broken is why its driver will fail for certain, nil when nothing says so. That is a warning where the Unit can wait for its source to be
-	// mended, and a fault where another one would be torn down for it. It has a Pointer below spec.
-	Broken *Error
-	// Claim is what the Unit alone may manage, nil when it has nothing of the sort or it cannot be told.
-	Claim *Claim
 }
 
 // A Claim is one thing in the world that only one Unit may manage, for example a Terraform state: what two Units share, each

@@ -1,7 +1,6 @@
-// Package driver defines what a Unit's driver can do, as small optional interfaces found by type assertion, and how
-// driver processes are run: in a process group of their own, with a scrubbed environment, their output as one stream.
+// Package driver defines the contract between the controller and the implementation of a Unit kind, and runs a driver's tools.
 //
-// A driver knows one Unit at a time. It does not know git, refs, Receipts' envelopes or other Units (chapter G).
+// A driver handles one Unit at a time and knows nothing of Git or of how Receipts are stored (docs/spec/g-drivers.md).
 package driver
 
 import (
@@ -12,20 +11,36 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Driver is one installed Unit kind. What it can do shows in the other interfaces that it implements.
+// A Driver implements one Unit kind. The other interfaces of this file are optional operations.
 type Driver interface {
 	// Kind is the Unit kind, for example "Terraform".
 	Kind() string
-}
-
-// A Planner previews Reconcile without side effects.
-type Planner interface {
+	Capabilities() Capabilities
+	// Analyze reads a Unit's spec and source. It runs no tool and uses no network.
+	Analyze(s Subject) Analysis
+	// Plan previews Reconcile without side effects.
 	Plan(ctx context.Context, u Unit) (Plan, error)
+	// Reconcile deploys a Unit and returns the result for its Receipt.
+	Reconcile(ctx context.Context, u Unit) (Result, error)
 }
 
-// A Reconciler deploys a Unit and returns the result for its Receipt.
-type Reconciler interface {
-	Reconcile(ctx context.Context, u Unit) (Result, error)
+// Capabilities describe how a driver treats all its Units. The zero value promises nothing.
+type Capabilities struct {
+	// AnnouncesChanges promises that Reconcile and Destroy call Unit.BeginChange before their first side effect. After a call
+	// that ends earlier, the last Receipt stays valid and a deletion can still be cancelled.
+	AnnouncesChanges bool
+	// ProposesChanges promises to call Unit.Reviewer, if set, in plans and before the first side effect. Otherwise a Unit is
+	// reviewed as a whole, by its spec.
+	ProposesChanges bool
+	// Replaces reports that Plan and Reconcile honor Unit.Replace.
+	Replaces bool
+	// Claims reports that an Analysis may have a Claim.
+	Claims bool
+	// Stateful reports that the tool keeps a state, which Unit.Rebuild allows to be empty.
+	Stateful bool
+	// BuildContext reports that the checkout is sent to a builder. It then keeps symbolic links that lead out of the
+	// repository, which the driver must not follow.
+	BuildContext bool
 }
 
 // A Verifier compares the live infrastructure with the Unit, without side effects.
@@ -33,9 +48,9 @@ type Verifier interface {
 	Verify(ctx context.Context, u Unit) (Drift, error)
 }
 
-// A Destroyer removes what Reconcile made.
+// A Destroyer removes the resources that Reconcile created.
 type Destroyer interface {
-	// Destroy returns the details of the teardown evidence. ErrUnsupported means: not for this Unit; it keeps waiting.
+	// Destroy returns the details of the teardown evidence. After ErrUnsupported or ErrPostponed the Unit keeps waiting.
 	Destroy(ctx context.Context, u Unit) (*document.Node, error)
 }
 
@@ -44,37 +59,24 @@ type DestroyPlanner interface {
 	PlanTeardown(ctx context.Context, u Unit) (Plan, error)
 }
 
-// A Materializer renders the files that are published beside a Unit's desired document while the desired state advances (chapter G,
-// 5.2). It asks no cluster and has no effects: the same Rendering gives the same Payload. It is called only when the Unit's
-// resolved spec, its source revision included, is not the one that the last payload was rendered from.
+// A Materializer renders files that are published with a Unit's desired document.
 type Materializer interface {
+	// Materialize is deterministic and contacts no cluster. It is called when the resolved spec or source revision changes.
 	Materialize(ctx context.Context, r Rendering) (Payload, error)
+	// Compare shows how Unit.Payload differs from Unit.Published, with secrets redacted. It runs no tool and uses no network.
+	Compare(ctx context.Context, u Unit) (Plan, error)
 }
 
-// A BuildContextUser sends its checkout to a builder instead of working in it. The checkout then keeps symbolic links that
-// lead out of the repository, which the driver must not follow.
-type BuildContextUser interface {
-	UsesBuildContext()
-}
-
-// A StateLocator identifies where a Unit stores its state, such as a Terraform backend.
-type StateLocator interface {
-	// StateLocation returns a string that is equal for equal locations, derived only from the files in source.path.
-	StateLocation(files map[string][]byte) string
-	// StateFiles lists further files that decide the location, relative to source.path.
-	StateFiles(spec *document.Node) []string
-}
-
-// A Checker finds faults in an authored spec that its schema lets pass and that would only show when the driver runs
-// (chapter G, 6). The error is an *Error with a Pointer. Parts that are not written yet are no faults.
-type Checker interface {
-	Check(authored *document.Node) error
+// A ToolRunner runs the Unit's tool with an operator's arguments.
+type ToolRunner interface {
+	// RunTool returns the tool's exit code. An error means that the tool did not start or did not finish properly.
+	RunTool(ctx context.Context, u Unit, in Invocation) (int, error)
 }
 
 // A SecretLister identifies recorded values that must still be redacted. Permission to commit a sensitive output is not
 // permission to print it in the logs of its consumers.
 type SecretLister interface {
-	// Secrets returns the texts in a Receipt's result that no log or report may show. source is the tree of the Unit's source
+	// Secrets returns the strings in a Receipt's result that no log or report may show. source is the tree of the Unit's source
 	// revision, spec the desired spec.
 	Secrets(source fs.FS, spec, result *document.Node) ([]string, error)
 }
@@ -91,7 +93,21 @@ func NewRegistry(drivers ...Driver) Registry {
 	return r
 }
 
-// Timeouts bound what a driver does.
+// Capabilities returns the capabilities of a kind's driver, or none if there is no driver.
+func (r Registry) Capabilities(kind string) Capabilities {
+	if d := r[kind]; d != nil {
+		return d.Capabilities()
+	}
+	return Capabilities{}
+}
+
+// Destroys reports whether a driver can finish the deletion of a Unit.
+func (r Registry) Destroys(kind string, spec *document.Node) bool {
+	_, ok := r[kind].(Destroyer)
+	return ok && !r[kind].Analyze(Subject{Spec: spec}).ManualTeardown
+}
+
+// Timeouts limit how long a driver waits.
 type Timeouts struct {
 	// Grace is how long a tool has after SIGINT before it is killed; 0 is DefaultGrace.
 	Grace time.Duration

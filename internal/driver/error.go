@@ -39,3 +39,11 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // ErrUnsupported is returned by a driver that cannot do this for this Unit.
 var ErrUnsupported = errors.New("not supported for this Unit")
+
+// ErrPostponed marks the error of a Destroy that changed nothing and must wait until no Peer is Waiting.
+var ErrPostponed = errors.New("the teardown is postponed")
+
+// Invalid returns an *Error about the field at pointer, below spec.
+func Invalid(pointer, detail, fix string) error {
+	return &Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
+}

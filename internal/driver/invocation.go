@@ -8,17 +8,6 @@ import (
 	"os/exec"
 )
 
-// A ToolRunner runs the Unit's tool with an operator's arguments.
-type ToolRunner interface {
-	// RunTool returns the tool's exit code. An error means that the tool did not start or did not finish properly.
-	RunTool(ctx context.Context, u Unit, in Invocation) (int, error)
-}
-
-// A Replacer honors Unit.Replace in Plan and Reconcile.
-type Replacer interface {
-	ReplacesResources()
-}
-
 // An Invocation is an operator's command line and streams.
 type Invocation struct {
 	Args           []string

@@ -28,13 +28,6 @@ type Change struct {
 	UnrecordedOutputs bool
 }
 
-// A ChangeAnnouncer promises that Reconcile and Destroy call Unit.BeginChange before their first side effect. A call that
-// ends earlier has provably changed nothing: the last Receipt stays valid and a deletion can still be cancelled. Any other
-// driver is assumed to make changes from the moment it is called.
-type ChangeAnnouncer interface {
-	AnnouncesChanges()
-}
-
 // ErrIncomplete marks the error of a call that succeeded for only part of the Unit, such as a targeted Terraform apply.
 var ErrIncomplete = errors.New("only part of the Unit was changed")
 

@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"context"
 	"io"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -36,11 +35,6 @@ type Payload struct {
 	Metadata  *document.Node
 	// Warnings are reported by the run that renders the payload.
 	Warnings []string
-}
-
-// A Comparer shows how Unit.Payload differs from Unit.Published, with secrets hidden. It runs no tool and uses no network.
-type Comparer interface {
-	Compare(ctx context.Context, u Unit) (Plan, error)
 }
 
 // Materializer is what renders Units of a kind, nil when nothing does.

@@ -14,12 +14,6 @@ type Reviewer interface {
 	Review(ctx context.Context, p Proposal) error
 }
 
-// A Proposer promises to call Unit.Reviewer, if that is set, in Plan and PlanTeardown, and before the first side effect of
-// Reconcile and Destroy. The Units of other drivers are reviewed as a whole, by their spec.
-type Proposer interface {
-	ProposesChanges()
-}
-
 // A Proposal is a complete plan. Resources and JSON contain sensitive values.
 type Proposal struct {
 	Resources []changeset.Resource

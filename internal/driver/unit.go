@@ -63,7 +63,7 @@ type Unit struct {
 	Earlier func(ctx context.Context) map[string]*document.Node
 	// AcceptNewResult tells that a result which differs from Recorded may take its place.
 	AcceptNewResult bool
-	// ExternalInputs names the content of what the Unit depends on outside of its source (Dependent), "" when there is nothing of the sort: the
+	// ExternalInputs names the content of what the Unit depends on outside of its source, "" when there is nothing of the sort: the
 	// input hash does not cover it. nil is a Unit without source.
 	ExternalInputs func(ctx context.Context) (string, error)
 	// Rebuild tells that what the Unit builds is to be built anew, bases included, although it is there already.
@@ -83,7 +83,7 @@ type Unit struct {
 	Tool func(name string)
 	// Journal records attempts to change the Unit; nil records nothing.
 	Journal Journal
-	// Reviewer is described at Proposer; nil if nothing records or checks plans.
+	// Reviewer is described at Capabilities.ProposesChanges; nil if nothing records or checks plans.
 	Reviewer Reviewer
 	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
 	// should show everything that the real values could change.

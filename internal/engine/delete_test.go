@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -30,11 +31,10 @@ type bundleFixture struct {
 
 // tearDowns is a terraform driver that remembers what it tore down.
 type tearDowns struct {
+	drivertest.Stub
 	mu    sync.Mutex
 	units []string
 }
-
-func (*tearDowns) Kind() string { return "Terraform" }
 
 func (d *tearDowns) Destroy(_ context.Context, u driver.Unit) (*document.Node, error) {
 	d.mu.Lock()

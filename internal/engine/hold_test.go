@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,6 +16,7 @@ import (
 
 // A site is an environment whose driver remembers the value that each Unit deployed and outputs it.
 type site struct {
+	drivertest.Stub
 	chain
 	t    *testing.T
 	live map[string]string
@@ -26,8 +28,6 @@ func newSite(t *testing.T) *site {
 	t.Helper()
 	return &site{chain: newChain(t, "null"), t: t, live: map[string]string{}}
 }
-
-func (*site) Kind() string { return "Terraform" }
 
 func (s *site) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	value := u.Spec.Path("terraform", "variables", "value")

@@ -14,18 +14,20 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // stubDriver stands in for terraform: what it does for a Unit is a function, and by default nothing but one output.
 type stubDriver struct {
+	drivertest.Stub
 	plan      func(u driver.Unit) (driver.Plan, error)
 	reconcile func(u driver.Unit) error
 	analysis  func() driver.Analysis
 }
 
-func (stubDriver) Kind() string { return "Terraform" }
+func (stubDriver) Capabilities() driver.Capabilities { return driver.Capabilities{Claims: true} }
 
 func (d stubDriver) Analyze(driver.Subject) driver.Analysis {
 	if d.analysis == nil {

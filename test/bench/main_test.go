@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -94,9 +95,9 @@ func idle(command string) (err error) {
 }
 
 // idleDriver stands in for terraform: it changes nothing and observes one fixed output.
-type idleDriver struct{}
-
-func (idleDriver) Kind() string { return "Terraform" }
+type idleDriver struct {
+	drivertest.Stub
+}
 
 func (idleDriver) Reconcile(_ context.Context, u driver.Unit) (driver.Result, error) {
 	source := u.Spec.Get("source")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 // A cloud is the simulated infrastructure. Each Unit manages two objects, so that a run can stop between them.
@@ -58,12 +59,14 @@ const toolOutput = "raw tool output"
 
 // A simulator is the driver of one job.
 type simulator struct {
+	drivertest.Stub
 	cloud *cloud
 	job   *job
 }
 
-func (simulator) Kind() string      { return "Terraform" }
-func (simulator) AnnouncesChanges() {}
+func (simulator) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true}
+}
 
 func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	source, value := u.Spec.Get("source"), valueOf(u.Spec)

@@ -8,7 +8,7 @@ import (
 
 // kubernetesManifests is the kind of chapter G, section 5.
 var kubernetesManifests = UnitKind{
-	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1, Destroys: true,
+	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1,
 	shapes: unitShapes{
 		authored: unitSpec("Kubernetes manifests, plain or from a Helm chart or a kustomization.",
 			specSchemaField,

@@ -9,7 +9,7 @@ import (
 
 // ociImages is the kind of chapter G, section 3.1.
 var ociImages = UnitKind{
-	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1, Destroys: true,
+	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1,
 	Artifacts: map[string]GVK{"containers": {ArtifactAPI, "ContainerImages"}},
 	shapes: unitShapes{
 		authored: unitSpec("Container images that are built from a Dockerfile and pushed to registries.",

@@ -4,7 +4,7 @@ import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
 // terraform is the kind of chapter G, section 2.
 var terraform = UnitKind{
-	Kind: "Terraform", Driver: "terraform", DriverVersion: 2, Destroys: true,
+	Kind: "Terraform", Driver: "terraform", DriverVersion: 2,
 	shapes: unitShapes{
 		authored: unitSpec("A Terraform or OpenTofu root module.",
 			specSchemaField,

@@ -18,8 +18,6 @@ type UnitKind struct {
 	DriverVersion int
 	// Artifacts are the artifacts that every Receipt of the kind describes, by name; most kinds have none.
 	Artifacts map[string]GVK
-	// Destroys tells whether the driver can tear a Unit down.
-	Destroys bool
 	// Scaffold is the text of a new document of the kind.
 	Scaffold Scaffold
 

@@ -95,7 +95,7 @@ func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declarat
 
 // externalInputs returns the files outside source.path that a Unit depends on.
 func (in *Inputs) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
-	return append(in.Drivers.ExternalInputs(d.Kind(), in.subject(d, tree)), ownership.LinkTargets(tree, d.Unit.Source())...)
+	return append(in.Drivers.Analyze(d.Kind(), in.subject(d, tree)).ExternalInputs(), ownership.LinkTargets(tree, d.Unit.Source())...)
 }
 
 // subject returns a declaration as input for static analysis.

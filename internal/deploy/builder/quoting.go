@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -17,8 +16,7 @@ func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error
 	var errs []error
 	for i := range in.Documents.Declarations {
 		d := &in.Documents.Declarations[i]
-		typer, ok := in.Drivers[d.Kind()].(driver.StringTyper)
-		if !ok || d.Unit == nil || d.Unit.Source() == nil {
+		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
 		for _, scalar := range document.LossyScalars(d.Unit.Spec) {
@@ -29,7 +27,7 @@ func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error
 			if err != nil {
 				return err
 			}
-			if typer.DeclaresString(in.subject(d, tree), scalar.Pointer) {
+			if declares := in.Drivers.Analyze(d.Kind(), in.subject(d, tree)).DeclaresString; declares != nil && declares(scalar.Pointer) {
 				errs = append(errs, &document.Error{File: d.File, Line: scalar.Value.Line, Column: scalar.Value.Column,
 					Pointer: d.Unit.At + "/spec" + scalar.Pointer,
 					Message: fmt.Sprintf("%s declares a string, but YAML does not read unquoted %s as one, so %s would get a different value",

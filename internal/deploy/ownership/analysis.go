@@ -18,10 +18,10 @@ const maxFaults = 100
 // FaultsAt are the errors of an analysis, located in an authored document.
 func FaultsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
 	var faults []error
-	for i, f := range analysis.Faults {
+	for i, f := range analysis.Errors {
 		if i == maxFaults {
 			faults = append(faults, &document.Error{File: u.File, Line: 1,
-				Message: fmt.Sprintf("has %d more errors like these", len(analysis.Faults)-i), Fix: "correct these first"})
+				Message: fmt.Sprintf("has %d more errors like these", len(analysis.Errors)-i), Fix: "correct these first"})
 			break
 		}
 		line, column := u.Spec.Locate(f.Pointer)

@@ -14,9 +14,9 @@ import (
 func TestFaultsAtTellsTheFirstOnes(t *testing.T) {
 	t.Parallel()
 	u := &resource.AuthoredUnit{File: "a.yaml", Spec: document.NewMap(document.NewField("x", document.NewString("y")))}
-	analysis := driver.Analysis{Faults: make([]*driver.Error, 1_000_000)}
-	for i := range analysis.Faults {
-		analysis.Faults[i] = &driver.Error{Pointer: "/x", Detail: "is wrong"}
+	analysis := driver.Analysis{Errors: make([]*driver.Error, 1_000_000)}
+	for i := range analysis.Errors {
+		analysis.Errors[i] = &driver.Error{Pointer: "/x", Detail: "is wrong"}
 	}
 	lines := strings.Split(ownership.FaultsAt(u, analysis).Error(), "\n")
 	if last := lines[len(lines)-1]; len(lines) != 101 || last != "a.yaml:1: has 999900 more errors like these; correct these first" {

@@ -76,11 +76,11 @@ func (b below) Files(prefix string) []source.File {
 // AnalyzeDesired analyzes a desired Unit at the revision that it is pinned to.
 func (s *Analyzer) AnalyzeDesired(ctx context.Context, environment, run string, u *resource.Unit) (driver.Analysis, error) {
 	src := u.Source()
-	if s.drivers.Analyzer(u.Kind) == nil || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
+	if !s.drivers.Capabilities(u.Kind).Claims || src == nil || !fs.ValidPath(path.Clean(src.Path)) {
 		return driver.Analysis{}, nil
 	}
 	dir := path.Clean(src.Path)
-	if locator, ok := s.drivers[u.Kind].(driver.StateLocator); ok && len(locator.StateFiles(u.Spec)) > 0 {
+	if len(s.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).StateFiles) > 0 {
 		dir = "." // the files may be anywhere in the repository
 	}
 	x, err := s.Part(ctx, src.Revision, dir)

@@ -31,7 +31,7 @@ type Origin struct {
 
 // claimant analyzes one desired Unit; nil when it claims nothing, or nobody can tell, which known says.
 func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string, u *resource.Unit) (c *Claimant, known bool) {
-	if s.drivers.Analyzer(u.Kind) == nil {
+	if !s.drivers.Capabilities(u.Kind).Claims {
 		return nil, true
 	}
 	c = &Claimant{Environment: from.Environment, Unit: name, Kind: u.Kind, Where: file + " on " + from.Ref, UID: u.Metadata.UID,
@@ -210,7 +210,7 @@ func (s *Analyzer) keep(d desiredFile, f finding) {
 // MayClaim tells whether a document may be of a kind that claims something.
 func (s *Analyzer) MayClaim(data []byte) bool {
 	for kind := range s.drivers {
-		if s.drivers.Analyzer(kind) != nil && bytes.Contains(data, []byte(kind)) {
+		if s.drivers.Capabilities(kind).Claims && bytes.Contains(data, []byte(kind)) {
 			return true
 		}
 	}

@@ -10,13 +10,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // backendDriver claims what the file "backend" of a source says, and counts how often it was asked.
-type backendDriver struct{ asked *int }
+type backendDriver struct {
+	drivertest.Stub
+	asked *int
+}
 
-func (backendDriver) Kind() string { return "Terraform" }
+func (backendDriver) Capabilities() driver.Capabilities { return driver.Capabilities{Claims: true} }
 
 func (d backendDriver) Analyze(s driver.Subject) driver.Analysis {
 	*d.asked++
@@ -43,7 +47,7 @@ func (oneUnit) ReadFile(string) ([]byte, error) { return nil, fs.ErrNotExist }
 func TestClaimsAreOfTheSourceThatIsAskedFor(t *testing.T) {
 	t.Parallel()
 	asked := 0
-	s := NewAnalyzer(nil, driver.NewRegistry(backendDriver{&asked}))
+	s := NewAnalyzer(nil, driver.NewRegistry(backendDriver{asked: &asked}))
 	unit := &resource.Unit{Kind: "Terraform", Spec: document.NewMap(document.NewField("source",
 		document.NewMap(document.NewField("path", document.NewString("app")), document.NewField("revision", document.NewString(strings.Repeat("a", 40))))))}
 	for i, backend := range []string{"old", "new", "old"} {

@@ -52,8 +52,8 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 	if err != nil {
 		return nil
 	}
-	parts := s.drivers.ExternalInputs(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
-		Tree: tree.FileSystem()})
+	parts := s.drivers.Analyze(current.Kind, driver.Subject{Environment: environment, Run: environment, Spec: current.Spec,
+		Tree: tree.FileSystem()}).ExternalInputs()
 	parts = append(parts, LinkTargets(tree, now)...)
 	changed, err := s.ChangedParts(ctx, parts, tree, before.Revision)
 	if err != nil {

@@ -16,10 +16,6 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 	var evidence driver.Result
 	var failure error
 	result := w.reportCall(ctx, t, report.Apply, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
-		reconciler, ok := d.(driver.Reconciler)
-		if !ok {
-			return account{}, fmt.Errorf("reconcile: %w", driver.ErrUnsupported)
-		}
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			failure = missing
 			return account{}, failure
@@ -27,7 +23,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
 			return account{}, failure
 		}
-		evidence, failure = reconciler.Reconcile(ctx, u)
+		evidence, failure = d.Reconcile(ctx, u)
 		return account{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
 	})
 	if result.Outcome == "" {

@@ -55,7 +55,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if d == nil {
 		return fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
 	}
-	if _, ok := d.(driver.Replacer); !ok && len(t.Replace) > 0 {
+	if !d.Capabilities().Replaces && len(t.Replace) > 0 {
 		return fmt.Errorf("--replace does not support Units of kind %s", t.Unit.Kind)
 	}
 	kind, _ := resource.UnitKindOf(t.Unit.Kind)

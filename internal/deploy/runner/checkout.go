@@ -11,7 +11,7 @@ import (
 
 // checkout returns a private copy of the whole repository at the Unit's source revision.
 func (w *Session) checkout(ctx context.Context, d driver.Driver, src *resource.Source) (dir string, release func(), err error) {
-	if _, ok := d.(driver.BuildContextUser); ok {
+	if d.Capabilities().BuildContext {
 		return w.checkouts.BuildContext(ctx, src.Revision)
 	}
 	return w.checkouts.Private(ctx, src.Revision, src.Path)

@@ -56,7 +56,7 @@ func (w *Session) beside(ctx context.Context, u *resource.Unit) (string, error) 
 		return "", err
 	}
 	subject := driver.Subject{Environment: w.scope.Environment, Run: w.scope.Environment, Spec: u.Spec, Tree: index.FileSystem()}
-	parts := w.executor.Drivers.ExternalInputs(u.Kind, subject)
+	parts := w.executor.Drivers.Analyze(u.Kind, subject).ExternalInputs()
 	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
 		parts = append(parts, driver.Part{Path: src.Path})
 	}

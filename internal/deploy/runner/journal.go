@@ -68,7 +68,7 @@ func (e *stoppedError) Error() string { return e.reason }
 
 // beginUnannounced begins the change on behalf of a driver that does not announce its changes.
 func (j *journal) beginUnannounced(ctx context.Context, d driver.Driver) error {
-	if _, announces := d.(driver.ChangeAnnouncer); announces {
+	if d.Capabilities().AnnouncesChanges {
 		return nil
 	}
 	return j.BeginChange(ctx, driver.Change{})

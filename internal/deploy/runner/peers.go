@@ -22,7 +22,7 @@ type Candidate struct {
 
 // Compare shows how a Unit's payload would change, without running a tool or contacting its infrastructure.
 func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
-	comparer, ok := w.executor.Drivers[t.Unit.Kind].(driver.Comparer)
+	comparer, ok := w.executor.Drivers[t.Unit.Kind].(driver.Materializer)
 	if !ok {
 		return driver.Plan{}, driver.ErrUnsupported
 	}

@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -14,11 +13,7 @@ import (
 func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ account, err error) {
-		planner, ok := d.(driver.Planner)
-		if !ok {
-			return account{}, fmt.Errorf("plan: %w", driver.ErrUnsupported)
-		}
-		if plan, err = planner.Plan(ctx, u); err == nil {
+		if plan, err = d.Plan(ctx, u); err == nil {
 			if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 				plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\nWARN    "+missing.Error()+"\n", "\n")
 				plan.Warnings = append(plan.Warnings, missing.Error())

@@ -30,7 +30,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 			u.Unknown = t.Unknown
 		}
 		r := &unitReview{session: w, task: t, unit: u, preview: action == report.Plan}
-		if _, proposes := d.(driver.Proposer); proposes {
+		if d.Capabilities().ProposesChanges {
 			u.Reviewer = r
 		} else {
 			err = r.Review(ctx, wholeUnit(u))

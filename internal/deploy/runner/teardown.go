@@ -205,7 +205,7 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 // noTeardown says what to do about a Unit that no driver can tear down.
 func (e *Executor) noTeardown(t Task) string {
 	why := "drivers of kind " + t.Unit.Kind + " do not tear down"
-	if _, conditional := e.Drivers[t.Unit.Kind].(driver.ConditionalDestroyer); conditional {
+	if _, destroys := e.Drivers[t.Unit.Kind].(driver.Destroyer); destroys {
 		why = "its deletion policy is manual"
 	}
 	return fmt.Sprintf("%s: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment ENVIRONMENT --name %s --uid %s --torn-down-by-hand",

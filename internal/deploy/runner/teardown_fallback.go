@@ -72,14 +72,14 @@ func (w *Session) sourceID(ctx context.Context, u *resource.Unit) (string, error
 // keptElsewhere says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
 // it would find nothing to destroy and what is there would be lost. It is "" when both keep it in one place.
 func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
-	locator, ok := w.executor.Drivers[t.Unit.Kind].(driver.StateLocator)
-	if !ok {
+	analysis := w.executor.Drivers.Analyze(t.Unit.Kind, driver.Subject{Spec: t.Unit.Spec})
+	if analysis.StateLocation == nil {
 		return ""
 	}
 	var places [2]string
 	for i, src := range []*resource.Source{t.Unit.Source(), t.Mended.Source()} {
 		var err error
-		places[i], err = w.stateLocation(ctx, locator, t.Unit.Spec, src)
+		places[i], err = w.stateLocation(ctx, analysis, src)
 		if err != nil {
 			return fmt.Sprintf("where the source of %s keeps its state cannot be read (%s)", report.Abbreviate(src.Revision), err)
 		}
@@ -91,7 +91,7 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 }
 
 // stateLocation returns a string that is equal for sources that store a Unit's state in the same place.
-func (w *Session) stateLocation(ctx context.Context, locator driver.StateLocator, spec *document.Node, src *resource.Source) (string, error) {
+func (w *Session) stateLocation(ctx context.Context, analysis driver.Analysis, src *resource.Source) (string, error) {
 	files, err := w.filesAt(ctx, src)
 	if err != nil {
 		return "", err
@@ -101,8 +101,8 @@ func (w *Session) stateLocation(ctx context.Context, locator driver.StateLocator
 		return "", err
 	}
 	dir, _ := index.Real(path.Clean(src.Path))
-	location := locator.StateLocation(files)
-	for _, name := range locator.StateFiles(spec) {
+	location := analysis.StateLocation(files)
+	for _, name := range analysis.StateFiles {
 		location += "\n" + index.ID(path.Join(dir, name))
 	}
 	return location, nil

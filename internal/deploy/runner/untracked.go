@@ -19,7 +19,7 @@ import (
 // too: either it is optional, or the tool fails without it.
 func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
 	e := w.executor
-	for _, read := range e.Drivers.AnalyzeFiles(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Reads {
+	for _, read := range e.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Files().Reads {
 		visible := contentFiles(read, u.SourceDir)
 		missing, err := w.uncommitted(ctx, slices.DeleteFunc(contentFiles(read, e.Root), func(file string) bool {
 			_, found := slices.BinarySearch(visible, file)

@@ -15,10 +15,10 @@ import (
 
 // analyze compares a Unit's document with the declarations in its source.
 func (v *validation) analyze(u *resource.AuthoredUnit) error {
-	if v.drivers.Analyzer(u.Kind) == nil || !u.Spec.Path("source", "revision").IsNull() {
+	if !u.Spec.Path("source", "revision").IsNull() {
 		return nil
 	}
-	v.analyzed = true
+	v.analyzed = v.analyzed || v.drivers.Capabilities(u.Kind).Claims
 	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.modules})
 	warnings := analysis.Warnings
 	if analysis.Broken != nil {

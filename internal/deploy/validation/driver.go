@@ -11,8 +11,8 @@ import (
 // CheckDriver asks the Unit's driver for faults that would else show only when it runs (chapter G, 6).
 func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
 	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
-	if checker, ok := drivers[u.Kind].(driver.Checker); ok && err == nil {
-		err = checker.Check(u.Spec)
+	if err == nil {
+		err = drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Invalid
 	}
 	var fault *driver.Error
 	if !errors.As(err, &fault) {

@@ -13,13 +13,12 @@ import (
 )
 
 // fileUsage warns about expressions that depend on the checkout's location, and about files whose changes would not be deployed.
-func (v *validation) fileUsage(u *resource.AuthoredUnit, tree *source.Index) {
+func (v *validation) fileUsage(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
 	warn := func(message, fix string) {
 		line, column := u.Spec.Locate("/source/path")
 		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
 	}
-	subject := driver.Subject{Spec: u.Spec, Tree: tree.FileSystem()}
-	usage := v.drivers.AnalyzeFiles(u.Kind, subject)
+	usage := analysis.Files()
 	if len(usage.AbsolutePaths) > 0 {
 		warn(fmt.Sprintf("abspath or path.cwd at %s has a different value in every run, so a resource that stores it always drifts",
 			wording.Some(usage.AbsolutePaths, 3)), "use a relative path such as path.module")
@@ -27,9 +26,9 @@ func (v *validation) fileUsage(u *resource.AuthoredUnit, tree *source.Index) {
 	if len(usage.Reads) == 0 {
 		return
 	}
-	tracked := v.trackedPaths(u, subject, tree)
+	tracked := trackedPaths(u, analysis, tree)
 	for _, read := range usage.Reads {
-		outside := slices.DeleteFunc(read.Matches(subject.Tree), func(file string) bool {
+		outside := slices.DeleteFunc(read.Matches(tree.FileSystem()), func(file string) bool {
 			return slices.ContainsFunc(tracked, func(p string) bool { return p == "." || strings.HasPrefix(file+"/", p+"/") })
 		})
 		if len(outside) > 0 {
@@ -40,11 +39,11 @@ func (v *validation) fileUsage(u *resource.AuthoredUnit, tree *source.Index) {
 }
 
 // trackedPaths returns the Unit's directory and its external inputs.
-func (v *validation) trackedPaths(u *resource.AuthoredUnit, subject driver.Subject, tree *source.Index) []string {
+func trackedPaths(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) []string {
 	src := u.Source()
 	dir, _ := tree.Real(src.Path)
 	tracked := []string{dir}
-	for _, part := range v.drivers.ExternalInputs(u.Kind, subject) {
+	for _, part := range analysis.ExternalInputs() {
 		tracked = append(tracked, part.Path)
 	}
 	extra, _ := tree.SelectExtra(src) // checked with the other inputs

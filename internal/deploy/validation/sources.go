@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -34,9 +35,10 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	var fault *source.InputError
 	err = trees.check(s)
 	if err == nil {
-		v.unhashed(trees.files, u, s)
+		analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
+		v.unhashed(u, analysis, trees.files)
 		if v.analyzeFiles {
-			v.fileUsage(u, trees.files)
+			v.fileUsage(u, analysis, trees.files)
 		}
 	}
 	if !errors.As(err, &fault) {

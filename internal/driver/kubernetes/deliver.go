@@ -10,20 +10,10 @@ import (
 )
 
 var (
-	_ driver.Planner         = (*Driver)(nil)
-	_ driver.Reconciler      = (*Driver)(nil)
-	_ driver.Verifier        = (*Driver)(nil)
-	_ driver.Comparer        = (*Driver)(nil)
-	_ driver.Destroyer       = (*Driver)(nil)
-	_ driver.DestroyPlanner  = (*Driver)(nil)
-	_ driver.ChangeAnnouncer = (*Driver)(nil)
+	_ driver.Verifier       = (*Driver)(nil)
+	_ driver.Destroyer      = (*Driver)(nil)
+	_ driver.DestroyPlanner = (*Driver)(nil)
 )
-
-// AnnouncesChanges implements driver.ChangeAnnouncer.
-func (*Driver) AnnouncesChanges() {}
-
-// ProposesChanges implements driver.Proposer. With external delivery the driver changes nothing.
-func (*Driver) ProposesChanges() {}
 
 // Reconcile delivers the payload, or waits until Argo CD has done so.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
@@ -61,7 +51,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	return run.Plan(ctx)
 }
 
-// Compare implements driver.Comparer.
+// Compare implements driver.Materializer.
 func (d *Driver) Compare(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	run, err := d.delivery(u)
 	if err != nil {
@@ -82,7 +72,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	return run.Verify(ctx)
 }
 
-// Destroys implements driver.ConditionalDestroyer.
+// Destroys reports whether the deletion policy allows Destroy.
 func (d *Driver) Destroys(spec *document.Node) bool {
 	how := spec.Get("delivery")
 	if how.Get("mode").Str() == "external" {

@@ -11,8 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
 )
 
-var _ driver.Dependent = (*Driver)(nil)
-
 // ExternalInputs returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
 func (*Driver) ExternalInputs(s driver.Subject) (parts []driver.Part) {
 	how := s.Spec.Get("materialize")

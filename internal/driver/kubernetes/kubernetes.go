@@ -45,10 +45,7 @@ type Driver struct {
 	charts   charts
 }
 
-var (
-	_ driver.Materializer = (*Driver)(nil)
-	_ driver.Checker      = (*Driver)(nil)
-)
+var _ driver.Materializer = (*Driver)(nil)
 
 // New returns the driver.
 func New(o Options) *Driver {

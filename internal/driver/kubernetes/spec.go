@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// Check implements driver.Checker: texts that may not be empty, times that must be positive, and patterns that leave the source.
+// Check refuses empty strings, timeouts that are not positive, and patterns that leave the source.
 // All of this the schema lets pass.
 func (*Driver) Check(authored *document.Node) error {
 	how, delivery := authored.Get("materialize"), authored.Get("delivery")

@@ -12,36 +12,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-var (
-	_ driver.Analyzer  = (*Driver)(nil)
-	_ driver.Dependent = (*Driver)(nil)
-)
-
 // Analyze reads the Dockerfile.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	file := path.Clean(s.Spec.Path("build", "dockerfile").Str())
+	analysis := driver.Analysis{Invalid: check(s.Spec)}
 	if s.Tree == nil || file == "." {
-		return driver.Analysis{}
+		return analysis
 	}
-	analysis := driver.Analysis{Warnings: recipeWarnings(s.Spec, file, s.Tree)}
+	analysis.Warnings = recipeWarnings(s.Spec, file, s.Tree)
+	analysis.ExternalInputs = func() []driver.Part {
+		return besideSource(path.Clean(s.Spec.Path("source", "path").Str()), file, s.Tree)
+	}
 	var fault *driver.Error
 	if _, err := readSettings(s.Tree, file); errors.As(err, &fault) {
 		fault.Detail = strings.TrimPrefix(fault.Op, "read ") + ": " + fault.Detail
-		analysis.Faults = append(analysis.Faults, fault)
+		analysis.Errors = append(analysis.Errors, fault)
 	}
 	if !isFile(s.Tree, file) {
-		analysis.Faults = append(analysis.Faults, noDockerfile(file))
+		analysis.Errors = append(analysis.Errors, noDockerfile(file))
 	}
 	return analysis
-}
-
-// ExternalInputs names the Dockerfile and what belongs to it where they lie outside of source.path.
-func (*Driver) ExternalInputs(s driver.Subject) []driver.Part {
-	file := path.Clean(s.Spec.Path("build", "dockerfile").Str())
-	if s.Tree == nil || file == "." {
-		return nil
-	}
-	return besideSource(path.Clean(s.Spec.Path("source", "path").Str()), file, s.Tree)
 }
 
 // besideSource is what the image is made from outside of source.path. Of a Dockerfile that takes the whole repository that is nothing: every commit

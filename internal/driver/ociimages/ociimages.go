@@ -57,12 +57,7 @@ type Driver struct {
 	}
 }
 
-var (
-	_ driver.Planner    = (*Driver)(nil)
-	_ driver.Reconciler = (*Driver)(nil)
-	_ driver.Destroyer  = (*Driver)(nil)
-	_ driver.Checker    = (*Driver)(nil)
-)
+var _ driver.Destroyer = (*Driver)(nil)
 
 // New returns the driver.
 func New(o Options) *Driver {
@@ -77,8 +72,10 @@ func New(o Options) *Driver {
 // Kind returns "OciImages".
 func (*Driver) Kind() string { return "OciImages" }
 
-// UsesBuildContext implements driver.BuildContextUser.
-func (*Driver) UsesBuildContext() {}
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, BuildContext: true}
+}
 
 // Plan says what Reconcile would build and where it would publish it. A registry that cannot be asked counts as one that
 // lacks the image, and the text says so: whoever plans a proposed change often may not read the registry.
@@ -127,9 +124,6 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	return driver.Plan{Changes: p.changes, Text: s.hide(p.text), Warnings: notes}, nil
 }
-
-// AnnouncesChanges implements driver.ChangeAnnouncer.
-func (*Driver) AnnouncesChanges() {}
 
 // Reconcile makes every target hold the image and returns the artifact "containers", which names one image per target:
 // registries first, each group in the order of the document.

@@ -83,7 +83,7 @@ func TestAnalyzeNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
 	f := newFixture(t, nil)
 	tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY app shared/lib go.* /x/\nCOPY . /y\nADD --chown=1 shared/lib /z\nRUN --mount=type=bind,source=tools,target=/t /t/x\n")}}}
 	var got []string
-	for _, part := range ociimages.New(f.Options).ExternalInputs(driver.Subject{Spec: f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64}}").Spec, Tree: tree}) {
+	for _, part := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64}}").Spec, Tree: tree}).ExternalInputs() {
 		got = append(got, part.Name)
 	}
 	if diff := cmp.Diff([]string{"build context shared/lib", "build context tools"}, got); diff != "" {
@@ -104,7 +104,7 @@ func TestAnalyzeNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
 	} {
 		u := f.unit("{build: {dockerfile: " + dockerfile + ", platform: linux/amd64}}")
 		var got []string
-		for _, part := range ociimages.New(f.Options).ExternalInputs(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}) {
+		for _, part := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}).ExternalInputs() {
 			got = append(got, part.Path)
 		}
 		if strings.Join(got, " ") != want {

@@ -97,8 +97,8 @@ func specOf(ctx context.Context, u driver.Unit) (spec, error) {
 	return s, nil
 }
 
-// Check implements driver.Checker: what parseSpec says of an authored spec, as far as it is written already.
-func (*Driver) Check(authored *document.Node) error {
+// check validates the parts of a spec that are present.
+func check(authored *document.Node) error {
 	s := spec{}
 	if build := authored.Get("build"); !build.IsNull() {
 		if err := s.parseBuild(build); err != nil {

@@ -89,7 +89,7 @@ func TestCheck(t *testing.T) {
 		"{build: {dockerfile: Dockerfile, platform: linux/arm}}": "",
 	} {
 		f := newFixture(t, nil)
-		err := ociimages.New(f.Options).Check(f.unit(spec).Spec)
+		err := ociimages.New(f.Options).Analyze(driver.Subject{Spec: f.unit(spec).Spec}).Invalid
 		var fault *driver.Error
 		if errors.As(err, &fault) != (want != "") || fault != nil && fault.Pointer != want {
 			t.Errorf("%s: want a fault at %q, got %v", spec, want, err)

@@ -303,7 +303,7 @@ func can[T any](t testing.TB, d driver.Driver) T {
 
 func (f *fixture) reconcile(uri string) (driver.Result, error) {
 	f.t.Helper()
-	return can[driver.Reconciler](f.t, s3frontend.New(f.options)).Reconcile(f.t.Context(), f.unit(uri))
+	return can[driver.Driver](f.t, s3frontend.New(f.options)).Reconcile(f.t.Context(), f.unit(uri))
 }
 
 func (f *fixture) published(uri string) driver.Result {

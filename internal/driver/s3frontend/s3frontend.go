@@ -46,12 +46,8 @@ type Driver struct {
 }
 
 var (
-	_ driver.Planner    = (*Driver)(nil)
-	_ driver.Reconciler = (*Driver)(nil)
-	_ driver.Verifier   = (*Driver)(nil)
-	_ driver.Checker    = (*Driver)(nil)
-	_ driver.Analyzer   = (*Driver)(nil)
-	_ driver.Destroyer  = (*Driver)(nil)
+	_ driver.Verifier  = (*Driver)(nil)
+	_ driver.Destroyer = (*Driver)(nil)
 )
 
 // New returns the driver.
@@ -66,6 +62,11 @@ func New(o Options) driver.Driver {
 
 // Kind returns "FrontendS3Cloudfront".
 func (*Driver) Kind() string { return "FrontendS3Cloudfront" }
+
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, Claims: true}
+}
 
 // Plan says what Reconcile would upload and remove. When the bundle or the bucket cannot be read, which is common for whoever plans
 // a proposed change, the plan says so and counts the bucket as changed.
@@ -112,9 +113,6 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	}
 	return drift, nil
 }
-
-// AnnouncesChanges implements driver.ChangeAnnouncer.
-func (*Driver) AnnouncesChanges() {}
 
 // Reconcile publishes the bundle and returns what is served.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {

@@ -90,7 +90,7 @@ func TestPlanVerifyAndRepair(t *testing.T) {
 	f := newFixture(t)
 	uri := f.bundle(release("app-1.js"))
 	d := s3frontend.New(f.options)
-	plan, err := can[driver.Planner](t, d).Plan(t.Context(), f.unit(uri))
+	plan, err := can[driver.Driver](t, d).Plan(t.Context(), f.unit(uri))
 	if err != nil || plan.Changes.Create != 4 || !strings.Contains(plan.Text, `+ "assets/app-1.js" (16 bytes)`) || len(f.objects()) != 0 {
 		t.Errorf("plan of a new site: %v, %q", err, plan.Text)
 	}
@@ -123,7 +123,7 @@ func TestPlanVerifyAndRepair(t *testing.T) {
 		t.Errorf("a repair of the same revision needs an invalidation of its own, got %q", f.cloud.made)
 	}
 	f.blobs.Close()
-	plan, err = can[driver.Planner](t, d).Plan(t.Context(), f.unit(uri))
+	plan, err = can[driver.Driver](t, d).Plan(t.Context(), f.unit(uri))
 	if err != nil || !plan.Changes.Any() || !strings.Contains(plan.Text, "is not known") {
 		t.Errorf("a plan that cannot look: %v, %q", err, plan.Text)
 	}

@@ -79,8 +79,8 @@ func checkURL(text string) error {
 	return nil
 }
 
-// Check implements driver.Checker: what parseSpec says of the values that are written in an authored spec.
-func (*Driver) Check(authored *document.Node) error {
+// check validates the parts of a spec that are present.
+func check(authored *document.Node) error {
 	inputs := authored.Get("inputs")
 	s := spec{ECR: authored.Path("pull", "credentialProvider", "type").Str() == "aws-ecr"}
 	for name, check := range map[string]func(string) error{
@@ -101,14 +101,13 @@ func (*Driver) Check(authored *document.Node) error {
 	return nil
 }
 
-// Analyze implements driver.Analyzer: each of two Units with one bucket would remove what the other one published.
-func (*Driver) Analyze(u driver.Subject) driver.Analysis {
-	bucket := u.Spec.Path("inputs", "bucket")
-	if bucket.IsNull() || bucket.Kind != document.String || bucket.Str() == "" {
-		return driver.Analysis{}
+// Analyze implements driver.Driver.
+func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
+	analysis := driver.Analysis{Invalid: check(s.Spec), ManualTeardown: !d.Destroys(s.Spec)}
+	if bucket := s.Spec.Path("inputs", "bucket").Str(); bucket != "" {
+		analysis.Claim = new(spec{Bucket: bucket}.claim())
 	}
-	claim := spec{Bucket: bucket.Str()}.claim()
-	return driver.Analysis{Claim: &claim}
+	return analysis
 }
 
 func (s spec) claim() driver.Claim {

@@ -15,17 +15,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-var (
-	_ driver.Analyzer  = (*Driver)(nil)
-	_ driver.Dependent = (*Driver)(nil)
-)
-
-// Analyze reads the Unit's document and its root module: what the document lacks or says too much, and where the state is. What is not
+// analyzeModule reads the Unit's document and its root module: what the document lacks or says too much, and where the state is. What is not
 // literally there is left out.
-func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
+func (d *Driver) analyzeModule(s driver.Subject) driver.Analysis {
 	var out driver.Analysis
 	terraform := s.Spec.Get("terraform")
-	out.Faults = missingParts(terraform)
+	out.Errors = missingParts(terraform)
 	dir := path.Clean(s.Spec.Path("source", "path").Str())
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return out
@@ -34,7 +29,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		dir = target
 	}
 	unit := settingsOf(s.Spec)
-	out.Faults = append(out.Faults, unit.check(s.Tree, dir, !s.Spec.Has("prepare"))...) // prepare may generate files
+	out.Errors = append(out.Errors, unit.check(s.Tree, dir, !s.Spec.Has("prepare"))...) // prepare may generate files
 	tofu := d.tools.expectsTofu(unit, s.Tree, dir)
 	module := d.modules.Module(s.Tree, dir, tofu)
 	if module.Broken != "" {
@@ -44,7 +39,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	if !module.Complete {
 		return out
 	}
-	out.Faults = append(out.Faults, undeclared(module, terraform, dir)...)
+	out.Errors = append(out.Errors, undeclared(module, terraform, dir)...)
 	if len(missingParts(terraform)) > 0 {
 		return out
 	}
@@ -54,7 +49,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	}
 	if st, known := d.stateOf(s, module, dir, entries); known {
 		if why := st.lost(); why != "" {
-			out.Faults = append(out.Faults, lostState(why))
+			out.Errors = append(out.Errors, lostState(why))
 		} else {
 			out.Claim = st.claim(s)
 		}

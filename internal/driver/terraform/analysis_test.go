@@ -99,7 +99,7 @@ func TestAnalyzeFaults(t *testing.T) {
 			t.Parallel()
 			d := terraform.New(terraform.Options{Env: append([]string{"PATH=/nowhere"}, test.env...)})
 			var got []string
-			for _, f := range d.Analyze(driver.Subject{Environment: "dev", Spec: analyzedSpec(t, test.spec), Tree: treeOf(test.files)}).Faults {
+			for _, f := range d.Analyze(driver.Subject{Environment: "dev", Spec: analyzedSpec(t, test.spec), Tree: treeOf(test.files)}).Errors {
 				detail, _, _ := strings.Cut(f.Detail, ": that is a private copy")
 				got = append(got, f.Pointer+": "+detail)
 			}
@@ -153,8 +153,8 @@ func TestClaims(t *testing.T) {
 				tree := treeOf(map[string]string{"app/main.tf": "terraform {\n backend " + s.block + "\n}\n", "app/backend.hcl": "bucket = \"b\"\n"})
 				analysis := d.Analyze(driver.Subject{Environment: s.environment, Run: test.run, Tree: tree,
 					Spec: analyzedSpec(t, "{backend: "+s.settings+", variables: {}, observeOutputs: []}")})
-				if len(analysis.Faults) > 0 {
-					t.Fatal(analysis.Faults[0])
+				if len(analysis.Errors) > 0 {
+					t.Fatal(analysis.Errors[0])
 				}
 				return analysis.Claim
 			}

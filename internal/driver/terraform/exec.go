@@ -11,13 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-var (
-	_ driver.ToolRunner = (*Driver)(nil)
-	_ driver.Replacer   = (*Driver)(nil)
-)
-
-// ReplacesResources implements driver.Replacer.
-func (*Driver) ReplacesResources() {}
+var _ driver.ToolRunner = (*Driver)(nil)
 
 // RunTool runs a subcommand in the Unit's initialized module, with its backend, workspace and variables.
 func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocation) (int, error) {

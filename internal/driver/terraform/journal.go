@@ -9,9 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// AnnouncesChanges implements driver.ChangeAnnouncer: init and plan change no infrastructure.
-func (*Driver) AnnouncesChanges() {}
-
 // checkComplete fails if apply or destroy did not cover the whole configuration. warned reports that the tool said so.
 func (s *session) checkComplete(command string, warned bool) error {
 	cause := partialFlag(s.env, command)

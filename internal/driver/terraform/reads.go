@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/fileusage"
 )
 
-// AnalyzeFiles implements driver.FileAnalyzer.
+// AnalyzeFiles finds the files that the module reads.
 func (d *Driver) AnalyzeFiles(s driver.Subject) driver.FileUsage {
 	dir, exists := s.Tree.Real(path.Clean(s.Spec.Path("source", "path").Str()))
 	if !exists {

@@ -12,9 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// ProposesChanges implements driver.Proposer.
-func (*Driver) ProposesChanges() {}
-
 // review passes a plan to the Unit's reviewer.
 func (s *session) review(ctx context.Context, p *plan) error {
 	if s.unit.Reviewer == nil {

@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // StateLocation is the text of the backend and cloud blocks of a root module, comments and layout left out: modules with equal texts
@@ -27,9 +25,6 @@ func (*Driver) StateLocation(files map[string][]byte) string {
 	}
 	return strings.Join(blocks, "\n")
 }
-
-// StateFiles returns the Unit's backend files.
-func (*Driver) StateFiles(spec *document.Node) []string { return settingsOf(spec).BackendFiles }
 
 var (
 	blockHead = regexp.MustCompile(`(?m)^\s*(backend\s+"?[A-Za-z0-9_-]+"?|cloud)\s*\{`)

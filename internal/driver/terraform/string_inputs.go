@@ -13,9 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-var _ driver.StringTyper = (*Driver)(nil)
-
-// DeclaresString implements driver.StringTyper with the variable types of the root module.
+// DeclaresString looks a pointer up in the variable types of the root module.
 func (d *Driver) DeclaresString(s driver.Subject, pointer string) bool {
 	keys, err := document.ParsePointer(pointer)
 	if err != nil || len(keys) < 3 || keys[0] != "terraform" || keys[1] != "variables" {

@@ -54,12 +54,9 @@ type Driver struct {
 }
 
 var (
-	_ driver.Planner        = (*Driver)(nil)
-	_ driver.Reconciler     = (*Driver)(nil)
 	_ driver.Verifier       = (*Driver)(nil)
 	_ driver.Destroyer      = (*Driver)(nil)
 	_ driver.DestroyPlanner = (*Driver)(nil)
-	_ driver.Proposer       = (*Driver)(nil)
 	_ driver.SecretLister   = (*Driver)(nil)
 )
 

@@ -8,18 +8,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-var _ driver.Analyzer = (*Driver)(nil)
-
 // Analyze tells that npm will fail for want of its lock file.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
+	analysis := driver.Analysis{Invalid: check(s.Spec)}
 	dir := path.Clean(s.Spec.Path("source", "path").Str())
 	if s.Tree == nil || !fs.ValidPath(dir) {
-		return driver.Analysis{}
+		return analysis
 	}
 	if info, err := fs.Stat(s.Tree, path.Join(dir, "package-lock.json")); err != nil || info.IsDir() {
-		return driver.Analysis{Broken: noLockFile(dir)}
+		analysis.Broken = noLockFile(dir)
 	}
-	return driver.Analysis{}
+	return analysis
 }
 
 func noLockFile(dir string) *driver.Error {

@@ -66,8 +66,8 @@ func parseSpec(ctx context.Context, u driver.Unit) (spec, error) {
 	return s, s.parsePublish(publish)
 }
 
-// Check implements driver.Checker: what parseSpec says of an authored spec, as far as it is written already.
-func (*Driver) Check(authored *document.Node) error {
+// check validates the parts of a spec that are present.
+func check(authored *document.Node) error {
 	if build := authored.Get("build"); !build.IsNull() {
 		if err := checkBuild(build); err != nil {
 			return err

@@ -43,12 +43,7 @@ type Driver struct {
 	registry *registry.Client
 }
 
-var (
-	_ driver.Planner    = (*Driver)(nil)
-	_ driver.Reconciler = (*Driver)(nil)
-	_ driver.Verifier   = (*Driver)(nil)
-	_ driver.Checker    = (*Driver)(nil)
-)
+var _ driver.Verifier = (*Driver)(nil)
 
 // New returns the driver.
 func New(o Options) *Driver {
@@ -59,6 +54,11 @@ func New(o Options) *Driver {
 
 // Kind returns "ViteOciBundle".
 func (*Driver) Kind() string { return "ViteOciBundle" }
+
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true}
+}
 
 // Plan says whether Reconcile would build and push. A registry that cannot be asked counts as one that lacks the bundle, and the
 // text says so: whoever plans a proposed change often may not read the registry.
@@ -91,9 +91,6 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		Text:    text,
 	}, nil
 }
-
-// AnnouncesChanges implements driver.ChangeAnnouncer.
-func (*Driver) AnnouncesChanges() {}
 
 // Reconcile makes the registry hold the bundle and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {

@@ -89,9 +89,9 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if dir := p.request.ReportDir; dir != "" {
 		t.ReportDir = unitDirectory(dir, name)
 	}
-	if why := p.notAsked(u); why != "" {
+	if p.request.Static {
 		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Planned,
-			Reason:   t.Reason + "; " + why,
+			Reason:   t.Reason + "; documents only, no driver was asked",
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
@@ -109,19 +109,6 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		p.done <- d
 	}()
 	return nil
-}
-
-// notAsked says why a Unit's driver is not asked for a plan, "" when it is.
-func (p *planning) notAsked(u *observed.Unit) string {
-	if p.request.Static {
-		return "documents only, no driver was asked"
-	}
-	if d := p.svc.Drivers.Runner.Drivers[u.Kind]; d != nil {
-		if _, ok := d.(driver.Planner); !ok {
-			return "kind " + u.Kind + " has no plan"
-		}
-	}
-	return ""
 }
 
 // predict returns the Receipt's result that a plan predicts, as far as it is known: the outputs that the plan shows, and,
@@ -142,7 +129,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 	}
 	result := document.NewMap(document.NewField("outputs", outputs))
 	// Units that read this one's state refer to its applied revision. Their plans are exact only if that state will not change.
-	if revision := u.Spec.Path("source", "revision"); u.Kind == "Terraform" && !plan.Changes.Any() && !revision.IsNull() {
+	recordsRevision := resource.CheckResultPointer(u.Kind, nil, "/applied/sourceRevision") == nil
+	if revision := u.Spec.Path("source", "revision"); recordsRevision && !plan.Changes.Any() && !revision.IsNull() {
 		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision)))
 	}
 	if len(outputs.Fields()) == 0 {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -161,7 +160,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if u != nil {
 		kind, _ = resource.UnitKindOf(u.Kind)
 	}
-	_, hasState := svc.Drivers.Runner.Drivers[kind.Kind].(driver.StateLocator)
+	hasState := svc.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful
 	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 && !hasState {
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
