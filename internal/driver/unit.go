@@ -47,12 +47,16 @@ type Unit struct {
 	Previous *document.Node
 	// PreviousState is Result.State of the last successful run, "" if none was recorded.
 	PreviousState string
+	// WithPrevious makes a read-only call with the Unit that the last Receipt is about, in its own checkout. It is nil without a Receipt.
+	WithPrevious func(ctx context.Context, call func(Unit) error) error
 	// PreviousSpec returns the spec that the last Receipt is about, or nil. It is set for a Unit with a payload and a Receipt.
 	PreviousSpec func(ctx context.Context) *document.Node
 	// Ownership reads the current ownership records, from the remote except in a plan. It is set for a Unit with a payload.
 	Ownership func(ctx context.Context) (Ownership, error)
 	// Reapply is set if the user asked to repair drift.
 	Reapply bool
+	// Redeploy is set if an operator reapplies a document that is deployed already, and Clean if no other work is pending either.
+	Redeploy, Clean bool
 	// RolledBack is set while the hold of a rollback freezes the Unit.
 	RolledBack bool
 	// Recorded are the artifacts of the Unit's last Receipt by their names, when that is about this very document and they are

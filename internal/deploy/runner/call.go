@@ -82,13 +82,14 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
 		return err
 	}
-	u.Reapply = t.Reapply
+	u.Reapply, u.Redeploy, u.Clean = t.Reapply, t.Redeploy, t.Clean
 	if err := w.attachPayload(ctx, t, &u); err != nil {
 		return err
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if t.Receipt != nil {
 		u.Previous, u.PreviousState = t.Receipt.Result, t.Receipt.Deployment.State
+		u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
 		u.Earlier = func(ctx context.Context) map[string]*document.Node { return w.earlierBuild(ctx, t) }
 	}
 	if action != report.Verify && src != nil {
@@ -117,6 +118,17 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		}
 	}
 	return call(ctx, d, u)
+}
+
+// withPrevious implements driver.Unit.WithPrevious.
+func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
+	revision := t.Receipt.DesiredRevision
+	previous := w.executor.Environments.UnitAt(ctx, revision, t.Unit.Name)
+	if previous == nil || previous.Kind != t.Unit.Kind {
+		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
+	}
+	task := Task{Unit: &observed.Unit{Unit: previous, Name: t.Unit.Name}, DesiredRevision: revision}
+	return w.callDriver(ctx, task, report.Verify, func(_ context.Context, _ driver.Driver, u driver.Unit) error { return call(u) })
 }
 
 // sameAt tells whether a commit of the desired ref has the Unit as it is. The ref may have moved on since the driver was started.

@@ -24,6 +24,8 @@ type Task struct {
 	Generations resource.Generations
 	// Replace lists the addresses of resources to replace.
 	Replace []string
+	// Redeploy and Clean are passed to driver.Unit.
+	Redeploy, Clean bool
 	// Equal is what to do when the document says the same as the one that Receipt is about; "" is for a document that does not.
 	Equal EqualInputs
 	// Mended is the Unit of a teardown with a newer source, for when its own fails; nil for none.

@@ -1,12 +1,14 @@
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // execute carries out an inspected plan. Every Reconcile and Destroy passes through here, and nothing was changed before.
@@ -17,14 +19,11 @@ func (s *session) execute(ctx context.Context, p *plan) error {
 	if err := s.review(ctx, p); err != nil {
 		return err
 	}
-	operation := "apply"
-	if p.destroy {
-		operation = "destroy"
-	}
 	if p.settled {
-		return s.checkComplete(operation, p.targeted)
+		return s.checkComplete(p)
 	}
-	if err := s.unit.BeginChange(ctx, driver.Change{Step: s.tool.Name + " " + operation, Planned: p.changes}); err != nil {
+	change := driver.Change{Step: s.tool.Name + " " + p.operation(), Planned: p.changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
+	if err := s.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
 	args := []string{"-auto-approve", "-input=false", "-no-color"}
@@ -36,14 +35,35 @@ func (s *session) execute(ctx context.Context, p *plan) error {
 	progress := &progress{unit: s.unit}
 	// An empty plan only stores the refreshed state. Its apply prints the outputs, whose secrets are not all known.
 	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.origin == fromState}
-	if p.destroy && !p.saved {
+	if p.destroy && (!p.saved || s.features.Ephemeral) { // the apply needs the variables again
 		extra, _ := driver.Lookup(s.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
 	if _, err := s.run(ctx, st); err != nil {
 		return err
 	}
-	return s.checkComplete(operation, p.targeted || progress.incomplete)
+	if progress.incomplete {
+		p.partial = cmp.Or(p.partial, targeting)
+	}
+	return s.checkComplete(p)
+}
+
+// operation returns the command that the plan stands for.
+func (p *plan) operation() string {
+	if p.destroy {
+		return "destroy"
+	}
+	return "apply"
+}
+
+// changesUnrecordedOutputs reports whether applying p may change an output that is not observed.
+func (s *session) changesUnrecordedOutputs(p *plan) bool {
+	unrecorded := func(name string) bool { return !slices.Contains(s.spec.Observe, name) }
+	if slices.ContainsFunc(p.changes.OutputNames, unrecorded) {
+		return true
+	}
+	// Without a saved plan, the remote run plans again and may change any output.
+	return !p.saved && (!s.module.Complete || slices.ContainsFunc(s.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
 }
 
 var (

@@ -3,38 +3,46 @@ package terraform
 import (
 	"bytes"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// checkComplete fails if apply or destroy did not cover the whole configuration. warned reports that the tool said so.
-func (s *session) checkComplete(command string, warned bool) error {
-	cause := partialFlag(s.env, command)
-	if cause == "" && warned {
-		cause = "resource targeting"
-	}
-	if cause == "" {
+// targeting is the reason of a partial plan that only the tool's warning reveals.
+const targeting = "resource targeting"
+
+// checkComplete fails after a partial apply, which cannot prove that a document is deployed. A document that was deployed
+// before stays so, unless the run destroyed it.
+func (s *session) checkComplete(p *plan) error {
+	if p.partial == "" || s.unit.Redeploy && !strings.HasPrefix(p.partial, "-destroy") {
 		return nil
 	}
-	return &driver.Error{Op: s.tool.Name + " " + command, Err: driver.ErrIncomplete,
-		Detail: "succeeded, but did not cover the whole Unit because of " + cause, Fix: "run again without it to finish"}
+	return &driver.Error{Op: s.tool.Name + " " + p.operation(), Err: driver.ErrIncomplete,
+		Detail: "succeeded, but did not cover the whole Unit because of " + p.partial, Fix: "run again without it to finish"}
 }
 
-// partialFlag names the flag in TF_CLI_ARGS that keeps a command from covering the whole configuration, or returns "".
+// deferred returns the reason why the Unit needs a full run after p, or "". A refresh leaves a clean Unit clean.
+func (p *plan) deferred(wasClean bool) string {
+	if p.partial == "" || wasClean && strings.HasPrefix(p.partial, "-refresh-only") {
+		return ""
+	}
+	return "the last run did not cover the whole Unit because of " + p.partial
+}
+
+// partialFlag names the most significant flag in TF_CLI_ARGS that keeps a command from covering the whole configuration, or returns "".
 func partialFlag(env []string, command string) string {
 	variables := []string{"TF_CLI_ARGS", "TF_CLI_ARGS_" + command}
-	flags := []string{"target", "target-file", "exclude", "exclude-file"}
+	flags := []string{"-target", "-target-file", "-exclude", "-exclude-file"}
 	if command == "apply" {
-		variables, flags = append(variables, "TF_CLI_ARGS_plan"), append(flags, "refresh-only", "destroy")
+		variables, flags = append(variables, "TF_CLI_ARGS_plan"), append([]string{"-destroy", "-refresh-only"}, flags...)
 	}
-	for _, variable := range variables {
-		args, _ := driver.Lookup(env, variable)
-		for _, arg := range strings.Fields(args) {
-			flag, value, _ := strings.Cut(strings.Trim(arg, `"'`), "=")
-			if strings.HasPrefix(flag, "-") && value != "false" && slices.Contains(flags, strings.TrimLeft(flag, "-")) {
-				return flag + " in " + variable
+	for _, flag := range flags {
+		for _, variable := range variables {
+			args, _ := driver.Lookup(env, variable)
+			for arg := range strings.FieldsSeq(args) {
+				if name, value, _ := strings.Cut(strings.Trim(arg, `"'`), "="); (name == flag || name == "-"+flag) && value != "false" {
+					return flag + " in " + variable
+				}
 			}
 		}
 	}

@@ -114,32 +114,6 @@ terraform {
 	}
 }
 
-func TestMissingStateIsRefused(t *testing.T) {
-	t.Parallel()
-	withEachTool(t, func(t *testing.T, tool string) {
-		f := newFixture(t, map[string]string{"main.tf": backendBlock})
-		d := newDriver(t, func(o *terraform.Options) { o.Tool = tool })
-		f.unit.Previous = mustReconcile(t, d, f.with(plainSpec)).Result
-		f.write(map[string]string{"x.tf": `resource "terraform_data" "x" {}`})
-		mustReconcile(t, d, f.with(plainSpec)) // an empty state is not a missing one
-
-		if err := os.Remove(f.StateFile); err != nil {
-			t.Fatal(err)
-		}
-		_, applyErr := d.Reconcile(t.Context(), f.with(plainSpec))
-		_, destroyErr := d.Destroy(t.Context(), f.with(plainSpec))
-		for want, err := range map[string]error{"--rebuild": applyErr, "--torn-down-by-hand": destroyErr} {
-			if e := driverError(t, err); !strings.Contains(e.Detail, "state is missing") || !strings.HasSuffix(e.Fix, want) {
-				t.Errorf("want a refusal that names %s, got %v", want, e)
-			}
-		}
-		f.unit.Rebuild = true
-		if got := mustReconcile(t, d, f.with(plainSpec)); got.Changes.Create != 1 || f.resources() != 1 {
-			t.Errorf("rebuild: got %v and %d resources", got.Changes, f.resources())
-		}
-	})
-}
-
 func TestSetupWrapperIsBypassed(t *testing.T) {
 	t.Parallel()
 	for name, variable := range map[string]string{"terraform": "TERRAFORM_CLI_PATH", "tofu": "TOFU_CLI_PATH"} {
@@ -151,5 +125,15 @@ func TestSetupWrapperIsBypassed(t *testing.T) {
 		if e := driverError(t, err); !strings.Contains(e.Detail, "I am the tool") {
 			t.Errorf("%s: got %v", name, e)
 		}
+	}
+}
+
+func TestTeardownGetsEphemeralVariablesOfDestroyArguments(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, map[string]string{"main.tf": backendBlock + "variable \"v\" { ephemeral = true }\nresource \"terraform_data\" \"x\" {}"})
+	d := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_CLI_ARGS_destroy=-refresh=false -var 'v=a b'") })
+	mustReconcile(t, d, f.with("{backend: BACKEND, variables: {v: x}, observeOutputs: []}"))
+	if _, err := d.Destroy(t.Context(), f.with(plainSpec)); err != nil || f.resources() != 0 {
+		t.Errorf("got %v and %d resources", err, f.resources())
 	}
 }

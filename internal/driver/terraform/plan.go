@@ -22,12 +22,14 @@ type plan struct {
 	origin  planOrigin
 	// saved reports that the session's plan file holds this plan.
 	saved bool
-	// destroy reports a plan for a teardown, targeted one that covers only some resources.
-	destroy, targeted bool
+	// destroy reports a plan for a teardown.
+	destroy bool
+	// partial names the reason why the plan does not cover the whole configuration, or is "".
+	partial string
 	// settled reports that an apply would change neither the infrastructure nor the state.
 	settled bool
-	// found reports that resources exist already, in the state or as imports.
-	found bool
+	// found reports that resources exist already, in the state or as imports, and remains that some exist after the apply.
+	found, remains bool
 
 	// resources holds every change with its values, if detailed is set.
 	resources []changeset.Resource
@@ -176,7 +178,10 @@ func (s *session) inspect(ctx context.Context, mode planMode, output *planOutput
 	if err != nil {
 		return nil, err
 	}
-	p.saved, p.destroy, p.targeted = saved, mode.destroy, output.targeted
+	p.saved, p.destroy = saved, mode.destroy
+	if p.partial = partialFlag(s.env, p.operation()); p.partial == "" && output.targeted {
+		p.partial = targeting
+	}
 	// With encryption, it takes an apply to encrypt an unchanged state or to rotate its key.
 	p.settled = output.remote && output.empty() || states != nil && states.unchanged() && !p.changes.Any() && !s.features.Encryption
 	for _, action := range driver.Actions() {

@@ -18,6 +18,7 @@ func (p *plan) add(r *tfjson.ResourceChange) {
 	p.secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
 	p.secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
 	p.found = p.found || r.Mode != tfjson.DataResourceMode && (r.Change.Before != nil || r.Change.Importing != nil)
+	p.remains = p.remains || r.Mode != tfjson.DataResourceMode && r.Change.After != nil
 	action := actionOf(r.Change)
 	c := &p.changes
 	switch action {

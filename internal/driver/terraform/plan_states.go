@@ -131,6 +131,7 @@ func (s snapshot) emptyPlan() *plan {
 			}
 		}
 	}
+	p.remains = p.found
 	return p
 }
 

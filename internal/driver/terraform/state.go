@@ -226,7 +226,7 @@ func lostState(why string) *driver.Error {
 // checkMoved refuses to begin with an empty state when the Unit has resources in another one: they would all be made a second time, and
 // nobody would manage the first ones.
 func (s *session) checkMoved(ctx context.Context, p *plan) error {
-	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil {
+	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil || s.unit.PreviousState == stateEmpty {
 		return nil
 	}
 	from := s.unit.MovedFrom(ctx)

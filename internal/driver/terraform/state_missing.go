@@ -5,24 +5,45 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// checkStateExists refuses a plan that starts from nothing although the Unit has a Receipt. An apply would create every
-// resource twice, and a teardown would leave them all behind.
+// The values of driver.Result.State (docs/spec/g-drivers.md, section 2.5).
+const (
+	stateEmpty        = "empty"
+	stateHasResources = "resources"
+)
+
+// stateAfter describes the state once the plan is applied, or returns "" if that is unknown.
+func (p *plan) stateAfter(previous string) string {
+	switch {
+	case p.remains, p.origin == fromText && (p.found || p.changes.Create > 0):
+		return stateHasResources
+	case p.partial != "", p.origin == fromText: // the plan does not list every resource
+		return previous
+	}
+	return stateEmpty
+}
+
+// checkStateExists refuses a plan that starts from a new state although the last deployment left resources. An apply would
+// create them twice, and a teardown would leave them behind.
 func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	u := s.unit
-	if u.Previous == nil || u.Rebuild || p.found || !p.destroy && p.changes.Create == 0 {
+	if u.Previous == nil || u.PreviousState == stateEmpty || u.Rebuild || p.found {
+		return nil
+	}
+	if !p.destroy && p.changes.Create == 0 && (u.PreviousState == "" || p.origin == fromText) {
 		return nil
 	}
 	if !isEmpty(u.Previous.Get("outputs")) && s.stateHasOutputs(ctx) {
 		return nil
 	}
-	header, err := s.pullState(ctx)
-	if err != nil || !s.stateIsMissing(header, p) {
+	if used, err := s.stateWasUsed(ctx); err != nil || used {
 		return err
+	}
+	if u.PreviousState == "" && s.driver.deployedNothing(ctx, u) {
+		return nil
 	}
 	consequence := "every resource would be created again"
 	override := fmt.Sprintf("to start from an empty state, run gitopsctr reconcile --environment %s --unit %s --rebuild",
@@ -40,23 +61,32 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 		Detail: "the Unit was applied before, but its state is missing: " + consequence, Fix: fix + "; " + override}
 }
 
-// stateIsMissing tells a lost state from one that is empty for a good reason, such as count = 0 or an earlier destroy.
-func (s *session) stateIsMissing(h stateHeader, p *plan) bool {
-	switch {
-	case h.hasContent || h.serial > 1:
+// deployedNothing stands in for the record that older releases did not write. It plans the document of the last Receipt, and
+// reports whether that has no resources.
+func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
+	if u.WithPrevious == nil {
 		return false
-	case !isEmpty(s.unit.Previous.Get("outputs")):
-		return true
-	case h.lineage == "":
-		return !p.destroy || !isHCP(s.state.backend) // a remote run stores no state for an empty module
 	}
-	// An empty first snapshot comes from the apply of an empty module, or from a backend that writes one on first access.
-	writesOnAccess := s.state.backend != "local" &&
-		(s.state.workspace != "" || !slices.Contains([]string{"s3", "http", "consul"}, s.state.backend))
-	return writesOnAccess && !p.destroy
+	empty := false
+	err := u.WithPrevious(ctx, func(previous driver.Unit) error {
+		previous.Log = io.Discard
+		previous.Env = append(previous.Env, "TF_DATA_DIR=.terraform") // the caller may be using a shared one
+		s, err := d.open(ctx, previous)
+		if err != nil {
+			return err
+		}
+		defer s.close()
+		p, err := s.preview(ctx, planMode{})
+		empty = err == nil && !p.found && p.changes.Create == 0 && p.partial == ""
+		return err
+	})
+	if err != nil {
+		_, _ = fmt.Fprintf(u.Log, "The last deployed version cannot be planned, so it is assumed to have resources: %v\n", err)
+	}
+	return empty
 }
 
-// stateHasOutputs proves that a state exists without permission to download it. After an error, pullState decides.
+// stateHasOutputs proves that a state exists without permission to download it. After an error, stateWasUsed decides.
 func (s *session) stateHasOutputs(ctx context.Context) bool {
 	found := false
 	st := step{name: "output", args: append([]string{"-no-color", "-json"}, s.variableFlags("output")...)}
@@ -64,24 +94,17 @@ func (s *session) stateHasOutputs(ctx context.Context) bool {
 	return err == nil && found
 }
 
-// A stateHeader describes the stored state. The zero value means that there is none.
-type stateHeader struct {
-	lineage    string
-	serial     int64
-	hasContent bool
-}
-
-func (s *session) pullState(ctx context.Context) (stateHeader, error) {
-	var h stateHeader
+// stateWasUsed distinguishes an emptied state from a new one. Many backends write an empty snapshot on first access, but it
+// takes two writes to store a resource and remove it.
+func (s *session) stateWasUsed(ctx context.Context) (bool, error) {
+	serial, hasContent := int64(0), false
 	err := s.ask(ctx, step{name: "state", args: append([]string{"pull"}, s.variableFlags("state")...)}, func(a *answer) error {
 		err := a.object("the state", func(key string) error {
 			switch key {
-			case "lineage":
-				return a.Decode(&h.lineage)
 			case "serial":
-				return a.Decode(&h.serial)
+				return a.Decode(&serial)
 			case "outputs", "resources":
-				return a.skip(key, func(string) { h.hasContent = true })
+				return a.skip(key, func(string) { hasContent = true })
 			}
 			return a.skip(key, nil)
 		})
@@ -91,7 +114,7 @@ func (s *session) pullState(ctx context.Context) (stateHeader, error) {
 		return err
 	})
 	if err != nil {
-		return h, fmt.Errorf("check that the state exists: %w", err)
+		return false, fmt.Errorf("check that the state exists: %w", err)
 	}
-	return h, nil
+	return hasContent || serial > 1, nil
 }

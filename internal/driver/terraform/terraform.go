@@ -113,6 +113,9 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	if err != nil {
 		return driver.Plan{}, err
 	}
+	if err := s.checkStateExists(ctx, p); err != nil {
+		s.warned.add("The teardown will be refused: " + err.Error())
+	}
 	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list()}, s.review(ctx, p)
 }
 
@@ -151,7 +154,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 			document.NewField("path", document.NewString(s.spec.Path)),
 		)),
 		document.NewField("outputs", outputs.values()),
-	)}, nil
+	), State: p.stateAfter(u.PreviousState), Deferred: p.deferred(u.Clean)}, nil
 }
 
 // Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift.

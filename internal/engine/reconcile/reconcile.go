@@ -192,6 +192,11 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if t.Earlier, err = view.State.LastRecorded(r.Unit); err != nil {
 		return none, false, err
 	}
+	deployed, err := view.State.Deployed(u.Name, u.Blob)
+	if err != nil {
+		return none, false, err
+	}
+	t.Redeploy, t.Clean = r.Reapply && deployed, clean
 	if t.Recorded, err = view.State.Recorded(r.Unit); err != nil {
 		return none, false, err
 	}
