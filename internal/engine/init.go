@@ -36,7 +36,7 @@ type InitResult struct {
 	Notes []adopt.Note
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
-	// Environments are the names of the adopted environments.
+	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
 }
 
@@ -57,7 +57,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: co.existingUnits(layout)})
-	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: proposal.Environments}
+	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
 	case errors.As(err, &answer):
@@ -74,7 +74,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		return result, err
 	}
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
-		co.addWorkflow(&result, r.Workflow, proposal.Environments)
+		co.addWorkflow(&result, r.Workflow, proposal)
 	}
 	for _, f := range result.Files {
 		if !f.Kept && !r.Dry {
@@ -100,8 +100,8 @@ func (co *Checkout) existingUnits(layout scaffold.Layout) (existing []adopt.Exis
 	return existing
 }
 
-func (co *Checkout) addWorkflow(result *InitResult, dir string, environments []string) {
-	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(adopt.Workflow(co.trunk(), environments))}
+func (co *Checkout) addWorkflow(result *InitResult, dir string, proposal adopt.Proposal) {
+	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(proposal.Workflow(co.trunk()))}
 	if _, err := fs.Stat(co.work, file.Path); err == nil {
 		file.Data, file.Kept = nil, true
 		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {

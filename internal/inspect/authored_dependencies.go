@@ -33,7 +33,7 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 		}
 		u, err := resource.DecodeAuthoredUnit(file, data)
 		if err == nil {
-			all.Add(u.Name, desired.Producers(u)...)
+			addUnit(all, r.Environment, u.Name, append(desired.Producers(u), desired.ExternalProducers(u)...))
 		}
 		return err
 	})
@@ -49,7 +49,7 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 		if err != nil {
 			return err
 		}
-		err = addStack(all, tree, p, stack)
+		err = addStack(all, tree, p, r.Environment, stack)
 		var external *externalTemplateError
 		if errors.As(err, &external) {
 			elsewhere[stack.Name] = err
@@ -94,7 +94,7 @@ func (e *externalTemplateError) Error() string {
 }
 
 // addStack adds the Units that a Stack makes.
-func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, stack *resource.AuthoredStack) error {
+func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, own string, stack *resource.AuthoredStack) error {
 	name := stack.Spec.Get("template").Str()
 	var template *resource.AuthoredStackTemplate
 	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath,
@@ -120,7 +120,7 @@ func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, stac
 		if chosen != nil && !slices.Contains(chosen, f.Key) {
 			continue
 		}
-		all.Add(stack.Name+"/"+f.Key, templateProducers(stack.Name, units, f.Value)...)
+		addUnit(all, own, stack.Name+"/"+f.Key, templateProducers(stack.Name, units, f.Value))
 	}
 	return nil
 }

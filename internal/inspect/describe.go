@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,14 +53,18 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if _, waits := view.State.Blocks[name]; u == nil && !waits {
 		return Description{}, r.unknownUnit(ctx, view, name)
 	}
-	d := Description{Environment: s.Environment, Unit: name, Consumers: view.State.Consumers(name)}
+	if err := view.ReadConsumers(ctx); err != nil {
+		return Description{}, err
+	}
+	d := Description{Environment: s.Environment, Unit: name,
+		Consumers: slices.Concat(view.State.Consumers(name), view.State.External().Consumers[name])}
 	if d.Status, err = view.State.Status(name); err != nil {
 		return d, err
 	}
 	if u == nil {
 		return d, nil // it waits for its first document
 	}
-	d.Kind, d.Producers, d.Template = u.Kind, u.Producers(), TemplateOf(view.State, u)
+	d.Kind, d.Producers, d.Template = u.Kind, append(u.Producers(), u.ExternalProducers()...), TemplateOf(view.State, u)
 	if d.Desired, err = persisted(view.Desired, u.Path); err != nil {
 		return d, err
 	}

@@ -240,7 +240,12 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 	if err != nil {
 		return nil, err
 	}
-	return observed.NewScan(desired, seen), nil
+	scan := observed.NewScan(desired, seen)
+	if !g.ReadsObserved() || g.ObservedRevision != "" || len(scan.ExternalProducers()) == 0 {
+		return scan, nil
+	}
+	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
+	return scan, g.reader.Environments.ReadExternal(ctx, s, scan.State)
 }
 
 // plane is a ref at its head, or at an older revision that was asked for. A ref that was named must exist.

@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -75,7 +76,8 @@ func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) 
 	}
 	all := &graph.Graph{}
 	for _, name := range p.State.Names() {
-		all.Add(name, p.State.Unit(name).Producers()...)
+		u := p.State.Unit(name)
+		addUnit(all, s.Environment, name, append(u.Producers(), u.ExternalProducers()...))
 	}
 	stacks, err := p.State.Stacks()
 	if err != nil {
@@ -99,4 +101,17 @@ func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) 
 		}
 	}
 	return all, p.Desired.Revision(), nil
+}
+
+// addUnit adds a Unit of an environment to a graph. Its producers in other environments become leaves.
+func addUnit(all *graph.Graph, own, name string, producers []string) {
+	all.Add(name)
+	for _, producer := range producers {
+		if from, unit := resource.SplitExternal(producer); from == own {
+			producer = unit
+		} else if from != "" {
+			all.Add(producer)
+		}
+		all.Add(name, producer)
+	}
 }

@@ -40,8 +40,10 @@ type Variable struct {
 
 // A RemoteState is a Unit whose state the module reads, with the observed outputs that it reads.
 type RemoteState struct {
-	Unit    string
-	Outputs []string
+	// Environment is empty for the consumer's own.
+	Environment string
+	Unit        string
+	Outputs     []string
 }
 
 // Stem implements Document.
@@ -124,10 +126,17 @@ func (u TerraformUnit) remoteStates(b *strings.Builder) {
 	}
 	b.WriteString("  # The module reads the state of these Units. It runs whenever they have run, and is destroyed first.\n  inputs:\n")
 	for _, s := range u.RemoteStates {
-		fmt.Fprintf(b, "    %[1]s: {fromReceipt: {unit: %[1]s, pointer: /applied/sourceRevision}}\n", scalar(s.Unit))
+		key, producer, fallback := s.Unit, "unit: "+scalar(s.Unit), ""
+		if s.Environment != "" {
+			// The module reads the state itself, so it can be planned before the other environment is adopted.
+			key, producer, fallback = s.Environment+"/"+key, "environment: "+scalar(s.Environment)+", "+producer, ", dryFallback: null"
+		}
+		write := func(key, pointer string) {
+			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: %s%s}}\n", scalar(key), producer, pointer, fallback)
+		}
+		write(key, "/applied/sourceRevision")
 		for _, output := range s.Outputs {
-			fmt.Fprintf(b, "    %s: {fromReceipt: {unit: %s, pointer: /outputs/%s}}\n",
-				scalar(s.Unit+"."+output), scalar(s.Unit), document.PointerToken(output))
+			write(key+"."+output, "/outputs/"+document.PointerToken(output))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // Kind is the key that makes a mapping a reference.
@@ -27,8 +28,8 @@ const (
 
 // fieldsOf lists the target's fields of each kind in the order in which they are written.
 var fieldsOf = map[Kind][]string{
-	FromReceipt:     {"unit", "pointer", "dryFallback"},
-	FromArtifact:    {"unit", "name", "apiVersion", "kind", "pointer", "dryFallback"},
+	FromReceipt:     {"environment", "unit", "pointer", "dryFallback"},
+	FromArtifact:    {"environment", "unit", "name", "apiVersion", "kind", "pointer", "dryFallback"},
 	FromPromotion:   {"unit", "pointer", "dryFallback"},
 	FromEnvironment: {"pointer"},
 	FromParameter:   {"name"},
@@ -43,7 +44,8 @@ var requiredOf = map[Kind][]string{
 // A Reference is one parsed expression.
 type Reference struct {
 	Kind Kind
-	// Unit is the producer's qualified name; "" for a fromPromotion that means the Unit's own name.
+	// Unit is the producer's qualified name, or ENVIRONMENT:NAME for a Unit of another environment. It is empty for a
+	// fromPromotion that reads the Unit of the same name.
 	Unit string
 	// Name, APIVersion and ArtifactKind select an artifact; Name is also the parameter of fromParameter.
 	Name, APIVersion, ArtifactKind string
@@ -143,6 +145,7 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 			return nil, fault(at2, orElse(target, n), fmt.Sprintf("%s needs the field %q", kind, name), "")
 		}
 	}
+	ref.Unit = resource.ExternalName(target.Get("environment").Str(), ref.Unit)
 	return ref, nil
 }
 
@@ -173,6 +176,10 @@ func (r *Reference) set(at string, f document.Field) error {
 	}
 	text := f.Value.Text
 	switch f.Key {
+	case "environment":
+		if resource.CheckName(text) != nil {
+			return fault(at, f.Value, fmt.Sprintf("%q is not an environment name", text), "use lower-case letters, digits and '-'")
+		}
 	case "unit":
 		r.Unit = text
 		if !qualifiedName(text) {
@@ -253,7 +260,8 @@ func Normal(n *document.Node, typed bool) (*document.Node, error) {
 
 func (r *Reference) normal(typed bool) (*document.Node, error) {
 	target := document.NewMap()
-	text := map[string]string{"unit": r.Unit, "name": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
+	text := map[string]string{"name": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
+	text["environment"], text["unit"] = resource.SplitExternal(r.Unit)
 	for _, name := range fieldsOf[r.Kind] {
 		switch {
 		case name == "dryFallback":
@@ -266,17 +274,32 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 			}
 			continue
 		case r.Kind == FromPromotion && name == "pointer" && !r.HasPointer,
-			r.Kind == FromPromotion && name == "unit" && r.Unit == "",
+			(name == "unit" || name == "environment") && text[name] == "",
 			r.Kind != FromPromotion && name == "pointer" && r.Pointer == "" && !typed:
 			continue
 		}
-		target.Add(document.NewField(name, document.NewString(text[name])))
+		field := document.NewField(name, document.NewString(text[name]))
+		for _, authored := range r.Node.Get(string(r.Kind)).Fields() {
+			if authored.Key == name {
+				field.Line, field.Column = authored.Line, authored.Column
+			}
+		}
+		target.Add(field)
 	}
 	normal := document.NewMap(document.NewField(string(r.Kind), target))
 	if r.Node != nil {
 		normal.Line, normal.Column = r.Node.Line, r.Node.Column
 	}
 	return normal, nil
+}
+
+// Localize removes the field environment from the references that name the given one. This lets the producer's environment share
+// a StackTemplate with its consumers.
+func Localize(n *document.Node, environment string) *document.Node {
+	if kind := string(referenceKind(n)); kind != "" && environment != "" && n.Path(kind, "environment").Str() == environment {
+		n = n.With(kind, n.Get(kind).Without("environment"))
+	}
+	return n.Mapped(func(child *document.Node) *document.Node { return Localize(child, environment) })
 }
 
 func fault(at string, n *document.Node, message, fix string) *document.Error {

@@ -49,6 +49,8 @@ const (
 	NoImport Cause = "imported artifact is not available"
 	// DependencyNotReady is a Unit of spec.dependsOn that has no final desired document.
 	DependencyNotReady Cause = "dependency is not ready"
+	// NotDeployed is a producer in another environment that has no Receipt for its current desired document.
+	NotDeployed Cause = "producer is not deployed"
 	// NotPlanned is a value that the producer's plan does not know. It occurs in plans only.
 	NotPlanned Cause = "value is known after apply"
 )

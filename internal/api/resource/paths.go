@@ -10,20 +10,21 @@ import (
 
 // The collections of the desired and observed refs (chapter A, section 6).
 const (
-	UnitsPath          = "units"           // desired Units; on the observed ref, Receipts
-	StacksPath         = "stacks"          // desired Stacks
-	StackTemplatesPath = "stack-templates" // desired StackTemplates
-	ArtifactsPath      = "artifacts"       // artifacts, on the observed ref
-	MaterializedPath   = "materialized"    // payloads
-	PromotionStem      = "promotion"       // the Promotion, with a suffix
-	BlocksPath         = ".gitopsctr/transition-blocks.json"
-	CleanupPath        = ".gitopsctr/cleanup/units"
-	TombstonesPath     = ".gitopsctr/incarnations/resources"
-	ContextsPath       = ".gitopsctr/projection-contexts"
-	TeardownsPath      = ".gitopsctr/teardowns/units"
-	LeasesPath         = ".gitopsctr/effect-leases/units"
-	LeaseStorePath     = ".gitopsctr/effect-leases/.store"
-	ApprovalPath       = ".gitopsctr/approval.json" // ours alone, see Approval
+	UnitsPath            = "units"           // desired Units; on the observed ref, Receipts
+	StacksPath           = "stacks"          // desired Stacks
+	StackTemplatesPath   = "stack-templates" // desired StackTemplates
+	ArtifactsPath        = "artifacts"       // artifacts, on the observed ref
+	MaterializedPath     = "materialized"    // payloads
+	PromotionStem        = "promotion"       // the Promotion, with a suffix
+	BlocksPath           = ".gitopsctr/transition-blocks.json"
+	CleanupPath          = ".gitopsctr/cleanup/units"
+	TombstonesPath       = ".gitopsctr/incarnations/resources"
+	ContextsPath         = ".gitopsctr/projection-contexts"
+	TeardownsPath        = ".gitopsctr/teardowns/units"
+	LeasesPath           = ".gitopsctr/effect-leases/units"
+	LeaseStorePath       = ".gitopsctr/effect-leases/.store"
+	ApprovalPath         = ".gitopsctr/approval.json" // ours alone, see Approval
+	ExternalReceiptsPath = ".gitopsctr/external-receipts.json"
 )
 
 // UnitPath returns the path of a desired Unit.

@@ -35,7 +35,16 @@ func (c *checker) portable(s *shape, n *document.Node) {
 	if s == nil || n.IsNull() {
 		return
 	}
+	if s.reference != nil && hasReferenceKey(n) {
+		s = s.reference
+	}
 	switch s.kind {
+	case bindingsShape, templateShape:
+		if n.Kind == document.List {
+			c.portable(list(s), n)
+		} else if s != stackTemplated { // CheckPortable checks a template's Units against their own kinds
+			c.portable(table("", nil, s), n)
+		}
 	case unionShape:
 		c.portable(s.choose(n), n)
 	case typedShape:

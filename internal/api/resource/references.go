@@ -53,17 +53,18 @@ func newReference(parameters bool) *shape {
 	template := &shape{kind: templateShape, name: "template", doc: "Any value; a mapping in it may be a reference."}
 	fallback := omittedField("dryFallback", template,
 		"The value to use in dry runs while the referenced value is not available. It may hold references itself.")
+	environment := addedField("environment", text(localName), "The environment of that Unit. Default: this environment.")
 	at := func(what, example string) field {
 		return defaultField("pointer", text(jsonPointer), document.NewString(""),
 			"JSON Pointer into "+what+", for example "+example+"; empty is the whole value.")
 	}
 	ref := union("A reference to a value in another document. It must be the only key of its mapping.", "",
 		variant{"fromReceipt", object("Reads a Unit's recorded result, such as a Terraform output.",
-			requiredField("fromReceipt", object("",
+			requiredField("fromReceipt", object("", environment,
 				requiredField("unit", text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
 				at("status.result of the Unit's Receipt", "/outputs/id"), fallback), "A value from the Receipt of another Unit."))},
 		variant{"fromArtifact", object("A value from an artifact that a Unit published.",
-			requiredField("fromArtifact", object("",
+			requiredField("fromArtifact", object("", environment,
 				requiredField("unit", text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
 				requiredField("name", text(qualifiedName), "The name of the artifact, for example containers."),
 				requiredField("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),

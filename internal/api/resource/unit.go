@@ -83,10 +83,17 @@ func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
 
 // Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
-// spec.dependsOn, sorted.
+// spec.dependsOn, sorted. Units of other environments are left out.
 func (u *Unit) Producers() []string {
-	names := u.Spec.Get("dependsOn").Strs()
-	inputs := u.ResolvedInputs()
+	names := append(u.Spec.Get("dependsOn").Strs(), slices.DeleteFunc(producersIn(u.ResolvedInputs()), IsExternal)...)
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// ExternalProducers returns the Units of other environments that the spec was resolved from, sorted.
+func (u *Unit) ExternalProducers() []string { return ExternalProducers(u.ResolvedInputs()) }
+
+func producersIn(inputs *document.Node) (names []string) {
 	if r := inputs.Get("receipts"); !r.IsNull() {
 		for _, f := range r.Fields() {
 			names = append(names, f.Key)
@@ -99,8 +106,7 @@ func (u *Unit) Producers() []string {
 			}
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return names
 }
 
 // A Source locates the files of a Unit.

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -180,6 +181,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if projection != nil {
 		b.reportTemplates(projection)
 	}
+	if err := view.ReadProducers(ctx, b.Documents.external); err != nil {
+		return nil, err
+	}
 	analyzed := b.startAnalysis(ctx) // beside the build, of which one CPU does the larger part
 	input := desired.Input{
 		Project:        b.Scope.Project.Project,
@@ -224,6 +228,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	}
 	if err == nil {
 		err = b.ownership.check(ctx, view, candidate, b.cache.analyses)
+	}
+	if err == nil && slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked }) {
+		err = view.ReadConsumers(ctx)
 	}
 	if err != nil {
 		return nil, err

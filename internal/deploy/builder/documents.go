@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
@@ -42,6 +43,8 @@ type Documents struct {
 	treeErr  error
 	// Source is the same as documents are read from it, with links followed; nil as Snapshot is.
 	Source *authored.Tree
+	// external are the Units of other environments that the declarations read.
+	external []string
 	// origin is the commit or worktree that was read, and decoded are the selected documents; both are nil without documents.
 	origin  *authored.Tree
 	decoded []validation.Document
@@ -104,6 +107,9 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 		case d.stack != nil:
 			in.Stacks = append(in.Stacks, *d.stack)
 		default:
+			if u := d.unit.Unit; u != nil {
+				u.Spec = expression.Localize(u.Spec, s.Environment)
+			}
 			in.Units = append(in.Units, d.unit)
 		}
 	}
@@ -180,7 +186,7 @@ func (in *Documents) FirstDesired() string {
 
 // Set replaces the declarations and indexes them.
 func (in *Documents) Set(documents []desired.Declaration) {
-	in.Declarations = documents
+	in.Declarations, in.external = documents, nil
 	in.Producers, in.Given = make(map[string][]string, len(documents)), make(map[string]bool, len(documents))
 	producers := make([][]string, len(documents))
 	parallel.Each(len(documents), func(i int) {
@@ -193,6 +199,7 @@ func (in *Documents) Set(documents []desired.Declaration) {
 		in.Given[name] = true
 		if documents[i].Unit != nil {
 			in.Producers[name] = producers[i]
+			in.external = append(in.external, desired.ExternalProducers(documents[i].Unit)...)
 		}
 	}
 }

@@ -142,7 +142,14 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
 		}
 	}
-	if o == nil || t.Reapply || destroy {
+	if destroy {
+		consumers, err := e.Environments.ExternalConsumers(ctx, s)
+		if blockers := consumers[t.Unit.Name]; len(blockers) > 0 {
+			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
+		}
+		return "", false, err
+	}
+	if o == nil || t.Reapply {
 		return "", false, nil
 	}
 	if done, err := deployed(o, t.Unit, t.Generations); err != nil || !done {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"slices"
 	"sync"
 
@@ -36,14 +37,16 @@ func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, name
 			names = append(names, u.Producers()...)
 		}
 	}
+	names = slices.AppendSeq(names, maps.Keys(state.External().Producers))
 	for len(names) > 0 {
 		name := names[len(names)-1]
 		names = names[:len(names)-1]
-		u := state.Unit(name)
+		owner, unit := state.Locate(name)
+		u := owner.Unit(unit)
 		if u == nil {
 			continue
 		}
-		receipt, err := state.Receipt(name)
+		receipt, err := owner.Receipt(unit)
 		if err != nil || receipt == nil { // without Receipt there is nothing recorded; a faulty one is read by nobody
 			continue
 		}
@@ -52,7 +55,9 @@ func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, name
 			continue
 		}
 		e.hidden.known[key] = true
-		names = append(names, u.Producers()...)
+		if owner == state {
+			names = append(names, u.Producers()...)
+		}
 		e.Masker.Add(e.recordedSecrets(ctx, u.Unit, receipt.Result)...)
 	}
 }

@@ -36,10 +36,16 @@ func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn m
 		g.Add(name, from...)
 	}
 	for _, cycle := range g.Cycles() {
-		at := referenceTo(units[cycle[0]], cycle[1])
-		v.fail(&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
-			Message: "Units wait for each other: " + strings.Join(cycle, " -> "), Fix: "remove one of the references"})
+		v.fail(cycleError(referenceTo(units[cycle[0]], cycle[1]), cycle))
 	}
+}
+
+func cycleError(at report.Position, cycle []string) error {
+	return errorAt(at, "Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
+}
+
+func errorAt(at report.Position, message, fix string) *document.Error {
+	return &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer, Message: message, Fix: fix}
 }
 
 // unknownProducer warns at the first reference to a Unit that the environment does not define.

@@ -1,10 +1,12 @@
 package validation
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -15,9 +17,28 @@ func (v *validation) environment(env *resource.Environment) {
 	v.lint(env.File, env.Document)
 	v.fail(env.CheckGatePlacement())
 	v.allowedSources(env)
+	own := v.readUnits(env.Name)
+	v.graphs[env.Name] = own
+	v.references(env, own.units)
+	v.promotions(env, v.units[env.Name])
+	v.cycles(own.units, own.dependsOn, own.invalid)
+	v.externalProducers(own)
+	v.externalCycles(env.Name)
+}
+
+// A unitGraph holds the valid Units of an environment by qualified name, including those of Stacks.
+type unitGraph struct {
+	units map[string]*resource.AuthoredUnit
+	// dependsOn is the order that templates declare. invalid is true for direct Units with errors.
+	dependsOn map[string][]string
+	invalid   map[string]bool
+}
+
+// readUnits checks an environment's documents one by one.
+func (v *validation) readUnits(environment string) *unitGraph {
 	direct := map[string]*resource.AuthoredUnit{}
-	v.units[env.Name] = direct
-	invalid := v.eachDocument(authored.UnitsOf(v.project.EnvironmentsPath, env.Name), func(file string, n *document.Node) error {
+	v.units[environment] = direct
+	invalid := v.eachDocument(authored.UnitsOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
 		u, err := v.unit(file, n)
 		if err == nil {
 			direct[u.Name] = u
@@ -25,20 +46,22 @@ func (v *validation) environment(env *resource.Environment) {
 		}
 		return err
 	})
-	v.stackTemplates(v.templateDirs(env.Name)[0])
+	v.stackTemplates(v.templateDirs(environment)[0])
 	units, dependsOn := maps.Clone(direct), map[string][]string{}
-	for name, owned := range v.stacks(env.Name) {
+	for name, owned := range v.stacks(environment) {
 		units[name], dependsOn[name] = owned.unit, owned.dependsOn
 	}
-	v.references(env, units)
-	v.promotions(env, direct)
-	v.cycles(units, dependsOn, invalid)
+	for _, u := range units {
+		u.Spec = expression.Localize(u.Spec, environment)
+	}
+	return &unitGraph{units, dependsOn, invalid}
 }
 
 // references reports references that can never resolve. units are keyed by qualified name.
 func (v *validation) references(env *resource.Environment, units map[string]*resource.AuthoredUnit) {
 	known := func(name string) (string, *document.Node, bool) {
-		if u := units[name]; u != nil {
+		from, unit := resource.SplitExternal(name)
+		if u := v.graphOf(cmp.Or(from, env.Name)).units[unit]; u != nil {
 			return u.Kind, u.Spec, true
 		}
 		return "", nil, false

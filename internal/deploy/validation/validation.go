@@ -86,6 +86,8 @@ type validation struct {
 	configured []environment.RoleRef
 	// units are the direct Units of each environment that was checked as a whole.
 	units map[string]map[string]*resource.AuthoredUnit
+	// graphs caches graphOf.
+	graphs map[string]*unitGraph
 	// analyzed reports whether any Unit went through static analysis.
 	analyzed bool
 	// reported holds the positions and messages of errors.
@@ -96,7 +98,7 @@ type validation struct {
 func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
 	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
 		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{},
-		units: map[string]map[string]*resource.AuthoredUnit{}}
+		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}}
 }
 
 // checkout runs the checks of the validate command.

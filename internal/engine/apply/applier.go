@@ -157,7 +157,7 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 	if idle || view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
 		candidate.Withdraw() // there is nothing to review
 	}
-	return candidate, nil
+	return candidate, pinProducers(view, candidate)
 }
 
 // Proposes reports whether candidates need a pull request.

@@ -153,7 +153,7 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 			return Uncovered("%s was changed since the merge of %s", name, report.Abbreviate(merge.Revision()))
 		}
 	}
-	return nil
+	return checkApprovedProducers(view, c, merge)
 }
 
 // wasMarked reports whether a Unit was marked for deletion at a commit.

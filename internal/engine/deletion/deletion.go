@@ -164,6 +164,9 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		return svc.Apply.PublishChange(ctx, view, build)
 	}
 	c, err := build()
+	if err == nil {
+		err = view.ReadConsumers(ctx)
+	}
 	if err != nil {
 		return publish.Publication{}, err
 	}

@@ -61,6 +61,9 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err := view.FetchHold(ctx); err != nil { // it limits the progress of Stacks
 		return "", err
 	}
+	if err := view.PinProducers(ctx, head); err != nil {
+		return "", err
+	}
 	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval}
 	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
 	for _, u := range publish.Units(base, editsBetween(base, head)) {

@@ -56,7 +56,8 @@ func (a assumption) Receipt(unit string) (expression.Evidence, bool) {
 		return expression.Evidence{}, false
 	}
 	result := document.NewMap()
-	if receipt, err := a.p.view.State.Receipt(unit); err == nil && receipt != nil {
+	owner, local := a.p.view.State.Locate(unit)
+	if receipt, err := owner.Receipt(local); err == nil && receipt != nil {
 		result = receipt.Result
 	}
 	for _, plans := range []map[string]*document.Node{a.p.predicted, a.p.assumed} {
@@ -80,7 +81,8 @@ func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bo
 		return expression.Evidence{}, false
 	}
 	wanted := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
-	payload, err := a.p.view.State.LastArtifact(ref.Unit, ref.Name, wanted)
+	owner, local := a.p.view.State.Locate(ref.Unit)
+	payload, err := owner.LastArtifact(local, ref.Name, wanted)
 	if err != nil || payload == nil {
 		return expression.Evidence{}, false
 	}
@@ -89,7 +91,11 @@ func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bo
 
 // comes reports whether a producer still exists after the converge.
 func (a assumption) comes(unit string) bool {
-	u := a.p.next.Unit(unit)
+	owner, local := a.p.next.Locate(unit)
+	if owner == nil {
+		return false
+	}
+	u := owner.Unit(local)
 	return u != nil && u.Metadata.Deletion == nil || a.p.remade(unit)
 }
 

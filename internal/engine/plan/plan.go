@@ -297,6 +297,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		run.Problems = append(run.Problems, p.proposed.problems...)
 	}
 	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
+	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
 	if p.declined != nil {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
 	}

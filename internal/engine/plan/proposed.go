@@ -51,6 +51,10 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	if err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
+	if err := p.svc.Environments.ReadExternal(ctx, p.scope, next); err != nil {
+		return err
+	}
+	p.view.State.SetExternal(next.External()) // secrets are redacted from the view
 	p.next = next
 	p.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
 	p.proposed = &proposal{candidate: p.candidate}
@@ -76,6 +80,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if err != nil {
 		return err
 	}
+	merged.State.SetExternal(p.next.External())
 	chain, err := p.svc.Gate.OpenChain(ctx, p.scope, merged)
 	if err != nil {
 		return err
@@ -89,6 +94,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
 	a.Request.Dry = true
+	p.view.State.SetExternal(merged.State.External())
 	p.applier, p.proposed.chainView = a, merged
 	return nil
 }

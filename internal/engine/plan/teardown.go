@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -59,4 +60,18 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		p.ran = append(p.ran, name)
 		p.teardowns[name] = results[i]
 	}
+}
+
+// blockedTeardowns warns about the teardowns that no converge of this environment can unblock.
+func (p *planning) blockedTeardowns(units []report.UnitResult) (warnings []report.Problem) {
+	for _, u := range units {
+		if consumers := p.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
+			warning := report.Problem{Severity: report.Warning, Unit: u.Unit,
+				Message: "the teardown of " + u.Unit + " will wait, because it is still needed by " + wording.List(consumers),
+				Fix:     "delete those consumers, or remove their references, and converge their environments"}
+			p.svc.Report.Emit(warning)
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings
 }

@@ -190,7 +190,8 @@ func qualify(n *document.Node, stack string, own []Unit) *document.Node {
 	}
 	for _, kind := range qualifiedKinds {
 		if target := n.Get(string(kind)); target != nil {
-			if unit := target.Get("unit"); unit != nil && slices.ContainsFunc(own, func(u Unit) bool { return u.Name == unit.Str() }) {
+			if unit := target.Get("unit"); unit != nil && !target.Has("environment") &&
+				slices.ContainsFunc(own, func(u Unit) bool { return u.Name == unit.Str() }) {
 				renamed := *unit
 				renamed.Text = stack + "/" + unit.Text
 				return n.With(string(kind), target.With("unit", &renamed))

@@ -36,6 +36,8 @@ type ExistingUnit struct {
 type Proposal struct {
 	// Environments are sorted.
 	Environments []string
+	// Stages group the environments in the order of deployment.
+	Stages [][]string
 	// Units are sorted by environment and name.
 	Units []scaffold.TerraformUnit
 	// Skipped counts the instances that get no Unit until a question is answered.
@@ -105,7 +107,7 @@ func (a *adoption) proposal() Proposal {
 	slices.SortFunc(p.Units, func(a, b scaffold.TerraformUnit) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Name, b.Name))
 	})
-	p.Notes = a.notes
+	p.Notes, p.Stages = a.notes, stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
 	return p
 }
 

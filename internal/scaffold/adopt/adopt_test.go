@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -72,7 +73,7 @@ func describe(u scaffold.TerraformUnit) string {
 	}
 	add("after", u.DependsOn...)
 	for _, s := range u.RemoteStates {
-		add("reads", append([]string{s.Unit}, s.Outputs...)...)
+		add("reads", append([]string{resource.ExternalName(s.Environment, s.Unit)}, s.Outputs...)...)
 	}
 	add("observes", u.Outputs...)
 	add("inputs", u.Inputs...)

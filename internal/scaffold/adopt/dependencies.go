@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A dependency is an edge from a consumer to a producer in the same environment.
+// A dependency is an edge from a consumer to a producer.
 type dependency struct {
 	producer *instance
 	// readsState is true if the consumer reads the producer's state; outputs are the recordable outputs that it reads there.
@@ -53,7 +53,27 @@ func (a *adoption) linkInstances() {
 		if !in.skipped() {
 			a.linkRemoteStates(in)
 		}
+		in.dropExternalOrder()
 	}
+}
+
+// dropExternalOrder removes the edges to other environments that carry no value, because dependsOn cannot express them.
+func (in *instance) dropExternalOrder() {
+	in.dependencies = filter(in.dependencies, func(d *dependency) bool {
+		keep := d.readsState || d.referenced || in.environmentOf(d.producer) == ""
+		if !keep {
+			in.remarks.add(noteOtherEnvironment, in.place(d.producer.environment+"/"+d.producer.name))
+		}
+		return keep
+	})
+}
+
+// environmentOf returns the environment that a reference to a producer must name, or "" for the instance's own.
+func (in *instance) environmentOf(producer *instance) string {
+	if producer.environment == in.environment {
+		return ""
+	}
+	return producer.environment
 }
 
 func (a *adoption) linkRemoteStates(in *instance) {
@@ -160,8 +180,6 @@ func (in *instance) dependOn(producer *instance) *dependency {
 	}
 	switch {
 	case producer == in:
-	case producer.environment != in.environment:
-		in.remarks.add(noteOtherEnvironment, in.place(producer.environment+"/"+producer.name))
 	case producer.reaches(func(other *instance) bool { return other == in }, map[*instance]bool{}):
 		in.remarks.add(noteCycle, in.place(producer.name))
 	default:

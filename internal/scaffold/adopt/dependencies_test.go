@@ -51,7 +51,7 @@ func TestRemoteStates(t *testing.T) {
 		},
 		"another environment": {
 			files: files{"prod/net/main.tf": s3("net"), "dev/app/main.tf": s3("app") + reads("net", "")},
-			units: list("dev/app", "prod/net"), notes: list(noteOtherEnvironment),
+			units: list("dev/app reads=prod:net", "prod/net"),
 		},
 		"a skipped producer": {
 			files: files{"net/main.tf": s3("net") + sized, "net/x.tfvars": "size = 2", "app/main.tf": s3("app") + reads("net", "")},

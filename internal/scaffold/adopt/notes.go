@@ -80,7 +80,7 @@ const (
 	noteParallelTrees = "these directories contain the same roots. If they are environments, pass --environments with their names"
 	noteUnknownState  = "reads a remote state that could not be matched to a Unit, so it has no dependency on it. " +
 		"If the producer is in this repository, pass --remote-state ROOT:PRODUCER"
-	noteOtherEnvironment = "depends on a Unit of another environment, which gitopsctr cannot order. " +
-		"Converge that environment first, or put both in one with --environments ROOT:NAME"
+	noteOtherEnvironment = "depends on a Unit of another environment without reading a value, so the order is not enforced. " +
+		"Converge that environment first, or pass --remote-state ROOT:PRODUCER"
 	noteCycle = "this dependency is left out, because it would close a cycle"
 )

@@ -27,7 +27,7 @@ type inputReader struct {
 	mixed []string
 }
 
-const noteFixedInput = "the input is not a plain output of a Unit in the same environment, so the document holds its current value. " +
+const noteFixedInput = "the input is not a plain output of a Unit, so the document holds its current value. " +
 	"To follow changes, compute it in the module from a variable or from terraform_remote_state"
 
 // readTerragruntInputs converts the inputs that the module declares to variables. Terraform ignored the others.
@@ -155,6 +155,9 @@ func (in *inputReader) reference(t hcl.Traversal) *document.Node {
 	}
 	reference := document.NewMap(document.NewField("unit", document.NewString(producer.name)),
 		document.NewField("pointer", document.NewString("/outputs"+pointer)))
+	if from := in.unit.environmentOf(producer); from != "" {
+		reference = reference.With("environment", document.NewString(from))
+	}
 	if mock, err := renderedField(in.unit.terragrunt.rendered, "dependency",
 		steps[1]).Get("mock_outputs").At(pointer); err == nil && !mock.IsNull() {
 		reference = reference.With("dryFallback", mock)

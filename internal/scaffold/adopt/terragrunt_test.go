@@ -54,7 +54,7 @@ func TestInputsOfTerragrunt(t *testing.T) {
 		`dependency.db.outputs.gone`:             `"now", of dependency.db.outputs.gone`,
 		`"at ${dependency.db.outputs.password}"`: `secret`,
 		`dependency.db.outputs`:                  `secret`,
-		`dependency.dns.outputs.url`:             `"now", of dependency.dns.outputs.url`,
+		`dependency.dns.outputs.url`:             `{"fromReceipt":{"environment":"prod","pointer":"/outputs/url","unit":"dns"}}`,
 		`"at ${dependency.db.outputs.url}"`:      `"now", of dependency.db.outputs.url`,
 		`upper(dependency.db.outputs.url)`:       `"now", of dependency.db.outputs.url`,
 	} {
@@ -79,8 +79,12 @@ func TestInputsOfTerragrunt(t *testing.T) {
 			if got != want {
 				t.Errorf("want %s, got %s", want, got)
 			}
-			if isReference := strings.HasPrefix(want, "{"); isReference != slices.Contains(p.Units[1].Outputs, "url") {
-				t.Errorf("db observes %v", p.Units[1].Outputs)
+			producer := p.Units[1]
+			if strings.Contains(expression, "dependency.dns") {
+				producer = p.Units[len(p.Units)-1]
+			}
+			if isReference := strings.HasPrefix(want, "{"); isReference != slices.Contains(producer.Outputs, "url") {
+				t.Errorf("%s observes %v", producer.Name, producer.Outputs)
 			}
 		})
 	}

@@ -32,7 +32,8 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	}
 	for _, d := range in.dependencies {
 		if d.readsState {
-			u.RemoteStates = append(u.RemoteStates, scaffold.RemoteState{Unit: d.producer.name, Outputs: slices.Sorted(slices.Values(d.outputs))})
+			u.RemoteStates = append(u.RemoteStates, scaffold.RemoteState{Environment: in.environmentOf(d.producer),
+				Unit: d.producer.name, Outputs: slices.Sorted(slices.Values(d.outputs))})
 		} else if !d.referenced {
 			u.DependsOn = append(u.DependsOn, d.producer.name)
 		}

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
@@ -44,12 +45,12 @@ func (p *projector) expandAll() {
 	}
 	parallel.Each(len(p.expansions), func(i int) {
 		if e := p.expansions[i]; e.err == nil {
-			e.expand(within)
+			e.expand(p.Environment, within)
 		}
 	})
 }
 
-func (e *expansion) expand(within func(revision, of string) (bool, error)) {
+func (e *expansion) expand(environment string, within func(revision, of string) (bool, error)) {
 	t, revision := e.template, e.template.context.Get("revision").Str()
 	e.units, e.err = stack.Expansion{Template: t.content, File: e.file, Parameters: e.spec.Get("parameters"),
 		Units: e.spec.Get("units"), Revision: revision,
@@ -67,7 +68,7 @@ func (e *expansion) expand(within func(revision, of string) (bool, error)) {
 			made.err = Below(stack.UnitTemplate(u.Name), made.err)
 			continue
 		}
-		made.unit.Spec = stack.QualifyFallbacks(made.unit.Spec, e.metadata.Name, e.units)
+		made.unit.Spec = expression.Localize(stack.QualifyFallbacks(made.unit.Spec, e.metadata.Name, e.units), environment)
 		made.unit.At = stack.UnitTemplate(u.Name)
 		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})

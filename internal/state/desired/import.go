@@ -41,6 +41,13 @@ func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
 
 // Artifact implements expression.Lookup: a Unit of the environment goes before an import.
 func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+	if resource.IsExternal(ref.Unit) {
+		return l.external(ref.Unit, func(e *observed.Evidence, unit string) (expression.Evidence, error) {
+			local := *ref
+			local.Unit = unit
+			return e.Artifact(&local)
+		})
+	}
 	if l.imports == nil || l.known(ref.Unit) {
 		return l.Evidence.Artifact(ref)
 	}
@@ -83,8 +90,7 @@ func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (e
 	}
 	made := *ref
 	made.Unit = producer.Name
-	found, err := (&observed.Evidence{State: state,
-		Candidate: func(string) (*resource.Unit, string, bool) { return producer.Unit, producer.Blob, true }}).Artifact(&made)
+	found, err := evidenceOf(state, producer).Artifact(&made)
 	if err != nil {
 		return nil, "", fmt.Errorf("environment %s: %w", p.Environment, err)
 	}

@@ -8,11 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Producers are the Units whose evidence a document reads, outside of fallbacks, and those of spec.dependsOn, sorted.
+// Producers returns the Units of its own environment that a document reads, outside of fallbacks, and those of spec.dependsOn, sorted.
 func Producers(u *resource.AuthoredUnit) []string {
 	out := u.Spec.Get("dependsOn").Strs()
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // a fault is reported where documents are admitted
-		if (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) && !slices.Contains(out, r.Unit) {
+		if (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) && !resource.IsExternal(r.Unit) && !slices.Contains(out, r.Unit) {
 			out = append(out, r.Unit)
 		}
 		return nil

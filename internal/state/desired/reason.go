@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // reason is the text to store in the Unit's block: the stored one while the Unit waits for the same producer for the same
@@ -25,6 +26,9 @@ func (b *builder) reason(in *unitInput) string {
 
 // saysSame tells whether a stored reason, in whoever's words, tells of this wait.
 func saysSame(stored string, wait *expression.Unavailable) bool {
+	if strings.HasPrefix(stored, string(expression.NotDeployed)) {
+		return stored == wait.Error()
+	}
 	words := strings.ToLower(stored)
 	if wait.Producer == "" {
 		lapsed := strings.Contains(words, "valid")
@@ -72,6 +76,8 @@ func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
 	switch {
 	case wait.Producer == "":
 		return ""
+	case resource.IsExternal(wait.Producer):
+		return externalHint(b.State, wait.Producer)
 	case wait.Producer == in.name:
 		return "it reads its own evidence, which can never be there first"
 	case producer == nil && current == nil:

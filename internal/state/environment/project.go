@@ -20,6 +20,7 @@ import (
 type Project struct {
 	*resource.Project
 	File string
+	tree *authored.Tree
 }
 
 // LoadProject reads the Project document of a tree.
@@ -35,7 +36,7 @@ func LoadProject(tree *authored.Tree) (Project, error) {
 		return Project{}, err
 	}
 	p.EnvironmentsPath, p.StackTemplatesPath = path.Join(tree.Home(), p.EnvironmentsPath), path.Join(tree.Home(), p.StackTemplatesPath)
-	return Project{Project: p, File: file}, nil
+	return Project{Project: p, File: file, tree: tree}, nil
 }
 
 // Load reads the Environment document of name from tree.

@@ -37,6 +37,8 @@ type Repository struct {
 	seen atomic.Pointer[observed.State]
 	// pinned are the desired branches that this run has published with pins.
 	pinned sync.Map
+	// reads caches externalReads by commit, because every teardown checks all other environments.
+	reads sync.Map
 	// loaded is the desired state that LoadDesired read last.
 	loaded struct {
 		mu    sync.Mutex

@@ -23,6 +23,8 @@ type View struct {
 	repository   *Repository
 	// noImpliedHold saves searching the history again on each refresh.
 	noImpliedHold bool
+	// pinned is set by PinProducers.
+	pinned bool
 }
 
 // Read reads the heads of the environment's branches, as one consistent view, and refuses branches that are something else.
@@ -47,6 +49,9 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 		return nil, err
 	}
 	if err := v.readHold(ctx, heads[held]); err != nil {
+		return nil, err
+	}
+	if err := r.ReadExternal(ctx, s, v.State); err != nil {
 		return nil, err
 	}
 	return v, v.checkLost(ctx)
@@ -129,6 +134,9 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	if err := v.readHold(ctx, heads[v.HoldRef()]); err != nil {
 		return err
 	}
+	if err := v.repository.ReadExternal(ctx, v.Scope, v.State); err != nil {
+		return err
+	}
 	return v.checkLost(ctx)
 }
 
@@ -176,7 +184,7 @@ func (v *View) Without(gone []string) (*observed.State, error) {
 	}
 	d := v.State.Desired
 	d.Tree = treeWithout{d.Tree, paths}
-	return observed.Load(d, v.State.Observed, v.Cache)
+	return observed.Next(v.State, d, v.State.Observed)
 }
 
 // treeWithout is a tree in which some files are not there.
@@ -203,7 +211,10 @@ func (v *View) SelectDesired(ctx context.Context, revision string) error {
 	if err != nil {
 		return err
 	}
-	return v.SetDesired(chosen)
+	if err := v.SetDesired(chosen); err != nil {
+		return err
+	}
+	return v.ReadProducers(ctx, v.State.ExternalProducers())
 }
 
 // RolledBack reports whether the hold of a rollback freezes a Unit.

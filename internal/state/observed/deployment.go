@@ -29,7 +29,11 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
-		receipt, err := s.Receipt(f.Key)
+		owner, producer := s.Locate(f.Key)
+		if owner == nil {
+			continue
+		}
+		receipt, err := owner.Receipt(producer)
 		if err != nil {
 			return nil, fmt.Errorf("the producer %s of %s: %w", f.Key, u.Name, err)
 		}

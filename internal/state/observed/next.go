@@ -19,6 +19,14 @@ type Differing interface {
 // Next reads the planes as they are now, given what they were: only what differs is read, and what was derived from the rest
 // stays. Where the differences are not known it is as Load. The State before stays as it is.
 func Next(before *State, desired, observed Plane) (*State, error) {
+	s, err := readChanges(before, desired, observed)
+	if err == nil {
+		s.external.Store(before.external.Load())
+	}
+	return s, err
+}
+
+func readChanges(before *State, desired, observed Plane) (*State, error) {
 	if before.id == nil || before.Desired.Ref != desired.Ref || before.Observed.Ref != observed.Ref {
 		return Load(desired, observed, before.cache)
 	}

@@ -62,6 +62,7 @@ type State struct {
 	receipts map[string]*receiptFile
 	opaque   []string
 	cache    *Cache
+	external atomic.Pointer[External]
 	derived
 }
 

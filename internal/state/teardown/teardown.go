@@ -17,11 +17,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers are what keeps a marked Unit from being torn down: the Units that read from it, deleting or not, and
+// Blockers are what keeps a marked Unit from being torn down: the Units that read from it in any environment, deleting or not, and
 // every opaque cleanup root, which may read from anything (chapter D, 7.3 step 3); sorted. Who reads from those need not be
 // asked: they stand before it as long as they are there.
 func Blockers(state *observed.State, name string) []string {
-	var out []string
+	out := slices.Clone(state.External().Consumers[name])
 	for _, other := range state.Consumers(name) {
 		if other != name {
 			out = append(out, other)

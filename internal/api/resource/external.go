@@ -1,0 +1,66 @@
+package resource
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// ExternalName returns the name by which other environments know a Unit: "shared:dns". No qualified name contains a colon.
+// Without an environment it returns the Unit's own name.
+func ExternalName(environment, unit string) string {
+	if environment == "" {
+		return unit
+	}
+	return environment + ":" + unit
+}
+
+// SplitExternal is the inverse of ExternalName.
+func SplitExternal(name string) (environment, unit string) {
+	if environment, unit, ok := strings.Cut(name, ":"); ok {
+		return environment, unit
+	}
+	return "", name
+}
+
+// IsExternal reports whether a name refers to a Unit of another environment.
+func IsExternal(name string) bool { return strings.Contains(name, ":") }
+
+// ExternalProducers returns the Units of other environments in the resolvedInputs of a desired Unit or a Receipt, sorted.
+func ExternalProducers(resolvedInputs *document.Node) []string {
+	names := slices.DeleteFunc(producersIn(resolvedInputs), func(name string) bool { return !IsExternal(name) })
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// ExternalReceipts maps the external names of deployed producers to the blob IDs of their Receipts. A gated candidate records
+// them, so that it can be replayed after the other environments have changed.
+type ExternalReceipts map[string]string
+
+var externalReceiptsShape = object("", needSchemaOne,
+	requiredField("kind", oneOf("ExternalReceipts"), ""),
+	requiredField("receipts", table("", nil, text(objectID)), ""))
+
+// DecodeExternalReceipts reads the file at ExternalReceiptsPath.
+func DecodeExternalReceipts(data []byte) (ExternalReceipts, error) {
+	n, err := decodeControl(ExternalReceiptsPath, data, externalReceiptsShape)
+	if err != nil {
+		return nil, err
+	}
+	receipts := ExternalReceipts{}
+	for _, f := range n.Get("receipts").Fields() {
+		receipts[f.Key] = f.Value.Str()
+	}
+	return receipts, nil
+}
+
+// Encode returns the contents of the file.
+func (r ExternalReceipts) Encode() ([]byte, error) {
+	receipts := document.NewMap()
+	for _, name := range slices.Sorted(maps.Keys(r)) {
+		receipts.Add(document.NewField(name, document.NewString(r[name])))
+	}
+	return encodeControl(schemaOne, controlKind("ExternalReceipts"), document.NewField("receipts", receipts))
+}

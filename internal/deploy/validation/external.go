@@ -1,0 +1,80 @@
+package validation
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// graphOf returns the Units of any environment. Its own findings are reported only if it is selected.
+func (v *validation) graphOf(name string) *unitGraph {
+	if v.graphs[name] == nil {
+		silent := newValidation(v.tree, v.drivers, Request{})
+		silent.project, silent.modules, silent.inputs, silent.decoded = v.project, v.modules, v.inputs, v.decoded
+		silent.skipSchemas = true
+		v.graphs[name] = silent.readUnits(name)
+	}
+	return v.graphs[name]
+}
+
+// externalProducers reports references to unknown environments, and warns about Units that no document there defines.
+func (v *validation) externalProducers(own *unitGraph) {
+	known, err := environment.Names(v.tree, v.project)
+	if err != nil {
+		return // reported where the environments are listed
+	}
+	for _, name := range slices.Sorted(maps.Keys(own.units)) {
+		for _, producer := range desired.ExternalProducers(own.units[name]) {
+			from, unit := resource.SplitExternal(producer)
+			at := referenceTo(own.units[name], producer)
+			switch other := v.graphOf(from); {
+			case !slices.Contains(known, from):
+				v.failOnce("", errorAt(at, fmt.Sprintf("there is no environment %q to read %s from", from, unit),
+					environment.DidYouMean(from, known)+"correct the name, or create the environment"))
+			case other.units[unit] == nil && !other.invalid[unit] && resource.StackOf(unit) == "":
+				v.warn(errorAt(at, fmt.Sprintf("no document of environment %s defines the Unit %q", from, unit),
+					environment.DidYouMean(unit, slices.Sorted(maps.Keys(other.units)))+"correct the name, or create the Unit"))
+			}
+		}
+	}
+}
+
+// externalCycles reports the cycles across environments that the Units of one environment are part of or wait for.
+// Environments may read each other as long as their Units form no cycle.
+func (v *validation) externalCycles(own string) {
+	var queue []string
+	for _, u := range v.graphOf(own).units {
+		queue = append(queue, desired.ExternalProducers(u)...)
+	}
+	all, external := &graph.Graph{}, []graph.Edge{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		from, unit := resource.SplitExternal(queue[0])
+		g := v.graphOf(from)
+		if all.Has(queue[0]) || g.units[unit] == nil {
+			continue
+		}
+		producers := desired.ExternalProducers(g.units[unit])
+		for _, producer := range producers {
+			external = append(external, graph.Edge{Consumer: queue[0], Producer: producer})
+		}
+		for _, local := range append(desired.Producers(g.units[unit]), g.dependsOn[unit]...) {
+			producers = append(producers, resource.ExternalName(from, local))
+		}
+		all.Add(queue[0], producers...)
+		queue = append(queue, producers...)
+	}
+	for _, cycle := range all.Cycles() {
+		for i, producer := range cycle[1:] {
+			if slices.Contains(external, graph.Edge{Consumer: cycle[i], Producer: producer}) {
+				from, unit := resource.SplitExternal(cycle[i])
+				v.failOnce("", cycleError(referenceTo(v.graphOf(from).units[unit], producer), cycle))
+				break
+			}
+		}
+	}
+}

@@ -1,0 +1,132 @@
+package environment
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// ReadConsumers adds the consumers in other environments to the view, unless it has them.
+func (v *View) ReadConsumers(ctx context.Context) error {
+	return v.repository.readConsumers(ctx, v.Scope, v.State)
+}
+
+func (r *Repository) readConsumers(ctx context.Context, s *Scope, state *observed.State) (err error) {
+	external := state.External()
+	if external.Consumers == nil {
+		external.Consumers, err = r.ExternalConsumers(ctx, s)
+		state.SetExternal(external)
+	}
+	return err
+}
+
+// ExternalConsumers returns the current consumers in other environments, sorted, by the name of their producer. A Unit remains a
+// consumer until it is destroyed, or has deployed a document without the reference.
+func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[string][]string, error) {
+	others, err := r.otherEnvironments(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	var branches []string
+	for _, refs := range others {
+		branches = append(branches, refs.Desired, refs.Observed)
+	}
+	heads, err := r.Heads(ctx, branches...)
+	if err != nil {
+		return nil, fmt.Errorf("look for consumers in other environments: %w", err)
+	}
+	consumers := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(others)) {
+		documents := orEmpty(heads[others[name].Desired])
+		for _, head := range []*gitstate.Snapshot{documents, orEmpty(heads[others[name].Observed])} {
+			reads, err := r.externalReads(head)
+			if err != nil {
+				return nil, fmt.Errorf("look for consumers in environment %s: %w", name, err)
+			}
+			for _, read := range reads {
+				// An orphaned Unit may leave its Receipt behind.
+				if from, producer := resource.SplitExternal(read.Producer); from == s.Environment && hasUnit(documents, read.Consumer) {
+					consumers[producer] = append(consumers[producer], resource.ExternalName(name, read.Consumer))
+				}
+			}
+		}
+	}
+	for producer, names := range consumers {
+		slices.Sort(names)
+		consumers[producer] = slices.Compact(names)
+	}
+	return consumers, nil
+}
+
+// otherEnvironments returns the branches of the Project's other environments. It includes those with default branches whose
+// document is invalid, removed or not checked out, because their Units are still deployed.
+func (r *Repository) otherEnvironments(ctx context.Context, s *Scope) (map[string]resource.Refs, error) {
+	names, err := Names(cmp.Or(s.Project.tree, r.Work), s.Project)
+	if err != nil {
+		return nil, err
+	}
+	if !r.Offline {
+		prefix, _, _ := strings.Cut(s.Project.DesiredTemplate, "{environment}")
+		branches, err := r.Store.Remote.Branches(ctx, prefix)
+		if err != nil {
+			return nil, err
+		}
+		for ref := range branches {
+			names = append(names, environmentIn(s.Project.DesiredTemplate, ref))
+		}
+	}
+	others := map[string]resource.Refs{}
+	for _, name := range names {
+		if _, known := others[name]; known || name == s.Environment || resource.CheckName(name) != nil {
+			continue
+		}
+		refs, err := r.refsOf(s, name)
+		if err != nil {
+			refs, err = s.Project.Refs(&resource.Environment{Name: name}, resource.RefOverrides{})
+		}
+		if err == nil {
+			others[name] = refs
+		}
+	}
+	return others, nil
+}
+
+// externalReads returns the references to other environments in a commit's desired Units or Receipts. It does not validate them:
+// an unrelated error, or a field of a newer release, must not block a teardown here.
+func (r *Repository) externalReads(head *gitstate.Snapshot) ([]graph.Edge, error) {
+	cached, _ := r.reads.Load(head.Revision())
+	reads, ok := cached.([]graph.Edge)
+	if ok {
+		return reads, nil
+	}
+	for _, f := range head.Files(resource.UnitsPath) {
+		unit, ok := resource.QualifiedNameOf(f.Path, resource.UnitsPath)
+		if !ok || !f.Mode.IsRegular() {
+			continue
+		}
+		data, err := head.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		if n, err := document.DecodeLenient(f.Path, data); err == nil {
+			for _, producer := range resource.ExternalProducers(n.Path("spec", "resolvedInputs")) {
+				reads = append(reads, graph.Edge{Consumer: unit, Producer: producer})
+			}
+		}
+	}
+	r.reads.Store(head.Revision(), reads)
+	return reads, nil
+}
+
+func hasUnit(tree *gitstate.Snapshot, name string) bool {
+	return slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name), func(path string) bool { return hasFile(tree, path) })
+}

@@ -1,0 +1,83 @@
+package observed
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// External is the part of other environments that concerns a State. Its maps are replaced, never modified.
+type External struct {
+	// Producers holds the state of each producer's environment, by the producer's external name.
+	Producers map[string]*State
+	// Consumers holds the external names of each Unit's consumers, sorted. It is nil until they are read.
+	Consumers map[string][]string
+}
+
+// External returns the part of other environments that has been read so far.
+func (s *State) External() External {
+	if e := s.external.Load(); e != nil {
+		return *e
+	}
+	return External{}
+}
+
+// SetExternal attaches other environments. If a producer differs, everything derived from earlier states is discarded.
+func (s *State) SetExternal(e External) {
+	before := s.External()
+	s.external.Store(&e)
+	if maps.Equal(before.Producers, e.Producers) {
+		return
+	}
+	s.statusMu.Lock()
+	defer s.statusMu.Unlock()
+	s.statuses, s.lineage = nil, nil
+}
+
+// Locate returns the state that holds a Unit, and the Unit's name there. The state is nil if its environment has not been read.
+func (s *State) Locate(name string) (owner *State, unit string) {
+	environment, unit := resource.SplitExternal(name)
+	if environment == "" {
+		return s, unit
+	}
+	return s.External().Producers[name], unit
+}
+
+// ExternalProducers returns the Units of other environments that the desired Units read, sorted.
+func (s *State) ExternalProducers() []string {
+	var names []string
+	for _, u := range s.units {
+		names = append(names, u.ExternalProducers()...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// DeployedReceipt returns the Receipt that consumers in other environments may read. It is nil if the Unit is unknown, is being
+// deleted or has not deployed its current document.
+func (s *State) DeployedReceipt(name string) (*Receipt, error) {
+	owner, unit := s.Locate(name)
+	if owner == nil || owner.Unit(unit) == nil || owner.Unit(unit).Metadata.Deletion != nil {
+		return nil, nil
+	}
+	if deployed, err := owner.Deployed(unit, owner.Unit(unit).Blob); !deployed {
+		return nil, err
+	}
+	return owner.Receipt(unit)
+}
+
+// ExternalReceipts identifies the Receipts of all deployed producers that have been read.
+func (s *State) ExternalReceipts() (resource.ExternalReceipts, error) {
+	receipts := resource.ExternalReceipts{}
+	for name := range s.External().Producers {
+		receipt, err := s.DeployedReceipt(name)
+		if err != nil {
+			return nil, err
+		}
+		if receipt != nil {
+			receipts[name] = receipt.Blob
+		}
+	}
+	return receipts, nil
+}
