@@ -9,20 +9,20 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // Analyze reads the Dockerfile.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
-	file := path.Clean(s.Spec.Path("build", "dockerfile").Str())
-	analysis := driver.Analysis{Invalid: check(s.Spec)}
-	if s.Tree == nil || file == "." {
+	spec := document.As[spec](s.Spec)
+	analysis := driver.Analysis{Invalid: spec.check()}
+	if s.Tree == nil || spec.Build == nil || path.Clean(spec.Build.Dockerfile) == "." {
 		return analysis
 	}
-	analysis.Warnings = recipeWarnings(s.Spec, file, s.Tree)
-	analysis.ExternalInputs = func() []driver.Part {
-		return besideSource(path.Clean(s.Spec.Path("source", "path").Str()), file, s.Tree)
-	}
+	file := path.Clean(spec.Build.Dockerfile)
+	analysis.Warnings = recipeWarnings(spec.Source, file, s.Tree)
+	analysis.ExternalInputs = func() []driver.Part { return besideSource(path.Clean(spec.Source.Path), file, s.Tree) }
 	var fault *driver.Error
 	if _, err := readSettings(s.Tree, file); errors.As(err, &fault) {
 		fault.Detail = strings.TrimPrefix(fault.Op, "read ") + ": " + fault.Detail
@@ -86,8 +86,8 @@ func below(dir, name string) bool {
 
 // recipeWarnings say what changes the image without changing the input hash. A Dockerfile that cannot be read is a fault that the build
 // tells.
-func recipeWarnings(spec *document.Node, dockerfile string, tree fs.FS) (warnings []*driver.Error) {
-	notes, bases := recipeNotes(spec, dockerfile, tree)
+func recipeWarnings(source resource.Source, dockerfile string, tree fs.FS) (warnings []*driver.Error) {
+	notes, bases := recipeNotes(source, dockerfile, tree)
 	for _, note := range notes {
 		warnings = append(warnings, &driver.Error{Op: "read " + dockerfile, Pointer: "/build/dockerfile",
 			Detail: dockerfile + ": " + note, Fix: widen})
@@ -109,7 +109,7 @@ func movingNote(bases []string) string {
 }
 
 // recipeNotes are what the input hash leaves out, and the bases that may change.
-func recipeNotes(spec *document.Node, dockerfile string, tree fs.FS) (notes, bases []string) {
+func recipeNotes(source resource.Source, dockerfile string, tree fs.FS) (notes, bases []string) {
 	text, err := fs.ReadFile(tree, dockerfile)
 	if err != nil {
 		return nil, nil
@@ -118,18 +118,12 @@ func recipeNotes(spec *document.Node, dockerfile string, tree fs.FS) (notes, bas
 	if err != nil {
 		return nil, nil
 	}
-	source := spec.Get("source")
-	inputs := source.Get("inputs")
-	var patterns []string
-	if !inputs.IsNull() {
-		patterns = append([]string{}, inputs.Strs()...)
-	}
-	dir := path.Clean(source.Get("path").Str())
+	dir := path.Clean(source.Path)
 	var files []string
 	if below(dir, dockerfile) {
 		missing := func(name string) bool { return !isFile(tree, name) }
 		files = append([]string{dockerfile}, slices.DeleteFunc(besideDockerfile(dockerfile), missing)...)
 	}
-	hashed := covered(source.Get("path").Str(), patterns, func(name string) bool { return isFile(tree, name) })
+	hashed := covered(source.Path, source.Inputs, func(name string) bool { return isFile(tree, name) })
 	return r.notes(files, func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) }), r.moving()
 }

@@ -103,10 +103,10 @@ func (s *session) state(ctx context.Context, i *image, digest string) error {
 
 func (s *session) origin() attestation.Origin {
 	return attestation.Origin{
-		Repository: s.unit.Repository, Revision: s.spec.Revision,
+		Repository: s.unit.Repository, Revision: s.spec.Source.Revision,
 		Parameters: map[string]any{
-			"unit": s.unit.QualifiedName, "path": s.spec.Path, "inputHash": s.spec.InputHash,
-			"dockerfile": s.spec.Dockerfile, "platform": s.spec.Platform, "target": s.settings.Target,
+			"unit": s.unit.QualifiedName, "path": s.spec.Source.Path, "inputHash": s.spec.Source.InputHash,
+			"dockerfile": s.spec.Build.Dockerfile, "platform": s.spec.Build.Platform, "target": s.settings.Target,
 			"arguments": append([]string{}, s.settings.Args...),
 		},
 	}

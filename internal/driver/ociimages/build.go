@@ -45,7 +45,7 @@ func (s *session) build(ctx context.Context) (*image, error) {
 		s.say("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
 	}
 	b := s.builder(ctx, file)
-	s.say("BUILD   %s for %s with %s", s.spec.Dockerfile, s.spec.Platform, b.name)
+	s.say("BUILD   %s for %s with %s", s.spec.Build.Dockerfile, s.spec.Build.Platform, b.name)
 	i, err := b.build(ctx)
 	if err != nil {
 		return nil, s.explainBuild(err)
@@ -61,17 +61,17 @@ func (s *session) dockerfile() (string, error) {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = root.Close() }()
-	info, err := root.Stat(s.spec.Dockerfile)
+	info, err := root.Stat(s.spec.Build.Dockerfile)
 	if err != nil || !info.Mode().IsRegular() {
-		return "", noDockerfile(s.spec.Dockerfile)
+		return "", noDockerfile(s.spec.Build.Dockerfile)
 	}
-	for _, ignore := range []string{s.spec.Dockerfile + ".dockerignore", ".dockerignore"} {
+	for _, ignore := range []string{s.spec.Build.Dockerfile + ".dockerignore", ".dockerignore"} {
 		if _, err := root.Stat(ignore); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return "", invalid("/build/dockerfile", fmt.Sprintf("%s cannot be read: %v", ignore, err),
+			return "", driver.Invalid("/build/dockerfile", fmt.Sprintf("%s cannot be read: %v", ignore, err),
 				"replace the link with its target")
 		}
 	}
-	return filepath.Join(s.unit.SourceDir, s.spec.Dockerfile), nil
+	return filepath.Join(s.unit.SourceDir, s.spec.Build.Dockerfile), nil
 }
 
 func noDockerfile(file string) *driver.Error {
@@ -81,13 +81,13 @@ func noDockerfile(file string) *driver.Error {
 
 // common are the options of a build by either builder. The labels say where the image is from: they vouch for it when it is copied.
 func (s *session) common(buildx bool) []string {
-	args := []string{"--platform", s.spec.Platform}
+	args := []string{"--platform", s.spec.Build.Platform}
 	if s.unit.Rebuild {
 		args = append(args, "--pull", "--no-cache")
 	}
-	own := s.read(s.spec.Dockerfile)
+	own := s.read(s.spec.Build.Dockerfile)
 	for _, l := range []struct{ key, value string }{
-		{hashLabel, s.spec.InputHash}, {"org.opencontainers.image.revision", s.spec.Revision},
+		{hashLabel, s.spec.Source.InputHash}, {"org.opencontainers.image.revision", s.spec.Source.Revision},
 		{"org.opencontainers.image.source", s.unit.Repository},
 	} {
 		if l.value != "" && !bytes.Contains(own, []byte(l.key)) { // an author's own label stays

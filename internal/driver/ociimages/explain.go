@@ -66,10 +66,10 @@ func (s *session) explainBuild(err error) error {
 	}
 	if missing := missingFile.FindStringSubmatch(e.Detail); missing != nil {
 		name := strings.TrimPrefix(cmp.Or(missing[1], missing[2]), "/")
-		for _, dir := range []string{s.spec.Path, path.Dir(s.spec.Dockerfile)} {
+		for _, dir := range []string{s.spec.Source.Path, path.Dir(s.spec.Build.Dockerfile)} {
 			if _, err := os.Stat(filepath.Join(s.unit.SourceDir, dir, name)); err == nil && path.Clean(dir) != "." {
 				e.Fix = fmt.Sprintf("the build context is the root of the repository: write %s in place of %s in %s",
-					path.Join(dir, name), name, s.spec.Dockerfile)
+					path.Join(dir, name), name, s.spec.Build.Dockerfile)
 			}
 		}
 	}

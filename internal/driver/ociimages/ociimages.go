@@ -80,7 +80,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Plan says what Reconcile would build and where it would publish it. A registry that cannot be asked counts as one that
 // lacks the image, and the text says so: whoever plans a proposed change often may not read the registry.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	spec, err := specOf(ctx, u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -111,7 +111,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		p.text += "  " + movingNote(bases) + "\n"
 	}
 	for i, note := range notes {
-		notes[i] = s.hide(spec.Dockerfile + ": " + note + "; " + widen)
+		notes[i] = s.hide(spec.Build.Dockerfile + ": " + note + "; " + widen)
 		p.text += "  " + notes[i] + "\n"
 	}
 	for line := range strings.Lines(p.text) {
@@ -128,7 +128,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 // Reconcile makes every target hold the image and returns the artifact "containers", which names one image per target:
 // registries first, each group in the order of the document.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	spec, err := specOf(ctx, u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Result{}, err
 	}
@@ -167,19 +167,16 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := agree(found); err != nil {
 		return driver.Result{}, err
 	}
-	images := document.NewMap()
-	add := func(target, uri string) {
-		images.Add(document.NewField(target, document.NewMap(document.NewField("uri", document.NewString(uri)))))
-	}
+	var images containers
 	for _, f := range found {
-		add(f.target.Name, f.target.Repository.At(f.digest))
+		images.add(f.target.Name, f.target.Repository.At(f.digest))
 	}
 	for _, l := range spec.Locals {
-		add(l.Name, spec.Local)
+		images.add(l.Name, spec.Local)
 	}
 	return driver.Result{
 		Result:    document.NewMap(),
-		Artifacts: map[string]*document.Node{"containers": document.NewMap(document.NewField("images", images))},
+		Artifacts: map[string]*document.Node{"containers": document.From(images)},
 		Changes:   changes,
 	}, nil
 }

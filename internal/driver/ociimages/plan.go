@@ -46,7 +46,7 @@ func planOf(spec spec, found []lookup) planned {
 	p.build = source == nil && (lacking || len(spec.Locals) > 0)
 	first := "The image is published already: nothing to build."
 	if p.build {
-		first = fmt.Sprintf("Would build %s for %s:", spec.Dockerfile, spec.Platform)
+		first = fmt.Sprintf("Would build %s for %s:", spec.Build.Dockerfile, spec.Build.Platform)
 	}
 	p.text = first + "\n" + strings.Join(lines, "\n") + "\n"
 	return p

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -153,12 +154,8 @@ func (s *session) fromEarlier(ctx context.Context) (*image, error) {
 	if s.unit.Earlier == nil {
 		return nil, nil
 	}
-	images := s.unit.Earlier(ctx)["containers"].Get("images")
-	if images.IsNull() {
-		return nil, nil
-	}
-	for _, f := range images.Fields() {
-		text, digest, ok := strings.Cut(f.Value.Get("uri").Str(), "@")
+	for _, f := range document.As[containers](s.unit.Earlier(ctx)["containers"]).Images {
+		text, digest, ok := strings.Cut(f.Value.URI, "@")
 		r, err := registry.ParseRepository(text)
 		if !ok || err != nil || s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.say("%s", line) })[text] != nil {
 			continue
@@ -229,8 +226,8 @@ func (s *session) writeArchive(i *image) error {
 
 // platform is the Unit's platform as an option for reading from a registry, none for several platforms.
 func (s *session) platform() []remote.Option {
-	p, err := v1.ParsePlatform(s.spec.Platform)
-	if err != nil || strings.Contains(s.spec.Platform, ",") {
+	p, err := v1.ParsePlatform(s.spec.Build.Platform)
+	if err != nil || strings.Contains(s.spec.Build.Platform, ",") {
 		return nil
 	}
 	return []remote.Option{remote.WithPlatform(*p)}

@@ -46,7 +46,7 @@ func timeless(built v1.Image, at time.Time) (v1.Image, error) {
 // checkPlatform is an error when a single image was built for another platform than the Unit's: an engine without emulation, or
 // a FROM with a platform of its own, builds for its own. A list of platforms is left to the builder.
 func (s *session) checkPlatform(i *image) error {
-	want, err := v1.ParsePlatform(s.spec.Platform)
+	want, err := v1.ParsePlatform(s.spec.Build.Platform)
 	if err != nil || i.multiple {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (s *session) checkPlatform(i *image) error {
 	if got := *config; got.OS != "" && got.OS != want.OS || got.Architecture != "" && got.Architecture != want.Architecture {
 		return &driver.Error{
 			Op: "spec/build/platform", Pointer: "/build/platform",
-			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", got.OS, got.Architecture, s.spec.Platform),
+			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", got.OS, got.Architecture, s.spec.Build.Platform),
 			Fix:    "take --platform out of the Dockerfile's FROM, or let the job have docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
 		}
 	}

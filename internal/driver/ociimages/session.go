@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -38,7 +39,7 @@ type lookup struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
 }
 
 // env returns the environment of the Unit's tools.
@@ -51,10 +52,10 @@ func (s *session) readSource() (notes, bases []string, err error) {
 		return nil, nil, &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = root.Close() }()
-	if s.settings, err = readSettings(root.FS(), path.Clean(s.spec.Dockerfile)); err != nil {
+	if s.settings, err = readSettings(root.FS(), path.Clean(s.spec.Build.Dockerfile)); err != nil {
 		return nil, nil, err
 	}
-	notes, bases = recipeNotes(s.unit.Spec, path.Clean(s.spec.Dockerfile), root.FS())
+	notes, bases = recipeNotes(s.spec.Source, path.Clean(s.spec.Build.Dockerfile), root.FS())
 	return notes, bases, nil
 }
 
@@ -88,8 +89,8 @@ func (s *session) lookupAll(ctx context.Context) []lookup {
 // lookup asks a registry for the tag. An image that was recorded when the tag named the input hash alone counts too.
 func (s *session) lookup(ctx context.Context, r registry.Repository, recorded string) (digest string, err error) {
 	digest, err = s.access.Head(ctx, r, s.spec.Tag)
-	if err == nil && digest == "" && recorded != "" && s.spec.HashTag != s.spec.Tag {
-		if before, err := s.access.Head(ctx, r, s.spec.HashTag); err == nil && before == recorded {
+	if err == nil && digest == "" && recorded != "" && registry.HashTag(s.spec.Source) != s.spec.Tag {
+		if before, err := s.access.Head(ctx, r, registry.HashTag(s.spec.Source)); err == nil && before == recorded {
 			return before, nil
 		}
 	}
@@ -112,9 +113,10 @@ func (s *session) lookAgain(ctx context.Context, found []lookup) error {
 
 // recordedDigest is the digest that the last Receipt of this document has for a target, "" for none.
 func recordedDigest(u driver.Unit, t registryTarget) string {
-	uri := u.Recorded["containers"].Path("images", t.Name, "uri").Str()
-	if repository, digest, ok := strings.Cut(uri, "@"); ok && repository == t.Repository.Text {
-		return digest
+	for _, image := range document.As[containers](u.Recorded["containers"]).Images {
+		if digest, ok := strings.CutPrefix(image.Value.URI, t.Repository.Text+"@"); ok && image.Name == t.Name {
+			return digest
+		}
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package ociimages
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -8,25 +9,49 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// spec is a desired OciImages spec that can run (chapter G 3.1): the schema allows more.
+// A spec is the spec of an OciImages Unit (docs/spec/g-drivers.md, section 3.1).
 type spec struct {
-	// Path is source.path, Revision the commit of the source, InputHash "sha256:" and 64 digits.
-	Path, Revision, InputHash string
-	// Dockerfile is relative to the root of the source, which is the build context too.
-	Dockerfile string
-	Platform   string
-	// Tag is made of the input hash, and so is Local: the image's name in local clusters and in the engine. Where the image is made from
-	// more than the input hash covers, both name that too, and HashTag is the tag without it.
-	Tag, HashTag, Local string
-	// Registries and Locals are the targets, each in document order.
+	Source resource.Source `json:"source"`
+	Build  *struct {
+		// Dockerfile is relative to the repository root, which is also the build context.
+		Dockerfile string `json:"dockerfile"`
+		Platform   string `json:"platform"`
+	} `json:"build"`
+	Publish *struct {
+		Targets     document.Table[targetSpec]  `json:"targets"`
+		Credentials registry.CredentialProvider `json:"credentialProvider"`
+	} `json:"publish"`
+
+	// Tag names the image in registries, and Local in the engine and in local clusters. parseSpec sets them.
+	Tag, Local string
+	// Registries and Locals are the parsed targets in document order. check sets them.
 	Registries []registryTarget
 	Locals     []localTarget
-	// ECR tells that the credentials of all registries come from AWS.
-	ECR bool
+}
+
+type targetSpec struct {
+	Type       string `json:"type"`
+	Repository string `json:"repository"`
+	Cluster    string `json:"cluster"`
+	Profile    string `json:"profile"`
+}
+
+// containers is the payload of the Unit's Artifact. The result itself is empty.
+type containers struct {
+	Images document.Table[imageURI] `json:"images"`
+}
+
+type imageURI struct {
+	URI string `json:"uri"`
+}
+
+func (c *containers) add(target, uri string) {
+	c.Images = append(c.Images, document.Entry[imageURI]{Name: target, Value: imageURI{uri}})
 }
 
 // A registryTarget is a registry that gets the image.
@@ -51,78 +76,43 @@ func (t localTarget) String() string {
 	return "kind cluster " + t.Cluster
 }
 
-var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
-
-// parseSpec reads the desired spec of a Unit. Its errors are *driver.Error with the pointer of the faulty field.
-func parseSpec(u driver.Unit) (spec, error) {
-	source, build, publish := u.Spec.Get("source"), u.Spec.Get("build"), u.Spec.Get("publish")
-	hash := source.Get("inputHash").Str()
-	s := spec{Path: source.Get("path").Str(), Revision: source.Get("revision").Str(), InputHash: hash}
-	switch {
-	case source.IsNull():
-		return s, invalid("/source", "is missing", "give the Unit a source.path")
-	case !digestPattern.MatchString(hash):
-		return s, invalid("/source/inputHash", fmt.Sprintf("%q is not a sha256 digest", hash), "apply the Unit again")
-	case build.IsNull():
-		return s, invalid("/build", "is missing", "add build with dockerfile and platform")
-	case publish.IsNull():
-		return s, invalid("/publish", "is missing", "add publish with targets")
-	}
-	hex := strings.TrimPrefix(hash, "sha256:")
-	s.Tag, s.Local = "input-"+hex, u.Name+":"+hex
-	if err := s.parseBuild(build); err != nil {
+// parseSpec returns the spec of a Unit that can be built.
+func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
+	s = document.As[spec](u.Spec)
+	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
+	case err != nil:
 		return s, err
+	case s.Build == nil:
+		return s, driver.Invalid("/build", "is missing", "add build with dockerfile and platform")
+	case s.Publish == nil:
+		return s, driver.Invalid("/publish", "is missing", "add publish with targets")
 	}
-	return s, s.parsePublish(publish)
+	s.Local = u.Name + ":" + strings.TrimPrefix(s.Tag, "input-")
+	err = s.check()
+	return s, err
 }
 
-// shortContent is how many digits of what lies beside the source are in a tag.
-const shortContent = 16
-
-// specOf is parseSpec with the names that the image has by its content.
-func specOf(ctx context.Context, u driver.Unit) (spec, error) {
-	s, err := parseSpec(u)
-	s.HashTag = s.Tag
-	if err != nil || u.ExternalInputs == nil {
-		return s, err
+// check validates the parts of the spec that are present.
+func (s *spec) check() error {
+	if err := s.checkBuild(); err != nil || s.Publish == nil {
+		return err
 	}
-	beside, err := u.ExternalInputs(ctx)
-	if err != nil {
-		return s, &driver.Error{Op: "read what the image is made from", Detail: err.Error(), Err: err}
-	}
-	if beside != "" {
-		s.Tag += "-" + beside[:shortContent]
-		s.Local += "-" + beside[:shortContent]
-	}
-	return s, nil
+	return s.parseTargets()
 }
 
-// check validates the parts of a spec that are present.
-func check(authored *document.Node) error {
-	s := spec{}
-	if build := authored.Get("build"); !build.IsNull() {
-		if err := s.parseBuild(build); err != nil {
-			return err
-		}
-	}
-	if publish := authored.Get("publish"); !publish.IsNull() {
-		return s.parsePublish(publish)
-	}
-	return nil
-}
-
-func (s *spec) parseBuild(build *document.Node) error {
-	s.Dockerfile, s.Platform = build.Get("dockerfile").Str(), build.Get("platform").Str()
+func (s *spec) checkBuild() error {
 	switch {
-	case !filepath.IsLocal(s.Dockerfile):
-		return invalid("/build/dockerfile", fmt.Sprintf("%q does not lead into the source", s.Dockerfile),
+	case s.Build == nil:
+		return nil
+	case !filepath.IsLocal(s.Build.Dockerfile):
+		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q does not lead into the source", s.Build.Dockerfile),
 			"give the path of the Dockerfile, relative to the root of the repository")
-	case s.Platform == "":
-		return invalid("/build/platform", "is empty", "name the platform of the image, for example linux/amd64")
+	case s.Build.Platform == "":
+		return driver.Invalid("/build/platform", "is empty", "name the platform of the image, for example linux/amd64")
 	}
-	for platform := range strings.SplitSeq(s.Platform, ",") {
+	for platform := range strings.SplitSeq(s.Build.Platform, ",") {
 		if !platformPattern.MatchString(platform) {
-			return invalid("/build/platform", fmt.Sprintf("%q is not a platform", platform),
+			return driver.Invalid("/build/platform", fmt.Sprintf("%q is not a platform", platform),
 				"write OS/ARCHITECTURE, for example linux/amd64; several, separated by commas, need docker buildx")
 		}
 	}
@@ -132,57 +122,44 @@ func (s *spec) parseBuild(build *document.Node) error {
 // platformPattern is what the builders take: an operating system, an architecture, or both with a variant.
 var platformPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]+(\([a-zA-Z0-9_.-]+\))?(/[a-zA-Z0-9_.-]+){0,2}$`)
 
-func (s *spec) parsePublish(publish *document.Node) error {
-	s.ECR = publish.Path("credentialProvider", "type").Str() == "aws-ecr"
-	if err := s.parseTargets(publish.Get("targets")); err != nil {
-		return err
+func (s *spec) parseTargets() error {
+	if len(s.Publish.Targets) == 0 {
+		return driver.Invalid("/publish/targets", "is empty", "add a target, for example {type: registry, repository: ghcr.io/OWNER/IMAGE}")
 	}
-	if strings.Contains(s.Platform, ",") && len(s.Locals) > 0 {
-		return invalid("/build/platform", fmt.Sprintf("%s are several platforms, but the %s takes an image for one", s.Platform, s.Locals[0]),
-			"name one platform, or publish to local clusters with another Unit")
-	}
-	return nil
-}
-
-func (s *spec) parseTargets(targets *document.Node) error {
-	if targets.IsNull() || len(targets.Fields()) == 0 {
-		return invalid("/publish/targets", "is empty", "add a target, for example {type: registry, repository: ghcr.io/OWNER/IMAGE}")
-	}
-	for _, f := range targets.Fields() {
-		at := "/publish/targets/" + document.PointerToken(f.Key)
-		if f.Key == "" {
-			return invalid(at, "has no name", "name the target")
+	for _, f := range s.Publish.Targets {
+		at := "/publish/targets/" + document.PointerToken(f.Name)
+		if f.Name == "" {
+			return driver.Invalid(at, "has no name", "name the target")
 		}
-		switch kind := f.Value.Get("type").Str(); kind {
+		switch kind := f.Value.Type; kind {
 		case "registry":
-			r, err := registry.ParseRepository(f.Value.Get("repository").Str())
+			r, err := registry.ParseRepository(f.Value.Repository)
 			if err != nil {
-				return invalid(at+"/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
+				return driver.Invalid(at+"/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
 			}
-			if _, ok := registry.ECRRegion(r.Host); s.ECR && !ok {
-				return invalid(at+"/repository",
+			if _, ok := registry.ECRRegion(r.Host); s.Publish.Credentials.ECR() && !ok {
+				return driver.Invalid(at+"/repository",
 					fmt.Sprintf("%s is not an ECR registry, but the credential provider aws-ecr serves all registries of the Unit", r.Host),
 					"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or publish to other registries with another Unit")
 			}
-			s.Registries = append(s.Registries, registryTarget{f.Key, r})
+			s.Registries = append(s.Registries, registryTarget{f.Name, r})
 		case "kind", "minikube":
 			field := map[string]string{"kind": "cluster", "minikube": "profile"}[kind]
-			name := f.Value.Get(field).Str()
+			name := cmp.Or(f.Value.Cluster, f.Value.Profile)
 			if name == "" || strings.HasPrefix(name, "-") {
-				return invalid(at+"/"+field, fmt.Sprintf("%q is no name", name), "name the "+field)
+				return driver.Invalid(at+"/"+field, fmt.Sprintf("%q is no name", name), "name the "+field)
 			}
-			s.Locals = append(s.Locals, localTarget{f.Key, kind, name})
+			s.Locals = append(s.Locals, localTarget{f.Name, kind, name})
 		default:
-			return invalid(at+"/type", fmt.Sprintf("%q is not a type of target", kind), "use registry, kind or minikube")
+			return driver.Invalid(at+"/type", fmt.Sprintf("%q is not a type of target", kind), "use registry, kind or minikube")
 		}
 	}
-	if s.ECR && len(s.Registries) == 0 {
-		return invalid("/publish/credentialProvider", "has no registry to log in to", "remove it, or add a registry target")
+	if s.Build != nil && strings.Contains(s.Build.Platform, ",") && len(s.Locals) > 0 {
+		return driver.Invalid("/build/platform", fmt.Sprintf("%s are several platforms, but the %s takes an image for one", s.Build.Platform, s.Locals[0]),
+			"name one platform, or publish to local clusters with another Unit")
+	}
+	if s.Publish.Credentials.ECR() && len(s.Registries) == 0 {
+		return driver.Invalid("/publish/credentialProvider", "has no registry to log in to", "remove it, or add a registry target")
 	}
 	return nil
-}
-
-// invalid is a fault of the Unit's own document.
-func invalid(pointer, detail, fix string) error {
-	return &driver.Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
 }

@@ -35,7 +35,7 @@ func (s *session) checkVouched(found []lookup, from lookup, i *image) error {
 	if err != nil {
 		return &driver.Error{Op: "read " + name, Detail: s.hide(err.Error()), Err: err}
 	}
-	if config.Config.Labels[hashLabel] == s.spec.InputHash {
+	if config.Config.Labels[hashLabel] == s.spec.Source.InputHash {
 		return nil
 	}
 	return &driver.Error{

@@ -31,7 +31,7 @@ import (
 // those can be read, and in all others no file newer than the sources.
 func (s *session) portable(ctx context.Context, built v1.Image) (v1.Image, error) {
 	known := map[v1.Hash]v1.Layer{}
-	if r, err := readRecipe(s.read(s.spec.Dockerfile)); err == nil { // the engine read it
+	if r, err := readRecipe(s.read(s.spec.Build.Dockerfile)); err == nil { // the engine read it
 		for _, base := range r.Bases {
 			s.addLayers(ctx, base.Text, known)
 		}

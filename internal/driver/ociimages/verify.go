@@ -13,7 +13,7 @@ var _ driver.Verifier = (*Driver)(nil)
 // Verify asks every registry with one request whether the tag still is the recorded image. An equal digest says all of its
 // content, platform and labels too. Local clusters are not looked into; a warning says so.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	spec, err := specOf(ctx, u)
+	spec, err := parseSpec(ctx, u)
 	if err != nil {
 		return driver.Drift{}, err
 	}

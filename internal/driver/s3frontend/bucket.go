@@ -51,11 +51,11 @@ type difference struct {
 
 // list lists the bucket. The ETag is the MD5 of most objects.
 func (s *session) list(ctx context.Context) (all []listed, err error) {
-	pages := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Bucket})
+	pages := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Inputs.Bucket})
 	for pages.HasMorePages() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {
-			return nil, s.awsError("list the bucket "+s.spec.Bucket, err)
+			return nil, s.awsError("list the bucket "+s.spec.Inputs.Bucket, err)
 		}
 		for _, o := range page.Contents {
 			all = append(all, listed{object{aws.ToString(o.Key), aws.ToInt64(o.Size)}, strings.Trim(aws.ToString(o.ETag), `"`)})
@@ -106,7 +106,7 @@ func (s *session) askObjects(ctx context.Context, unsure []file, d *difference) 
 	group.SetLimit(parallel)
 	for _, f := range unsure {
 		group.Go(func() error {
-			o, err := s.s3.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.spec.Bucket, Key: &f.Key})
+			o, err := s.s3.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.spec.Inputs.Bucket, Key: &f.Key})
 			if err != nil && !hasCode(err, "NotFound", "NoSuchKey") {
 				return s.awsError("look at "+f.Key, err)
 			}
@@ -128,7 +128,7 @@ func (s *session) askObjects(ctx context.Context, unsure []file, d *difference) 
 // upload brings what is new or changed into the bucket, assets before what names them.
 func (s *session) upload(ctx context.Context, d difference) error {
 	files := slices.Concat(d.added, d.changed)
-	s.say("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Bucket, len(d.added), len(d.changed),
+	s.say("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
 		len(d.same), len(d.removed))
 	client := transfermanager.New(s.s3, func(o *transfermanager.Options) {
 		o.Concurrency = 4
@@ -169,16 +169,16 @@ func (s *session) put(ctx context.Context, client *transfermanager.Client, f fil
 	}
 	if f.Size < multipartSize {
 		_, err = s.s3.PutObject(ctx, &s3.PutObjectInput{
-			Bucket: &s.spec.Bucket, Key: &f.Key, Body: content, ContentLength: &f.Size, ContentType: kind,
+			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentLength: &f.Size, ContentType: kind,
 			CacheControl: control, Metadata: metadata,
 		})
 	} else {
 		_, err = client.UploadObject(ctx, &transfermanager.UploadObjectInput{
-			Bucket: &s.spec.Bucket, Key: &f.Key, Body: content, ContentType: kind, CacheControl: control, Metadata: metadata,
+			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentType: kind, CacheControl: control, Metadata: metadata,
 		})
 	}
 	if err != nil {
-		return s.awsError("upload "+f.Key+" to s3://"+s.spec.Bucket, err)
+		return s.awsError("upload "+f.Key+" to s3://"+s.spec.Inputs.Bucket, err)
 	}
 	return nil
 }
@@ -215,15 +215,15 @@ func (s *session) remove(ctx context.Context, objects []object) error {
 		for i := range batch {
 			ids[i].Key = &batch[i].Key
 		}
-		out, err := s.s3.DeleteObjects(ctx, &s3.DeleteObjectsInput{Bucket: &s.spec.Bucket,
+		out, err := s.s3.DeleteObjects(ctx, &s3.DeleteObjectsInput{Bucket: &s.spec.Inputs.Bucket,
 			Delete: &types.Delete{Objects: ids, Quiet: aws.Bool(true)}})
 		if err != nil {
-			return s.awsError("remove what is not needed any more from s3://"+s.spec.Bucket, err)
+			return s.awsError("remove what is not needed any more from s3://"+s.spec.Inputs.Bucket, err)
 		}
 		if len(out.Errors) > 0 {
 			e := out.Errors[0]
 			return &driver.Error{
-				Op: "remove what is not needed any more from s3://" + s.spec.Bucket,
+				Op: "remove what is not needed any more from s3://" + s.spec.Inputs.Bucket,
 				Detail: s.access.Hide(fmt.Sprintf("%d objects stay, the first is %s: %s: %s", len(out.Errors),
 					aws.ToString(e.Key), aws.ToString(e.Code), aws.ToString(e.Message))),
 				Fix: "let the job's role call s3:DeleteObject on the bucket, and run again",
@@ -271,10 +271,10 @@ func first[T any](list []T) []T { return list[:min(len(list), shown)] }
 // text says to people what a publication changes.
 func (d difference) text(spec spec) string {
 	if len(d.added)+len(d.changed)+len(d.removed) == 0 {
-		return fmt.Sprintf("s3://%s holds exactly %s and its runtime configuration.\n", spec.Bucket, spec.URI)
+		return fmt.Sprintf("s3://%s holds exactly %s and its runtime configuration.\n", spec.Inputs.Bucket, spec.Inputs.Bundle)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.URI, spec.Bucket)
+	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.Inputs.Bundle, spec.Inputs.Bucket)
 	line := func(sign, key string, size int64) { fmt.Fprintf(&b, "  %s %q (%s)\n", sign, key, bytesText(size)) }
 	more := func(all int) {
 		if all > shown {
@@ -295,6 +295,6 @@ func (d difference) text(spec spec) string {
 	}
 	more(len(d.removed))
 	fmt.Fprintf(&b, "  %d files stay as they are; the paths /* of CloudFront distribution %s are invalidated\n",
-		len(d.same), spec.Distribution)
+		len(d.same), spec.Inputs.Distribution)
 	return b.String()
 }

@@ -25,14 +25,14 @@ const (
 func (s *session) invalidate(ctx context.Context, changed bool) error {
 	client := cloudfront.NewFromConfig(s.aws)
 	reference := s.unit.UID + "-" + s.unit.DesiredRevision
-	op := "invalidate CloudFront distribution " + s.spec.Distribution
+	op := "invalidate CloudFront distribution " + s.spec.Inputs.Distribution
 	for repeat := 1; ; repeat++ {
 		name := reference
 		if repeat > 1 {
 			name = fmt.Sprintf("%s-%d", reference, repeat)
 		}
 		out, err := client.CreateInvalidation(ctx, &cloudfront.CreateInvalidationInput{
-			DistributionId: &s.spec.Distribution,
+			DistributionId: &s.spec.Inputs.Distribution,
 			InvalidationBatch: &types.InvalidationBatch{
 				CallerReference: &name, Paths: &types.Paths{Quantity: aws.Int32(1), Items: []string{"/*"}},
 			},
@@ -51,14 +51,14 @@ func (s *session) invalidate(ctx context.Context, changed bool) error {
 }
 
 func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Client, id string) error {
-	s.say("INVALIDATE %s: waiting for %s", s.spec.Distribution, id)
+	s.say("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
 	pause := s.pause(20 * time.Second)
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
 		o.MinDelay, o.MaxDelay = pause, pause
 	})
-	err := waiter.Wait(ctx, &cloudfront.GetInvalidationInput{DistributionId: &s.spec.Distribution, Id: &id}, invalidationTime)
+	err := waiter.Wait(ctx, &cloudfront.GetInvalidationInput{DistributionId: &s.spec.Inputs.Distribution, Id: &id}, invalidationTime)
 	if err != nil {
-		return s.awsError(fmt.Sprintf("wait for the invalidation %s of CloudFront distribution %s", id, s.spec.Distribution), err)
+		return s.awsError(fmt.Sprintf("wait for the invalidation %s of CloudFront distribution %s", id, s.spec.Inputs.Distribution), err)
 	}
 	return nil
 }

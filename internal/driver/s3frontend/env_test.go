@@ -26,7 +26,7 @@ func TestEachUnitSignsWithItsOwnCredentials(t *testing.T) {
 	t.Setenv("AWS_PROFILE", "")
 	f := newFixture(t)
 	f.options.AWS = nil
-	verifier := can[driver.Verifier](t, s3frontend.New(f.options))
+	verifier := s3frontend.New(f.options)
 	uri := f.bundle(release("app-1.js"))
 	for key, region := range map[string]string{"blue": "eu-west-1", "green": "us-east-2"} {
 		u := f.unit(uri)

@@ -291,19 +291,9 @@ func (f *fixture) with(spec string) driver.Unit {
 	}
 }
 
-// can is a driver's capability.
-func can[T any](t testing.TB, d driver.Driver) T {
-	t.Helper()
-	capability, ok := d.(T)
-	if !ok {
-		t.Fatalf("%T has no such capability", d)
-	}
-	return capability
-}
-
 func (f *fixture) reconcile(uri string) (driver.Result, error) {
 	f.t.Helper()
-	return can[driver.Driver](f.t, s3frontend.New(f.options)).Reconcile(f.t.Context(), f.unit(uri))
+	return s3frontend.New(f.options).Reconcile(f.t.Context(), f.unit(uri))
 }
 
 func (f *fixture) published(uri string) driver.Result {

@@ -51,7 +51,7 @@ var (
 )
 
 // New returns the driver.
-func New(o Options) driver.Driver {
+func New(o Options) *Driver {
 	if o.Site == nil {
 		o.Site = &http.Client{Timeout: 30 * time.Second}
 	}
@@ -71,7 +71,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Plan says what Reconcile would upload and remove. When the bundle or the bucket cannot be read, which is common for whoever plans
 // a proposed change, the plan says so and counts the bucket as changed.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(u.Spec)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -81,15 +81,15 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, &driver.Error{Op: "plan the publication", Err: context.Cause(ctx)}
 	}
 	if err != nil {
-		address := "s3://" + spec.Bucket
+		address := "s3://" + spec.Inputs.Bucket
 		return driver.Plan{
 			Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: address, Action: "update"}}},
-			Text: s.transcribe(fmt.Sprintf("Would publish %s to %s. What that changes is not known: %s\n", spec.URI,
+			Text: s.transcribe(fmt.Sprintf("Would publish %s to %s. What that changes is not known: %s\n", spec.Inputs.Bundle,
 				address, d.options.Mask.String(err.Error()))),
 		}, nil
 	}
-	changes := diff.changes(spec.Bucket)
-	if u.Previous.Path("published", "url").Str() == spec.URL { // a first release removes files that were not its own
+	changes := diff.changes(spec.Inputs.Bucket)
+	if document.As[result](u.Previous).Published.URL == spec.Inputs.URL { // a first release removes files that were not its own
 		changes.Superseded = changes.Destroy
 	}
 	return driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))}, nil
@@ -97,7 +97,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 
 // Verify compares the bucket with the bundle.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(u.Spec)
 	if err != nil {
 		return driver.Drift{}, err
 	}
@@ -106,7 +106,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	changes := diff.changes(spec.Bucket)
+	changes := diff.changes(spec.Inputs.Bucket)
 	drift := driver.Drift{Drifted: changes.Any(), Changes: changes}
 	if drift.Drifted {
 		drift.Text = s.transcribe(diff.text(spec))
@@ -116,7 +116,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 
 // Reconcile publishes the bundle and returns what is served.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	spec, err := parseSpec(u)
+	spec, err := parseSpec(u.Spec)
 	if err != nil {
 		return driver.Result{}, err
 	}
@@ -130,13 +130,13 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err != nil {
 		return driver.Result{}, err
 	}
-	if err := u.BeginChange(ctx, driver.Change{Step: "publish the site", Planned: diff.changes(spec.Bucket)}); err != nil {
+	if err := u.BeginChange(ctx, driver.Change{Step: "publish the site", Planned: diff.changes(spec.Inputs.Bucket)}); err != nil {
 		return driver.Result{}, err
 	}
 	if err := s.upload(ctx, diff); err != nil {
 		return driver.Result{}, err
 	}
-	for _, c := range diff.changes(spec.Bucket).Resources {
+	for _, c := range diff.changes(spec.Inputs.Bucket).Resources {
 		if c.Action != "destroy" { // files are removed last
 			u.Changed(c)
 		}
@@ -150,44 +150,31 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.remove(ctx, diff.removed); err != nil {
 		return driver.Result{}, err
 	}
-	text := document.NewString
 	return driver.Result{
-		Result: document.NewMap(document.NewField("published", document.NewMap(
-			document.NewField("bundle", text(spec.URI)),
-			document.NewField("artifactDigest", text(spec.Digest)),
-			document.NewField("runtimeConfigHash", text(spec.runtimeHash())),
-			document.NewField("url", text(spec.URL)),
-		))),
-		Changes: diff.changes(spec.Bucket),
+		Result: document.From(result{published{Bundle: spec.Inputs.Bundle, ArtifactDigest: spec.Digest,
+			RuntimeConfigHash: resource.ContentHash(spec.Inputs.Runtime.encode()), URL: spec.Inputs.URL}}),
+		Changes: diff.changes(spec.Inputs.Bucket),
 	}, nil
-}
-
-// Destroys implements driver.ConditionalDestroyer.
-func (d *Driver) Destroys(spec *document.Node) bool {
-	return d.deletionPolicy(spec) != resource.DeleteManually
-}
-
-func (d *Driver) deletionPolicy(spec *document.Node) resource.DeletionPolicy {
-	return resource.DeletionPolicy(spec.Get("deletionPolicy").Str()).Or(d.options.EmptyBucket)
 }
 
 // Destroy removes the files of the published bundle and its runtime configuration from the bucket, and nothing else.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	if !d.Destroys(u.Spec) {
+	spec, err := parseSpec(u.Spec)
+	policy := spec.DeletionPolicy.Or(d.options.EmptyBucket)
+	if policy == resource.DeleteManually {
 		return nil, driver.ErrUnsupported
 	}
-	spec, err := parseSpec(u)
 	if err != nil {
 		return nil, err
 	}
 	removed := func(n int) *document.Node {
 		return document.NewMap(document.NewField("objectsRemoved", document.NewInt(int64(n))))
 	}
-	published := u.Previous.Path("published", "bundle")
-	if published.IsNull() || d.deletionPolicy(u.Spec) == resource.OrphanResources {
+	uri := document.As[result](u.Previous).Published.Bundle
+	if uri == "" || policy == resource.OrphanResources {
 		return removed(0), nil
 	}
-	if err := spec.setBundle(published.Str()); err != nil {
+	if err := spec.setBundle(uri); err != nil {
 		return nil, err
 	}
 	s, diff, err := d.compare(ctx, u, spec)

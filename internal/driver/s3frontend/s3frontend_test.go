@@ -90,13 +90,13 @@ func TestPlanVerifyAndRepair(t *testing.T) {
 	f := newFixture(t)
 	uri := f.bundle(release("app-1.js"))
 	d := s3frontend.New(f.options)
-	plan, err := can[driver.Driver](t, d).Plan(t.Context(), f.unit(uri))
+	plan, err := d.Plan(t.Context(), f.unit(uri))
 	if err != nil || plan.Changes.Create != 4 || !strings.Contains(plan.Text, `+ "assets/app-1.js" (16 bytes)`) || len(f.objects()) != 0 {
 		t.Errorf("plan of a new site: %v, %q", err, plan.Text)
 	}
 	f.published(uri)
 	verify := func() driver.Drift {
-		drift, err := can[driver.Verifier](t, d).Verify(t.Context(), f.unit(uri))
+		drift, err := d.Verify(t.Context(), f.unit(uri))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -123,7 +123,7 @@ func TestPlanVerifyAndRepair(t *testing.T) {
 		t.Errorf("a repair of the same revision needs an invalidation of its own, got %q", f.cloud.made)
 	}
 	f.blobs.Close()
-	plan, err = can[driver.Driver](t, d).Plan(t.Context(), f.unit(uri))
+	plan, err = d.Plan(t.Context(), f.unit(uri))
 	if err != nil || !plan.Changes.Any() || !strings.Contains(plan.Text, "is not known") {
 		t.Errorf("a plan that cannot look: %v, %q", err, plan.Text)
 	}
@@ -145,7 +145,7 @@ func TestTeardownTakesWhatTheReceiptNames(t *testing.T) {
 		left     int
 	}{{nil, "0", 5}, {result.Result, "4", 1}, {result.Result, "0", 1}} {
 		u.Previous, u.TempDir = test.previous, t.TempDir()
-		evidence, err := can[driver.Destroyer](t, s3frontend.New(f.options)).Destroy(t.Context(), u)
+		evidence, err := s3frontend.New(f.options).Destroy(t.Context(), u)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -403,7 +403,7 @@ func TestDeletionPolicy(t *testing.T) {
 	}{{"", false, driver.ErrUnsupported, 4}, {"manual", true, driver.ErrUnsupported, 4}, {"orphan", true, nil, 4}, {"delete", false, nil, 0}} {
 		u := f.unit(uri)
 		u.Spec, u.Previous, f.options.EmptyBucket = u.Spec.With("deletionPolicy", document.NewString(test.policy)), result.Result, test.emptyBucket
-		_, err := can[driver.Destroyer](t, s3frontend.New(f.options)).Destroy(t.Context(), u)
+		_, err := s3frontend.New(f.options).Destroy(t.Context(), u)
 		if !errors.Is(err, test.want) || len(f.objects()) != test.left {
 			t.Errorf("policy %q: want %v and %d objects left, got %v and %v", test.policy, test.want, test.left, err, f.objects())
 		}

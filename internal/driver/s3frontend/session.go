@@ -30,7 +30,7 @@ type session struct {
 
 // compare pulls the bundle while it lists the bucket, and says in what they differ. The session must be closed, also after an error.
 func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
-	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
+	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
 	if err := s.openAWS(ctx); err != nil {
 		return s, difference{}, err
 	}
@@ -101,12 +101,12 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 		return nil, &driver.Error{Op: "extract the bundle", Detail: err.Error(), Err: err}
 	}
 	archive, into := filepath.Join(work, bundle.ArchiveName), filepath.Join(work, "distribution")
-	s.say("PULL    %s, %d bytes", s.spec.URI, found.Size())
+	s.say("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
 	if err := found.Pull(ctx, archive); err != nil {
 		return nil, err
 	}
 	fail := func(err error) ([]file, error) {
-		return nil, &driver.Error{Op: "extract the bundle " + s.spec.URI, Detail: err.Error(),
+		return nil, &driver.Error{Op: "extract the bundle " + s.spec.Inputs.Bundle, Detail: err.Error(),
 			Fix: "build the bundle again; nothing was published", Err: err}
 	}
 	if err := os.Mkdir(into, 0o700); err != nil {
@@ -121,7 +121,7 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 	if err := os.Remove(archive); err != nil {
 		return fail(err)
 	}
-	if err := s.files.WriteFile(runtimeName, s.spec.Runtime, 0o600); err != nil {
+	if err := s.files.WriteFile(runtimeName, s.spec.Inputs.Runtime.encode(), 0o600); err != nil {
 		return fail(err)
 	}
 	if info, err := s.files.Stat(indexName); err != nil || !info.Mode().IsRegular() {

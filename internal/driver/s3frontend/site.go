@@ -28,16 +28,16 @@ func (s *session) checkSite(ctx context.Context) error {
 	if err != nil {
 		return &driver.Error{Op: "read " + indexName, Detail: err.Error(), Err: err}
 	}
-	if err = s.checkPage(ctx, s.spec.URL, want); err == nil {
-		err = s.checkPage(ctx, s.spec.URL+"/"+runtimeName, nil)
+	if err = s.checkPage(ctx, s.spec.Inputs.URL, want); err == nil {
+		err = s.checkPage(ctx, s.spec.Inputs.URL+"/"+runtimeName, nil)
 	}
 	switch {
 	case errors.Is(err, errUnauthorized):
-		s.say("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.URL)
+		s.say("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
 	case err != nil:
 		return err
 	default:
-		s.say("SERVED  %s", s.spec.URL)
+		s.say("SERVED  %s", s.spec.Inputs.URL)
 	}
 	return nil
 }

@@ -5,13 +5,15 @@ import (
 	"io/fs"
 	"path"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // Analyze tells that npm will fail for want of its lock file.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
-	analysis := driver.Analysis{Invalid: check(s.Spec)}
-	dir := path.Clean(s.Spec.Path("source", "path").Str())
+	spec := document.As[spec](s.Spec)
+	analysis := driver.Analysis{Invalid: spec.check()}
+	dir := path.Clean(spec.Source.Path)
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return analysis
 	}

@@ -28,7 +28,7 @@ type session struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.ECR)}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
 }
 
 // say writes one line to the transcript.
@@ -73,7 +73,7 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if err != nil {
 		return "", err
 	}
-	made, err := bundle.New(archive, s.spec.Origin)
+	made, err := bundle.New(archive, bundle.Origin{Revision: s.spec.Source.Revision, InputHash: s.spec.Source.InputHash})
 	if err != nil {
 		return "", &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
 	}
@@ -126,19 +126,19 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = source.Close() }()
-	project, err := source.OpenRoot(filepath.Clean(s.spec.Path))
+	project, err := source.OpenRoot(filepath.Clean(s.spec.Source.Path))
 	if err != nil {
-		return "", invalid("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Path),
+		return "", driver.Invalid("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),
 			"give the directory of package.json, relative to the root of the repository")
 	}
 	defer func() { _ = project.Close() }()
 	if _, err := project.Stat("package-lock.json"); err != nil {
-		return "", noLockFile(s.spec.Path)
+		return "", noLockFile(s.spec.Source.Path)
 	}
 	if err := s.checkNode(ctx); err != nil {
 		return "", err
 	}
-	s.say("BUILD   %s with npm", s.spec.Path)
+	s.say("BUILD   %s with npm", s.spec.Source.Path)
 	for _, args := range [][]string{{"ci"}, {"run", "build"}} {
 		if err := s.command("npm "+strings.Join(args, " "), "npm", args...).Run(ctx); err != nil {
 			return "", err
@@ -178,7 +178,7 @@ func (s *session) command(name, tool string, args ...string) driver.Command {
 		}
 	}
 	return driver.Command{
-		Name: name, Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, s.spec.Path), Env: s.unit.Env.Apply(env),
+		Name: name, Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, s.spec.Source.Path), Env: s.unit.Env.Apply(env),
 		Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask, Grace: o.Timeouts.Grace, Install: installNode,
 	}
 }

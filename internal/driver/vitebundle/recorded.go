@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
@@ -14,7 +15,7 @@ import (
 
 // recorded is the digest that the last Receipt of this document has, "" for none.
 func (s *session) recorded() string {
-	uri := s.unit.Recorded["frontend"].Path("bundle", "uri").Str()
+	uri := document.As[frontend](s.unit.Recorded["frontend"]).Bundle.URI
 	if repository, digest, ok := strings.Cut(uri, "@"); ok && repository == s.spec.Repository.Text {
 		return digest
 	}

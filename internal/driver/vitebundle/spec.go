@@ -4,101 +4,72 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"regexp"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// nodeMajor is the version of Node.js that the kind has (chapter G 3.2).
+// nodeMajor is the only supported version of Node.js.
 const nodeMajor = "24"
 
-// A spec is a desired spec that can be worked on.
+// A spec is the spec of a ViteOciBundle Unit (docs/spec/g-drivers.md, section 3.2).
 type spec struct {
-	// Path is the directory of package.json in the source.
-	Path string
-	// Tag is made of the input hash.
+	Source resource.Source `json:"source"`
+	Build  *struct {
+		NodeVersion string `json:"nodeVersion"`
+	} `json:"build"`
+	Publish *struct {
+		Repository  string                      `json:"repository"`
+		Credentials registry.CredentialProvider `json:"credentialProvider"`
+	} `json:"publish"`
+
+	// Tag and Repository locate the bundle. parseSpec sets them.
 	Tag        string
-	Origin     bundle.Origin
 	Repository registry.Repository
-	// ECR tells that the credentials come from AWS.
-	ECR bool
 }
 
-var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
+// frontend is the payload of the Unit's Artifact. The result itself is empty.
+type frontend struct {
+	Bundle struct {
+		URI          string `json:"uri"`
+		ArtifactType string `json:"artifactType"`
+	} `json:"bundle"`
+}
 
-// parseSpec reads the desired spec of a Unit. Its errors are *driver.Error with the pointer of the faulty field.
-func parseSpec(ctx context.Context, u driver.Unit) (spec, error) {
-	source, build, publish := u.Spec.Get("source"), u.Spec.Get("build"), u.Spec.Get("publish")
-	s := spec{
-		Path:   source.Get("path").Str(),
-		Origin: bundle.Origin{Revision: source.Get("revision").Str(), InputHash: source.Get("inputHash").Str()},
-	}
-	switch {
-	case source.IsNull():
-		return s, invalid("/source", "is missing", "give the Unit a source.path")
-	case !digestPattern.MatchString(s.Origin.InputHash):
-		return s, invalid("/source/inputHash", fmt.Sprintf("%q is not a sha256 digest", s.Origin.InputHash), "apply the Unit again")
-	case !filepath.IsLocal(s.Path):
-		return s, invalid("/source/path", fmt.Sprintf("%q does not lead into the source", s.Path),
-			"give the directory of package.json, relative to the root of the repository")
-	case build.IsNull():
-		return s, invalid("/build", "is missing", `add build with nodeVersion: "24"`)
-	case publish.IsNull():
-		return s, invalid("/publish", "is missing", "add publish with a repository")
-	}
-	s.Tag = "input-" + strings.TrimPrefix(s.Origin.InputHash, "sha256:")
-	if u.ExternalInputs != nil { // content that the input hash does not cover needs a tag of its own
-		external, err := u.ExternalInputs(ctx)
-		if err != nil {
-			return s, &driver.Error{Op: "read the inputs of the bundle", Err: err}
-		}
-		if external != "" {
-			s.Tag += "-" + external[:16]
-		}
-	}
-	if err := checkBuild(build); err != nil {
+// parseSpec returns the spec of a Unit that can be built.
+func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
+	s = document.As[spec](u.Spec)
+	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
+	case err != nil:
 		return s, err
+	case !filepath.IsLocal(s.Source.Path):
+		return s, driver.Invalid("/source/path", fmt.Sprintf("%q does not lead into the source", s.Source.Path),
+			"give the directory of package.json, relative to the root of the repository")
+	case s.Build == nil:
+		return s, driver.Invalid("/build", "is missing", `add build with nodeVersion: "24"`)
+	case s.Publish == nil:
+		return s, driver.Invalid("/publish", "is missing", "add publish with a repository")
 	}
-	return s, s.parsePublish(publish)
+	err = s.check()
+	return s, err
 }
 
-// check validates the parts of a spec that are present.
-func check(authored *document.Node) error {
-	if build := authored.Get("build"); !build.IsNull() {
-		if err := checkBuild(build); err != nil {
-			return err
-		}
+// check validates the parts of the spec that are present.
+func (s *spec) check() (err error) {
+	if s.Build != nil && s.Build.NodeVersion != nodeMajor {
+		return driver.Invalid("/build/nodeVersion", fmt.Sprintf("%q is not a supported Node.js version", s.Build.NodeVersion), `write "24", in quotes`)
 	}
-	if publish := authored.Get("publish"); !publish.IsNull() {
-		return (&spec{}).parsePublish(publish)
+	if s.Publish == nil {
+		return nil
 	}
-	return nil
-}
-
-func checkBuild(build *document.Node) error {
-	if version := build.Get("nodeVersion").Str(); version != nodeMajor {
-		return invalid("/build/nodeVersion", fmt.Sprintf("%q is not a supported Node.js version", version), `write "24", in quotes`)
+	if s.Repository, err = registry.ParseRepository(s.Publish.Repository); err != nil {
+		return driver.Invalid("/publish/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
 	}
-	return nil
-}
-
-func (s *spec) parsePublish(publish *document.Node) (err error) {
-	s.ECR = publish.Path("credentialProvider", "type").Str() == "aws-ecr"
-	if s.Repository, err = registry.ParseRepository(publish.Get("repository").Str()); err != nil {
-		return invalid("/publish/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
-	}
-	if _, ok := registry.ECRRegion(s.Repository.Host); s.ECR && !ok {
-		return invalid("/publish/repository", s.Repository.Host+" is not an ECR registry, but the credential provider is aws-ecr",
+	if _, ok := registry.ECRRegion(s.Repository.Host); s.Publish.Credentials.ECR() && !ok {
+		return driver.Invalid("/publish/repository", s.Repository.Host+" is not an ECR registry, but the credential provider is aws-ecr",
 			"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or remove the credentialProvider")
 	}
 	return nil
-}
-
-// invalid is a fault of the Unit's own document.
-func invalid(pointer, detail, fix string) error {
-	return &driver.Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
 }

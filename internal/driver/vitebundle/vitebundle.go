@@ -76,7 +76,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if digest != "" && err == nil {
 		return driver.Plan{Text: s.transcribe(fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest))}, nil
 	}
-	text := fmt.Sprintf("Would build %s with npm and Node.js %s:\n  push %s", spec.Path, nodeMajor, name)
+	text := fmt.Sprintf("Would build %s with npm and Node.js %s:\n  push %s", spec.Source.Path, nodeMajor, name)
 	if err != nil {
 		text += fmt.Sprintf(", unless it is there: it could not be looked up (%s)", err)
 	}
@@ -127,12 +127,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if _, err := bundle.Find(ctx, s.access, spec.Repository, digest); err != nil {
 		return driver.Result{}, err
 	}
-	return driver.Result{
-		Result: document.NewMap(),
-		Artifacts: map[string]*document.Node{"frontend": document.NewMap(document.NewField("bundle", document.NewMap(
-			document.NewField("uri", document.NewString(spec.Repository.At(digest))),
-			document.NewField("artifactType", document.NewString(bundle.ArtifactType)),
-		)))},
-		Changes: changes,
-	}, nil
+	var artifact frontend
+	artifact.Bundle.URI, artifact.Bundle.ArtifactType = spec.Repository.At(digest), bundle.ArtifactType
+	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"frontend": document.From(artifact)}, Changes: changes}, nil
 }

@@ -1,0 +1,12 @@
+package ociimages
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource/resourcetest"
+)
+
+func TestTypesMatchTheSchemas(t *testing.T) {
+	t.Parallel()
+	resourcetest.CheckTypes[spec, struct{}](t, "OciImages")
+}
