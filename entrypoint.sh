@@ -8,6 +8,14 @@
 #   arguments      run that command of the CLI: docker run … IMAGE status --environment dev
 set -eu
 
+# action.yml names this script, so the runner ignores a step's "with: entrypoint". Honour it here. It is unset first,
+# because a wrapper may call this script again.
+if [ -n "${INPUT_ENTRYPOINT:-}" ]; then
+    set -- "$INPUT_ENTRYPOINT" "$@"
+    unset INPUT_ENTRYPOINT
+    exec "$@"
+fi
+
 # The runner sets HOME to a folder it mounts. Elsewhere it may be unset, or belong to another user (docker run --user).
 if [ ! -d "${HOME:-}" ] || [ ! -w "${HOME:-}" ]; then
     HOME=$(mktemp -d)
