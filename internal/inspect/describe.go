@@ -29,8 +29,6 @@ type Description struct {
 	Desired, Receipt *document.Node
 	// Events are the last changes of its desired document.
 	Events []Event
-	// EventsTruncated reports that older commits were not searched.
-	EventsTruncated bool
 }
 
 // lastEvents is how many changes a description tells.
@@ -91,7 +89,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 			_, d.Held = held(name)
 		}
 	}
-	d.Events, d.EventsTruncated, err = r.searchHistory(ctx, t, name, lastEvents, recentCommits)
+	d.Events, err = r.History(ctx, t, name, lastEvents)
 	return d, err
 }
 
@@ -138,10 +136,6 @@ func (d Description) Text(now time.Time) string {
 			b.WriteString("  " + text)
 		}
 	}
-	if d.EventsTruncated {
-		fmt.Fprintf(&b, "\nSearched the last %d commits. For older changes: gitopsctr history %s --environment %s\n",
-			recentCommits, d.Unit, d.Environment)
-	}
 	for _, part := range []struct {
 		title string
 		n     *document.Node
@@ -187,7 +181,7 @@ func (d Description) Node() *document.Node {
 		document.NewField("readsFrom", document.NewStrings(d.Producers)),
 		document.NewField("readBy", document.NewStrings(d.Consumers)),
 		document.NewField("changes", document.NewList(changes...)),
-		document.NewField("changesTruncated", document.NewBool(d.EventsTruncated)),
+		document.NewField("changesTruncated", document.NewBool(false)), // a released field
 		document.NewField("desired", orNone(d.Desired)),
 		document.NewField("receipt", orNone(d.Receipt)))
 }

@@ -32,32 +32,30 @@ var sourceRevision = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 // History lists the commits of the desired ref of an environment, newest first; with a Unit only those that changed its document. limit
 // bounds how many there are.
 func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]Event, error) {
-	events, _, err := r.searchHistory(ctx, t, unit, limit, math.MaxInt)
-	return events, err
+	return r.searchHistory(ctx, t, unit, limit, math.MaxInt)
 }
 
-// recentCommits limits the search of commands that show history only in passing, so that their cost does not grow with
-// the age of the environment.
+// recentCommits limits the search for a deleted Unit, so that a mistyped name does not fetch the whole history.
 const recentCommits = 500
 
-// searchHistory is History within the newest depth commits. truncated reports that older commits may hold more events.
+// searchHistory is History within the newest depth commits.
 func (r *Reader) searchHistory(
 	ctx context.Context, t environment.Target, unit string, limit, depth int,
-) (events []Event, truncated bool, err error) {
+) (events []Event, err error) {
 	s, err := r.Environments.Open(ctx, t)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	heads, err := r.Environments.Heads(ctx, s.Refs.Desired)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	head := heads[s.Refs.Desired]
 	if err := r.Environments.NotFetched(s.Refs.Desired, head); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	if head == nil {
-		return nil, false, s.NoDesired()
+		return nil, s.NoDesired()
 	}
 	var child *gitstate.Snapshot
 	tell := func(before *gitstate.Snapshot) bool {
@@ -74,25 +72,24 @@ func (r *Reader) searchHistory(
 		more := child == nil || tell(at)
 		child = at
 		depth--
-		truncated = more && depth < 0 && len(at.Parents()) > 0
-		return more && !truncated, nil
+		return more && depth >= 0, nil
 	})
 	if err != nil {
-		return nil, false, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
+		return nil, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
 	}
 	if len(events) < limit && len(child.Parents()) == 0 {
 		tell(gitstate.EmptySnapshot())
 	}
-	if unit != "" && len(events) == 0 && !truncated {
-		return nil, false, r.neverResolved(s, head, unit)
+	if unit != "" && len(events) == 0 {
+		return nil, r.neverResolved(s, head, unit)
 	}
-	return events, truncated, nil
+	return events, nil
 }
 
 // unknownUnit is the error that there is no such Unit, or no more: then it names the commit that it went with.
 func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name string) error {
 	unknown := view.UnknownUnit(name, view.State.Names())
-	events, _, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
+	events, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
 	if err != nil || len(events) == 0 {
 		return unknown //nolint:nilerr // what the history lacks is no better an answer
 	}
