@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -73,11 +74,11 @@ func (s *site) unit(name, variables string) {
 }
 
 // stack writes the Stack shop, with the Units db and api, into a directory.
-func (s *site) stack(dir, db, api string) {
+func (s *site) stack(dir, db, api string, parameters ...string) {
 	unit := func(variables string) string {
 		return "{apiVersion: unit.gitopsctr.io/v1, kind: Terraform, spec: " + siteSpec(variables) + "}"
 	}
-	s.file(dir+"/stack-templates/shop.yaml", "{apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: shop}, spec: {parameters: [], unitTemplates: {db: "+unit(db)+", api: "+unit(api)+"}}}")
+	s.file(dir+"/stack-templates/shop.yaml", "{apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: shop}, spec: {parameters: ["+strings.Join(parameters, ", ")+"], unitTemplates: {db: "+unit(db)+", api: "+unit(api)+"}}}")
 	s.file(dir+"/stacks/shop.yaml", "{apiVersion: gitopsctr.io/v1, kind: Stack, metadata: {name: shop}, spec: {template: shop}}")
 }
 

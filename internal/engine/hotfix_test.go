@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -56,32 +57,86 @@ func TestHotfixInsideAStack(t *testing.T) {
 	}
 }
 
-func TestShardsConvergeBehindAGate(t *testing.T) {
+func TestGatedPlanOfOneUnitOfASharedTemplate(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.gate()
-	s.stack(".", "one", "one")
-	s.push()
-	shards, err := s.engine().Shards(t.Context(), s.request("HEAD"), 4)
-	if diff := cmp.Diff([][]string{{"app", "net", "web"}, {"shop/api", "shop/db"}}, shards); err != nil || diff != "" {
-		t.Fatalf("%v; shards (-want +got):\n%s", err, diff)
+	stack := func(name, parameters string) {
+		s.file("stacks/"+name+".yaml",
+			"{apiVersion: gitopsctr.io/v1, kind: Stack, metadata: {name: "+name+"}, spec: {template: shop, parameters: {"+parameters+"}}}")
 	}
-	merges := 0
-	for range 4 {
+	plan := func() {
+		t.Helper()
+		s.push()
+		out, err := s.engine().Plan(t.Context(), PlanRequest{ApplyRequest: s.request("HEAD"), Units: []string{"shop/api"}, Static: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff([]string{"shop/api"}, report.Named(out.Run, report.Planned)); diff != "" {
+			t.Errorf("planned (-want +got):\n%s", diff)
+		}
+		if !strings.Contains(fmt.Sprint(out.Run.Problems), "also changes other/api") {
+			t.Errorf("want a warning that names other/api, got %v", out.Run.Problems)
+		}
+	}
+	s.stack(".", "one", "one")
+	stack("other", "")
+	s.converge(report.RunClean)
+	s.gate()
+	s.stack(".", "one", "two")
+	plan()
+
+	// The desired document of the other Stack lacks a new parameter.
+	s.stack(".", "one", "{fromParameter: {name: size}}", "{name: size, type: string}")
+	stack("shop", "size: large")
+	stack("other", "size: small")
+	plan()
+}
+
+func TestGatedShardsNeedOneReviewPerLevel(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.unit("idle", "one")
+	s.converge(report.RunClean)
+	s.gate()
+	s.unit("net", "two")
+	s.unit("lone", "two")
+	s.stack(".", "two", outputOf("db"))
+	s.push()
+	for round, want := range []struct{ shards, proposals int }{{2, 1}, {3, 1}, {4, 1}, {4, 0}} {
+		shards, err := s.engine().Shards(t.Context(), s.request("HEAD"), 4)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var proposals []Outcome
 		for _, units := range shards {
 			out, err := s.engine().Converge(t.Context(), ConvergeRequest{ApplyRequest: s.request("HEAD"), Units: units})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if out.Publication.CandidateRef != "" {
-				s.merge(out)
-				merges++
+				proposals = append(proposals, out)
 			}
 		}
+		if len(shards) != want.shards || len(proposals) != want.proposals {
+			t.Fatalf("round %d: want %+v, got the shards %v and %d proposals", round, want, shards, len(proposals))
+		}
+		for _, out := range proposals {
+			s.merge(out)
+		}
 	}
-	if merges != 4 {
-		t.Errorf("want one pull request for each of three levels and one for the Stack, got %d", merges)
+	s.wantLive("two", "net", "app", "web", "lone", "shop/db", "shop/api")
+}
+
+func TestPlansStayShardedBehindAGate(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.gate()
+	s.stack(".", "one", "one")
+	s.push()
+	r := s.request("HEAD")
+	r.Dry = true
+	shards, err := s.engine().Shards(t.Context(), r, 4)
+	if diff := cmp.Diff([][]string{{"app", "net", "web"}, {"shop/api", "shop/db"}}, shards); err != nil || diff != "" {
+		t.Fatalf("%v; shards (-want +got):\n%s", err, diff)
 	}
-	s.wantLive("first", "net", "app", "web")
-	s.wantLive("one", "shop/db", "shop/api")
 }

@@ -26,7 +26,13 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return err
 	}
 	a.selected = set.Covered()
+	stacks := a.Documents.Stacks
 	a.Restrict(a.selected)
+	if a.Expand(ctx, view) != nil { // a template changed its parameters, so its other Stacks must change with it
+		a.Documents.Stacks = slices.DeleteFunc(stacks, func(s desired.StackInput) bool {
+			return !slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.Spec.Get("template").Str() })
+		})
+	}
 	return nil
 }
 
@@ -42,8 +48,15 @@ func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *des
 	if len(others) == 0 {
 		return nil
 	}
-	return fmt.Errorf("cannot propose %s alone: the change to the Stack or its template also changes %s; select those Units too",
-		wording.Some(a.selected, 5), wording.Some(others, 10))
+	return &SelectionError{selected: a.selected, others: others}
+}
+
+// A SelectionError reports that the selected Units cannot be proposed without others. They can still be planned.
+type SelectionError struct{ selected, others []string }
+
+func (e *SelectionError) Error() string {
+	return fmt.Sprintf("cannot propose %s alone: the change to the Stack or its template also changes %s; select those Units too",
+		wording.Some(e.selected, 5), wording.Some(e.others, 10))
 }
 
 // onlyReferencesChange reports whether a candidate changes nothing of a Unit but the values of its references.

@@ -155,7 +155,8 @@ func (p *planning) prepare(ctx context.Context) (err error) {
 		return err
 	}
 	if p.proposed == nil { // a proposed candidate has passed them already
-		if p.declined = p.applier.Admit(ctx, p.view, p.candidate); p.declined != nil && apply.Declined(p.declined) == "" {
+		p.declined = p.applier.Admit(ctx, p.view, p.candidate)
+		if p.declined != nil && apply.Declined(p.declined) == "" && !errors.As(p.declined, new(*apply.SelectionError)) {
 			return p.declined
 		}
 	}

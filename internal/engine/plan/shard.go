@@ -9,12 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Shards splits the Units of an environment, desired and among the documents, into at most n groups that share no
-// dependency, so that each can be converged by a job of its own. Groups are made of connected components of the dependency
-// graph, which stay whole; they are balanced by their number of Units. There are fewer groups than n when there are fewer
-// components.
+// Shards splits the desired and authored Units into at most n groups of similar size that share no dependency, so that each can run
+// in its own job. Behind a change gate, the Units that need a review share a group: merging one pull request would outdate the
+// others. A dry request is for jobs that only plan, and needs no such group.
 func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]string, error) {
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {
@@ -39,13 +39,47 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	}
 	for _, name := range workset.Names(view.State, a.Documents.Declarations) {
 		producers[name] = set.Producers(name)
-		// Behind a gate each shard proposes its own Units, and those of one template can only be proposed together.
+		// Behind a gate, the Units of one template can only be proposed together.
 		if template := templateOf[resource.StackOf(name)]; template != "" && view.Gated() {
 			first[template] = cmp.Or(first[template], name)
 			producers[name] = append(producers[name], first[template])
 		}
 	}
-	return balance(components(producers), n), nil
+	if view.Gated() && !r.Dry {
+		pending, err := needReview(ctx, a, view)
+		if err != nil {
+			svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "all Units share a shard, because the changes are unknown: " + err.Error(),
+				Fix: "correct the documents, or give prepare the same access to templates and charts as converge"})
+			n = 1
+		}
+		for _, name := range pending {
+			producers[name] = append(producers[name], pending[0])
+		}
+	}
+	return balance(components(producers), n), ctx.Err()
+}
+
+// needReview returns the authored Units for which a converge may propose a change, now or after their producers have run.
+func needReview(ctx context.Context, a *apply.Applier, view *environment.View) ([]string, error) {
+	a.FinishesDeletions = true
+	c, err := a.Candidate(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	editedStacks := map[string]bool{}
+	for _, edit := range c.Edits() {
+		if name, ok := resource.QualifiedNameOf(edit.Path, resource.StacksPath); ok {
+			editedStacks[name] = true
+		}
+	}
+	var names []string
+	for _, d := range c.Decisions {
+		waits := d.Reason != "" || view.State.Blocks[d.Unit] != ""
+		if d.Declaration != nil && (d.Changed || waits || editedStacks[resource.StackOf(d.Unit)]) {
+			names = append(names, d.Unit)
+		}
+	}
+	return names, nil
 }
 
 // components returns the connected components of the graph of Units and their producers: sorted names, sorted by the first.
