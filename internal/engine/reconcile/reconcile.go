@@ -142,6 +142,14 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if err := view.State.CheckResolved(); err != nil {
 		return none, false, err
 	}
+	var candidate *runner.Candidate
+	if r.Plan && view.State.Blocks[r.Unit] != "" {
+		next, err := svc.withFallbacks(ctx, view, r.Unit)
+		if err != nil {
+			return none, false, err
+		}
+		view, candidate = next, &runner.Candidate{State: next.State, Observed: next.Observed}
+	}
 	status, err := view.State.Status(r.Unit)
 	if err != nil {
 		return none, false, err
@@ -204,6 +212,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, err
 	}
 	if r.Plan {
+		t.Candidate = candidate
 		result, _ = w.Plan(ctx, t)
 		return result, false, failure(result)
 	}

@@ -1,0 +1,53 @@
+package reconcile
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// withFallbacks returns a view in which a waiting Unit is resolved with its dryFallback values. It returns the given view if the
+// Unit has none, or still waits. The result is for plans only.
+func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, unit string) (*environment.View, error) {
+	c, err := svc.dryCandidate(ctx, view, unit)
+	if err != nil {
+		svc.Report.Emit(report.UnitWarned{Unit: unit, Warning: "cannot look for a dryFallback: " + err.Error()})
+		return view, ctx.Err()
+	}
+	d, _ := c.Decision(unit)
+	if len(d.Fallbacks) == 0 || d.Reason != "" {
+		return view, nil
+	}
+	for _, ref := range d.Fallbacks {
+		svc.Report.Emit(report.FallbackUsed{Unit: unit, At: ref.At, Reference: ref.String()})
+	}
+	next := *view
+	next.State, err = apply.StateAfter(view.State, view, c)
+	return &next, err
+}
+
+// dryCandidate resolves a Unit from its desired Stack, or else from its document at HEAD: the desired branch does not store the
+// references of other Units. The candidate is nil if there is no such definition.
+func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, unit string) (*desired.Candidate, error) {
+	r := apply.Request{Target: view.Target, Dry: true}
+	if resource.StackOf(unit) != "" {
+		a, err := svc.Apply.StacksOnly(view.Scope, view, r)
+		if a == nil || err != nil {
+			return nil, err
+		}
+		return a.Build(ctx, view, builder.Predictions{})
+	}
+	r.Authored, r.SourceRevision = true, "HEAD"
+	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)
+	if err != nil || !documents.Given[unit] {
+		return nil, err
+	}
+	b := svc.Apply.Builder.New(view.Scope, r, documents, nil)
+	b.Restrict([]string{unit})
+	return b.Build(ctx, view, builder.Predictions{})
+}
