@@ -49,7 +49,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 		return Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)
-	e.report.OutdatedImages(p.State, run.Units)
+	e.report.PinnedInputs(p.State, run.Units)
 	e.gate.ReportChain(ctx, p, &run)
 	run.Duration = e.Now().Sub(start)
 	e.emit(report.RunFinished{Run: run})

@@ -241,11 +241,17 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 		return nil, err
 	}
 	scan := observed.NewScan(desired, seen)
-	if !g.ReadsObserved() || g.ObservedRevision != "" || len(scan.ExternalProducers()) == 0 {
+	if !g.ReadsObserved() || g.ObservedRevision != "" || g.DesiredRevision != "" {
 		return scan, nil
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
-	return scan, g.reader.Environments.ReadExternal(ctx, s, scan.State)
+	repository := g.reader.Environments
+	if len(scan.ExternalProducers()) > 0 {
+		if err := repository.ReadExternal(ctx, s, scan.State); err != nil {
+			return nil, err
+		}
+	}
+	return scan, repository.Freshness().CheckHead(ctx, scan.State, g.heads[t.refs.Desired], repository.Heads)
 }
 
 // plane is a ref at its head, or at an older revision that was asked for. A ref that was named must exist.

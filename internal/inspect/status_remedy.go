@@ -30,6 +30,8 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 		return report.RemedyConsumer
 	case u != nil && u.Metadata.Deletion != nil:
 		return report.RemedyConverge
+	case !blocked && len(state.OutdatedInputs(status.Unit, observed.ResolveAgain, observed.AwaitProducer)) > 0:
+		return report.RemedyConverge
 	case !blocked:
 		return apply
 	case strings.Contains(strings.ToLower(reason), "promotion"):

@@ -3,7 +3,9 @@ package model
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -18,7 +20,42 @@ type cloud struct {
 	live map[string][2]string
 	// locked stands for Terraform's state lock.
 	locked map[string]bool
+	// generated are the values that each Unit's objects were given, and used those of its producer that it was deployed with.
+	generated, used map[string]credentials
+	serial          int
 }
+
+// credentials cannot be derived from a document. The ID is a recorded output, and is new whenever the first object is replaced.
+// The password is not recorded: consumers read it from the cloud, as terraform_remote_state does.
+type credentials struct{ id, password string }
+
+func newCloud() *cloud {
+	return &cloud{live: map[string][2]string{}, locked: map[string]bool{}, generated: map[string]credentials{}, used: map[string]credentials{}}
+}
+
+func (c *cloud) credentials(key string) (generated, used credentials) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.generated[key], c.used[key]
+}
+
+// configure stores the inputs of a Unit, and generates the values that replace names.
+func (c *cloud) configure(key string, used credentials, replace []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.serial++
+	own := c.generated[key]
+	if slices.Contains(replace, "id") {
+		own.id = fmt.Sprint("id-", c.serial)
+	}
+	if slices.Contains(replace, "password") {
+		own.password = fmt.Sprint("password-", c.serial)
+	}
+	c.generated[key], c.used[key] = own, used
+}
+
+// producers maps each consumer to its producer.
+var producers = map[string]string{"app": "net", "edge": "app", "shop/web": "shop/db"}
 
 func (c *cloud) values() map[string][2]string {
 	c.mu.Lock()
@@ -65,24 +102,27 @@ type simulator struct {
 }
 
 func (simulator) Capabilities() driver.Capabilities {
-	return driver.Capabilities{AnnouncesChanges: true}
+	return driver.Capabilities{AnnouncesChanges: true, Replaces: true}
 }
 
 func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	source, value := u.Spec.Get("source"), valueOf(u.Spec)
+	id, err := s.change(ctx, u, "update", value)
 	return driver.Result{Result: document.NewMap(
 		document.NewField("applied", document.NewMap(
 			document.NewField("sourceRevision", source.Get("revision")), document.NewField("path", source.Get("path")))),
-		document.NewField("outputs", document.NewMap(document.NewField("value", document.NewString(value+s.job.outputSuffix)))),
-	)}, s.change(ctx, u, "update", value)
+		document.NewField("outputs", document.NewMap(document.NewField("value", document.NewString(value+s.job.outputSuffix)),
+			document.NewField("id", document.NewString(id)))),
+	)}, err
 }
 
 func (s simulator) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	return nil, s.change(ctx, u, "destroy", "")
+	_, err := s.change(ctx, u, "destroy", "")
+	return nil, err
 }
 
-// change sets both objects of a Unit. Like Terraform, it announces nothing if there is nothing to change.
-func (s simulator) change(ctx context.Context, u driver.Unit, action, value string) error {
+// change sets both objects of a Unit and returns its ID. Like Terraform, it announces nothing if there is nothing to change.
+func (s simulator) change(ctx context.Context, u driver.Unit, action, value string) (string, error) {
 	step := func(name string, do func()) error {
 		if err := errors.Join(s.job.step(name+" "+u.QualifiedName, do), ctx.Err()); err != nil {
 			return &driver.Error{Op: name, Detail: toolOutput, Err: err}
@@ -90,27 +130,39 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 		return nil
 	}
 	if err := step("plan", func() {}); err != nil {
-		return err
+		return "", err
 	}
 	key := u.Environment + "/" + u.QualifiedName
 	if !s.cloud.setLocked(key, true) {
-		return &driver.Error{Op: "lock the state", Detail: "another run holds the lock"}
+		return "", &driver.Error{Op: "lock the state", Detail: "another run holds the lock"}
 	}
-	if s.cloud.values()[key] == [2]string{value, value} {
+	own, used := s.cloud.credentials(key)
+	inputs, _ := s.cloud.credentials(u.Environment + "/" + producers[u.QualifiedName])
+	inputs.id = u.Spec.Path("terraform", "variables", "id").Str()
+	live, replace := s.cloud.values()[key], slices.Clone(u.Replace)
+	if live[0] != value {
+		replace = append(replace, "id")
+	}
+	if live[1] == value && used == inputs && len(replace) == 0 {
 		s.cloud.setLocked(key, false)
-		return step("output", func() {})
+		return own.id, step("output", func() {})
 	}
 	defer s.cloud.setLocked(key, false)
-	if err := u.BeginChange(ctx, driver.Change{Step: action, Inventory: []string{versionOf(u.Spec)}}); err != nil {
-		return err
+	change := driver.Change{Step: action, Inventory: []string{versionOf(u.Spec)}, UnrecordedOutputs: slices.Contains(replace, "password")}
+	if err := u.BeginChange(ctx, change); err != nil {
+		return "", err
 	}
 	for object, name := range []string{"first", "second"} {
 		if err := step(name, func() {
 			s.cloud.set(key, object, value)
+			if object == 0 {
+				s.cloud.configure(key, inputs, replace)
+			}
 			u.Changed(driver.ResourceChange{Action: action, Address: name})
 		}); err != nil {
-			return err
+			return "", err
 		}
 	}
-	return nil
+	own, _ = s.cloud.credentials(key)
+	return own.id, nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -17,15 +18,47 @@ type monitor struct {
 	good []string
 	// restored are the versions that rollbacks brought back, by Unit, until they are lifted or reverted.
 	restored map[string]string
+	// appPinned is set from a rollback of app alone until the hold is lifted.
+	appPinned bool
 }
 
 func (m *monitor) inspect() {
 	head := m.head(desiredRef(m.env))
 	m.checkHistory(head)
 	m.seen = head.Revision()
-	if len(m.checkClean()) == 0 && !slices.Contains(m.good, m.seen) {
+	if len(m.checkClean()) > 0 {
+		return
+	}
+	m.checkCurrent()
+	if !slices.Contains(m.good, m.seen) {
 		m.good = append(m.good, m.seen)
 	}
+}
+
+// checkCurrent checks that status does not call a consumer clean unless it has its producer's live values. An ID that a rollback
+// pinned may differ, if status says so.
+func (m *monitor) checkCurrent() {
+	for _, name := range m.outdated(m.env) {
+		live, _ := m.cloud.credentials(m.env + "/" + producers[name])
+		_, used := m.cloud.credentials(m.env + "/" + name)
+		u := m.status(m.env)[name]
+		pinned := name == "app" && m.appPinned && used.password == live.password && len(u.Warnings) > 0
+		if u.State == report.Clean && !pinned {
+			m.t.Fatalf("clean means current: %s/%s is clean with %v, but its producer has %v", m.env, name, used, live)
+		}
+	}
+}
+
+// outdated returns the live consumers that do not have their producer's ID and password.
+func (w *world) outdated(env string) (names []string) {
+	for name, producer := range producers {
+		live, _ := w.cloud.credentials(env + "/" + producer)
+		_, used := w.cloud.credentials(env + "/" + name)
+		if _, exists := w.cloud.values()[env+"/"+name]; exists && used != live {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // checkClean checks that the live value of every clean Unit is its desired value. It returns the other Units.
@@ -56,6 +89,7 @@ func (m *monitor) checkHistory(commit *gitstate.Snapshot) versions {
 	}
 	before := m.checkHistory(m.at(commit.Parents()[0]))
 	m.check(state.CheckGraph())
+	m.appPinned = m.appPinned || strings.Contains(commit.Message(), "Requested-Units: app\n")
 	for name, version := range now {
 		if version != before[name] && strings.HasPrefix(commit.Subject(), "Rollback ") {
 			m.restored[name] = version

@@ -31,21 +31,33 @@ var (
 
 var environments = []string{"dev", "prod"}
 
-// TestModel checks invariants 13 and 14 of docs/spec/invariants.md after every job, and convergence at the end.
+// TestModel checks invariants 13 to 15 of docs/spec/invariants.md after every job, and convergence at the end.
 func TestModel(t *testing.T) {
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+*sequences; seed++ {
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			t.Parallel()
-			s := newSequence(t, seed)
-			s.bootstrap("dev", s.deploy())
-			s.bootstrap("prod", s.promote(), converge("prod"))
-			for range *actions {
-				s.act()
-			}
-			s.converges()
-		})
+		runSequence(t, seed, *actions)
 	}
+}
+
+// TestRegressionSeeds repeats the sequences that have found a bug.
+func TestRegressionSeeds(t *testing.T) {
+	t.Parallel()
+	runSequence(t, 15, 10)
+	runSequence(t, 1618, 4)
+}
+
+func runSequence(t *testing.T, seed uint64, actions int) {
+	t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+		t.Parallel()
+		s := newSequence(t, seed)
+		s.bootstrap("dev", s.deploy())
+		s.bootstrap("prod", s.promote(), converge("prod"))
+		for range actions {
+			s.act()
+		}
+		s.rotate()
+		s.converges()
+	})
 }
 
 // A sequence is one random history of a world.
@@ -192,6 +204,13 @@ func (s *sequence) reapply() {
 	s.run("reapply "+r.Unit, call((*engine.Engine).Reconcile, r))
 }
 
+// rotate replaces an ID or a password in whatever state the actions have left.
+func (s *sequence) rotate() {
+	unit, what := pick(s, "net", "net", "shop/db"), pick(s, "id", "password")
+	s.run("replace the "+what+" of "+unit, replace(unit, what))
+	s.act()
+}
+
 func (s *sequence) rollBack() { s.rollBackWithin(pick(s, "dev", "prod"), 3) }
 
 // rollBackWithin returns to one of the last n states in which everything was clean.
@@ -212,6 +231,7 @@ func (s *sequence) liftHold(env string) {
 		s.t.Log("lift the hold on", env)
 		s.must(liftHold(env))
 		clear(s.monitors[env].restored)
+		s.monitors[env].appPinned = false
 	}
 }
 
@@ -259,6 +279,9 @@ func (s *sequence) converges() {
 		s.t.Fatalf("convergence: live values (-want +got):\n%s", diff)
 	}
 	for env, m := range s.monitors {
+		if outdated := s.outdated(env); len(outdated) > 0 {
+			s.t.Fatalf("convergence: consumers in %s have old values: %v", env, outdated)
+		}
 		if unsettled := m.checkClean(); len(unsettled) > 0 {
 			s.t.Fatalf("convergence: %s is not clean: %v", env, unsettled)
 		}

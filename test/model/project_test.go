@@ -10,8 +10,8 @@ type settings struct {
 	leases, devGate, prodGate bool
 }
 
-// versions are the authored versions by name: net, app (which reads net) and cron are Units, and shop is a Stack of db and
-// web (which reads db). A missing name is not authored. Environment prod has net and app, promoted from dev.
+// versions are the authored versions by name: net, app (reads net), edge (reads app) and cron are Units, and shop is a Stack
+// of db and web (reads db). A missing name is not authored. Environment prod has net and app, promoted from dev.
 type versions map[string]string
 
 func (s settings) files() map[string]string {
@@ -36,7 +36,7 @@ func (v versions) files() map[string]string {
 		"deployment/environments/prod/units/app.yaml": unit("app", promoted, "net"),
 		templateFile: template("db: " + unit("", parameter, "") + ", web: " + unit("", parameter, "db")),
 	}
-	for name, producer := range map[string]string{"net": "", "app": "net", "cron": ""} {
+	for name, producer := range map[string]string{"net": "", "app": "net", "edge": "app", "cron": ""} {
 		if v[name] != "" {
 			files["deployment/environments/dev/units/"+name+".yaml"] = unit(name, v[name], producer)
 		}
@@ -91,8 +91,9 @@ func unit(name, version, producer string) string {
 		metadata = "metadata: {name: " + name + "}, "
 	}
 	if producer != "" {
-		input = "{fromReceipt: {unit: " + producer + ", pointer: /outputs/value}}"
+		input = "{fromReceipt: {unit: " + producer + ", pointer: /outputs/value}}, " +
+			"id: {fromReceipt: {unit: " + producer + ", pointer: /outputs/id}}"
 	}
 	return fmt.Sprintf("{apiVersion: unit.gitopsctr.io/v1, kind: Terraform, %sspec: {source: {path: module}, "+
-		"terraform: {backend: {}, variables: {version: %s, input: %s}, observeOutputs: [value]}}}", metadata, version, input)
+		"terraform: {backend: {}, variables: {version: %s, input: %s}, observeOutputs: [value, id]}}}", metadata, version, input)
 }

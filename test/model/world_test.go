@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -56,7 +57,7 @@ type world struct {
 func newWorld(t *testing.T, s settings, v versions) *world {
 	t.Helper()
 	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, remote: newRemote(), routes: http.NewServeMux(),
-		cloud: &cloud{live: map[string][2]string{}, locked: map[string]bool{}}, clone: t.TempDir(), temp: t.TempDir()}
+		cloud: newCloud(), clone: t.TempDir(), temp: t.TempDir()}
 	w.snapshots = map[string]*gitstate.Snapshot{}
 	w.server, w.cache = httptest.NewServer(w.routes), observed.NewCache()
 	gittest.Write(t, filepath.Join(w.clone, ".git", "config"), "[core]\n\tbare = false\n")
@@ -249,4 +250,18 @@ func liftHold(env string) command {
 func remove(r engine.DeleteRequest) command {
 	r.Target = target("dev")
 	return call((*engine.Engine).Delete, r)
+}
+
+// replace gives a Unit of dev a new "id" or "password".
+func replace(unit, what string) command {
+	return call((*engine.Engine).Reconcile, engine.ReconcileRequest{Target: target("dev"), Unit: unit, Replace: []string{what}})
+}
+
+// status runs the status command and returns its Units by name.
+func (w *world) status(env string) map[string]report.UnitResult {
+	units := map[string]report.UnitResult{}
+	for _, u := range w.must(call((*engine.Engine).Status, engine.StatusRequest{Target: target(env)})).Run.Units {
+		units[u.Unit] = u
+	}
+	return units
 }

@@ -144,3 +144,18 @@ func (n *Node) Locate(pointer string) (line, column int32) {
 	}
 	return line, column
 }
+
+// WithAt returns a copy in which the value at a JSON Pointer is replaced. A pointer that leads nowhere changes nothing.
+func (n *Node) WithAt(pointer string, value *Node) *Node {
+	if pointer == "" {
+		return value
+	}
+	token, _, _ := strings.Cut(pointer[1:], "/")
+	out, _ := n.Rewritten(func(i int, child *Node) (*Node, error) {
+		if n.Kind == Map && PointerToken(n.Fields()[i].Key) == token || n.Kind == List && strconv.Itoa(i) == token {
+			return child.WithAt(pointer[1+len(token):], value), nil
+		}
+		return child, nil
+	})
+	return out
+}

@@ -49,6 +49,9 @@ func (g *Guards) Lifts(view *environment.View) bool {
 // outside Stacks stop waiting, because the documents that made them wait are not applied.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	in.Previous, in.Frozen = nil, stalled(view)
+	for _, d := range b.restoredDeclarations(ctx, view) {
+		in.Declarations, in.Frozen = append(slices.Clip(in.Declarations), d), append(in.Frozen, d.Name())
+	}
 	for {
 		candidate, err := desired.Build(ctx, in)
 		if err != nil {
@@ -98,8 +101,8 @@ func (in *Inputs) keepsRollback(ctx context.Context, view *environment.View, c *
 		return true // it waits; its values are compared when they are known
 	}
 	return d.Declaration.EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
-		return (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) &&
-			slices.Contains(current.Producers(), r.Unit) && slices.Contains(view.Hold.Units, r.Unit)
+		return slices.Contains(current.Producers(), r.Unit) &&
+			(r.Kind == expression.FromReceipt && view.Hold.Restores(r.Unit) || r.Kind == expression.FromArtifact && view.RolledBack(r.Unit))
 	})
 }
 

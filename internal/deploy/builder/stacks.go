@@ -199,7 +199,7 @@ func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 }
 
 // ForStacks returns a Builder that re-expands the desired Stacks without documents (docs/spec/e-stacks.md, section 7.6). It is nil
-// if there is no live Stack and no rollback to unblock.
+// if there is no live Stack and no rollback to advance.
 func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
 	roots, err := view.State.Roots()
 	if err != nil {
@@ -210,12 +210,13 @@ func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Reque
 		alive = alive || root.Kind == "Stack" && root.Metadata.Deletion == nil &&
 			(q.Partition == "" || root.Metadata.Partition() == q.Partition)
 	}
-	if !alive && len(stalled(view)) == 0 {
+	idle := !alive && len(stalled(view)) == 0
+	if idle && !restoresConsumers(view) {
 		return nil, nil
 	}
 	only := q.Partition
 	q.Partition = ""
 	b := r.New(s, q, NoDocuments(), nil)
-	b.StacksOnly, b.stacksOf = true, only
+	b.StacksOnly, b.stacksOf, b.partial = true, only, idle
 	return b, nil
 }

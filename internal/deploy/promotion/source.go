@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -82,7 +83,14 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 		}
 	}
 	cache := observed.NewCache()
-	faults, err := s.Faults(s.Observed, cache)
+	state, err := s.load(s.Observed, cache)
+	if err == nil && s.Desired.Revision() == s.Head {
+		err = (&freshness.Checker{Store: r.Store}).CheckHead(ctx, state, s.Desired, r.Store.Remote.Fetch)
+	}
+	if err != nil {
+		return nil, err
+	}
+	faults, err := s.unclean(state)
 	if err != nil || len(faults) == 0 {
 		return s, err
 	}
@@ -111,12 +119,20 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 
 // Faults returns the Units of the pinned desired state that the evidence at does not accept.
 func (s *Source) Faults(at *gitstate.Snapshot, cache *observed.Cache) ([]observed.Status, error) {
-	state, err := observed.Load(
-		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
-		observed.Plane{Ref: s.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	state, err := s.load(at, cache)
 	if err != nil {
 		return nil, err
 	}
+	return s.unclean(state)
+}
+
+func (s *Source) load(at *gitstate.Snapshot, cache *observed.Cache) (*observed.State, error) {
+	return observed.Load(
+		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
+		observed.Plane{Ref: s.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+}
+
+func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if len(state.Names()) == 0 {
 		return nil, fmt.Errorf("environment %s has no Units at %s, so there is nothing to promote; apply its Units first",
 			s.Environment.Name, report.Abbreviate(s.Desired.Revision()))

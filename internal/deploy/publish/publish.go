@@ -3,6 +3,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,7 +125,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 	if err != nil {
 		return Publication{}, err
 	}
-	if err := view.SetDesired(result.After); err != nil {
+	if err := cmp.Or(view.SetDesired(result.After), view.CheckInputs(ctx)); err != nil {
 		return Publication{}, err
 	}
 	if len(result.Commits) == 0 {

@@ -72,7 +72,7 @@ func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
 }
 
 // errOverlapped refuses the Receipt of a run that cannot know whether its changes were the last ones.
-var errOverlapped = errors.New("another run worked on a different version of the Unit at the same time; " +
+var errOverlapped = errors.New("another run worked on the Unit at the same time; " +
 	"run converge again, and set spec.effectLease in the Project to prevent this")
 
 // succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
@@ -107,6 +107,17 @@ func (j *journal) overtaken(current *gitstate.Snapshot, attempt *resource.Attemp
 	isNew := func(path string) bool { return j.unlocked != nil && j.unlocked.BlobID(path) != current.BlobID(path) }
 	return attempt.Invalidates() && isNew(resource.AttemptPath(j.unit.Name)) ||
 		receipt != nil && receipt.UnitBlob != j.unit.Blob && isNew(receipt.File)
+}
+
+// checkNewest refuses to replace a Receipt that another run wrote since the task was made: its result may be the newer one.
+func (j *journal) checkNewest(current *gitstate.Snapshot, receipt *resource.Receipt) error {
+	switch {
+	case j.unlocked == nil || j.unlocked.BlobID(receipt.File) == current.BlobID(receipt.File):
+		return nil
+	case j.begun:
+		return errOverlapped
+	}
+	return &stoppedError{reason: deployedElsewhere, deployed: true}
 }
 
 // repairs reports whether the task follows a run that invalidated the Unit's Receipt.

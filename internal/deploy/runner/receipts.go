@@ -90,6 +90,9 @@ func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t T
 					}
 					return []gitstate.Change{change}, nil
 				}
+				if err := t.journal.checkNewest(current, existing); err != nil && len(artifacts) == 0 {
+					return nil, err
+				}
 				// A repair may replace resources and so change outputs. Artifacts are pinned and never change unasked.
 				if !t.Accept && (len(artifacts) > 0 || !t.resumes() && !t.journal.repairs(current)) {
 					return nil, &ConflictError{Unit: t.Unit.Name}

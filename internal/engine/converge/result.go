@@ -138,7 +138,7 @@ func (res result) emit(units []report.UnitResult) {
 		}
 	}
 	res.svc.Inspect.ReportUnauthored(units)
-	res.svc.Report.OutdatedImages(state, units)
+	res.svc.Report.PinnedInputs(state, units)
 	res.svc.Inspect.ReportInvalid(units)
 	if len(res.ledger.restamped) > 0 {
 		res.svc.Report.Emit(report.UnitsRestamped{Units: res.ledger.restamped})

@@ -183,6 +183,8 @@ func (s *source) publish(ctx context.Context) error {
 	}
 	if publication.CandidateRef != "" {
 		s.proposed = candidate.ChangedUnits()
+	} else if publication.Revision != "" && s.mode == stacksOnly && s.view.Hold != nil {
+		return s.publish(ctx) // a restored Unit whose new document is already deployed has no driver run to trigger the next level
 	}
 	return nil
 }

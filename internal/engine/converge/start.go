@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // startReady starts due deletions or else ready Units, in dependency order, while the pool has room.
@@ -80,7 +81,7 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 	switch record := l.ledger.records[name]; {
 	case record == nil:
-	case record.blob == l.ledger.blob(name):
+	case record.blob == l.ledger.blob(name) && len(l.view.State.OutdatedInputs(name, observed.Rerun)) == 0:
 		return fmt.Errorf("Unit %s is to run again for the document that was just applied: its Receipt did not stay on %s; look for another writer of that branch", name, l.view.Refs.Observed)
 	case l.request.FailOnRepeat && record.times > 0:
 		return fmt.Errorf("Unit %s is to run a second time in this run, and --fail-on-repeat is set", name)

@@ -1,7 +1,6 @@
 package operation
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -40,12 +39,12 @@ func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
 	rep.Emit(report.NoUnits{Verb: toDo, Environment: s.Environment})
 }
 
-// OutdatedImages warns about clean Units that use an image which their producer has since replaced.
-func (rep Reporter) OutdatedImages(state *observed.State, results []report.UnitResult) {
+// PinnedInputs warns about restored values that differ from the live ones.
+func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitResult) {
 	for i := range results {
 		r := &results[i]
-		for _, p := range state.OutdatedPins(r.Unit) {
-			text := fmt.Sprintf("it uses %s, but Unit %s has recorded %s since; a converge with the documents (--authored) gives it that one", p.URI, p.Producer, p.Now)
+		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
+			text := "it keeps the values that the rollback restored, although " + in.Change
 			r.Warnings = append(r.Warnings, text)
 			rep.Emit(report.UnitWarned{Unit: r.Unit, Warning: text})
 		}

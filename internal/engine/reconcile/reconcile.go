@@ -72,6 +72,10 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	if err == nil && result.Outcome == report.Applied {
 		err = svc.advanceStacks(ctx, view)
 		run.DesiredRevision = view.Desired.Revision()
+		if status, _ := view.State.Status(r.Unit); status.Outdated {
+			result.State = report.State(status.Condition)
+			svc.Report.Emit(report.UnitState{Unit: r.Unit, State: result.State, Reason: status.Reason})
+		}
 	}
 	if !r.Plan {
 		svc.Apply.Tidy(ctx, view)
@@ -98,6 +102,9 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		run.Result = report.RunPlanned
 	case report.Applied, report.Destroyed:
 		run.Result = report.RunClean
+		if result.State == report.Wait && result.Outcome == report.Applied {
+			run.Result = report.RunWaiting
+		}
 	default:
 		run.Result = report.RunUnchanged
 	}
@@ -173,8 +180,9 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
 	clean := status.Condition == observed.Clean
+	forced := status.Outdated && (r.Reapply || r.Plan) && kind.Reconciles(u.Spec)
 	switch {
-	case status.Condition == observed.Wait, status.Condition == observed.Materialized,
+	case status.Condition == observed.Wait && !forced, status.Condition == observed.Materialized,
 		clean && !r.Reapply && (!r.Plan || len(kind.Artifacts) > 0):
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil

@@ -140,6 +140,11 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 		u := &units[i]
 		if u.Outcome == report.Verified {
 			u.State = report.Clean
+			// The infrastructure matches the document, but the document may be outdated or its work deferred.
+			if status, err := view.State.Status(u.Unit); err == nil && (status.Outdated || status.Condition == observed.Ready) {
+				u.State, u.Outcome, u.Reason = report.State(status.Condition), report.Waiting, status.Reason
+				svc.Report.Emit(report.UnitState{Unit: u.Unit, State: u.State, Reason: u.Reason})
+			}
 		}
 		if file := files[u.Unit]; file != "" {
 			u.Position = report.Position{File: file, Line: 1}

@@ -2,12 +2,14 @@ package rollback
 
 import (
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A LiftRequest asks to lift the hold of an environment.
@@ -59,7 +61,7 @@ func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) err
 		return nil
 	}
 	hold := &holds.Hold{Environment: view.Environment, Desired: view.Refs.Desired, From: b.Head.Revision(), Target: b.Target.Revision(),
-		Reason: h.reason, Units: c.Units, At: h.svc.Report.Now(), By: h.svc.Runner.Controller.By}
+		Reason: h.reason, Units: c.Units, Unchanged: b.unchanged(c), At: h.svc.Report.Now(), By: h.svc.Runner.Controller.By}
 	if view.Gated() {
 		tree, err := store.Committer.BuildTree(view.Desired, c.Edits)
 		if err != nil {
@@ -90,4 +92,27 @@ func (h *holder) withdraw(ctx context.Context) error {
 		return err
 	}
 	return holds.Replace(ctx, store, h.placed, h.earlier)
+}
+
+// unchanged returns the Units that the rollback covers without changing their documents.
+func (b *Candidate) unchanged(c *publish.Change) []string {
+	return slices.DeleteFunc(slices.Clone(b.materialized), func(name string) bool { return slices.Contains(c.Units, name) })
+}
+
+// preview returns the state after the rollback, in which the restored values are compared with the live ones.
+func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publish.Change) (*observed.State, error) {
+	tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
+	if err != nil {
+		return nil, err
+	}
+	commit, err := b.Store.Committer.Commit(ctx, tree, nil, "preview") // never published
+	if err != nil {
+		return nil, err
+	}
+	next := *view
+	next.Hold = (&holds.Hold{Units: c.Units, Unchanged: b.unchanged(c)}).After(view.Hold)
+	if err := next.SetDesired(commit); err != nil {
+		return nil, err
+	}
+	return next.State, next.CheckInputs(ctx)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Service rolls environments back.
@@ -72,6 +73,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	base := view.Desired
 	var b *Candidate
 	var c *publish.Change
+	var restored *observed.State
 	build := func() (_ *publish.Change, err error) {
 		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
@@ -79,6 +81,10 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if c, err = b.Change(); err != nil {
 			return nil, err
 		}
+		if restored, err = b.preview(ctx, view, c); err != nil {
+			return nil, err
+		}
+		c.Review = b.review(publish.Units(b.Head, c.Edits), restored)
 		return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
 	}
 	outcome := operation.Outcome{}
@@ -114,6 +120,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if run.Units, err = inspect.Results(view.State, view.State.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
+	svc.Report.PinnedInputs(restored, run.Units)
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, nil

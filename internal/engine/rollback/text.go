@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Provenance says what was rolled back, from where, and why. It is part of the candidate id, so a rerun finds its own
@@ -42,7 +43,7 @@ func (b *Candidate) message() string {
 }
 
 // review is the pull request's text.
-func (b *Candidate) review(units []report.ProposedUnit) *forge.PullRequest {
+func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State) *forge.PullRequest {
 	proof, requested := b.proof, strings.Join(b.requested(), ", ")
 	if proof == "" {
 		proof = "none: no Unit of it is ever observed"
@@ -50,18 +51,24 @@ func (b *Candidate) review(units []report.ProposedUnit) *forge.PullRequest {
 	if len(b.request.Units) == 0 {
 		requested = "all"
 	}
+	var pinned []report.Fact
+	for _, name := range b.materialized {
+		for _, in := range restored.OutdatedInputs(name, observed.LiftHold) {
+			pinned = append(pinned, report.Fact{Name: "Restored value that is not live", Value: name + ": " + in.Change})
+		}
+	}
 	return &forge.PullRequest{
 		Title: fmt.Sprintf("Roll back %s to %s", b.scope.Environment, report.Abbreviate(b.Target.Revision())),
 		Body: markdown.ProposalBody(report.Proposal{
 			Lead: fmt.Sprintf("This takes %s back to an earlier desired state that was observed to work. Reason: %s",
 				b.scope.Environment, b.request.Reason),
-			Facts: []report.Fact{
+			Facts: append([]report.Fact{
 				{Name: "Target revision", Value: b.Target.Revision()},
 				{Name: "Observed to work at", Value: proof},
 				{Name: "Present revision", Value: b.Head.Revision()},
 				{Name: "Requested Units", Value: requested},
 				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
-			},
+			}, pinned...),
 			Units: units,
 			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",
 				b.scope.Environment),

@@ -107,7 +107,6 @@ func (b *Candidate) Change() (*publish.Change, error) {
 		}
 	}
 	slices.Sort(c.Units)
-	c.Review = b.review(publish.Units(b.Head, edits))
 	return c, nil
 }
 

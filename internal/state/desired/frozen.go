@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// freeze resolves the declared Units of Input.Frozen to their current documents.
+// freeze resolves the declared Units of Input.Frozen to their current documents, with the new values of restored producers.
 func (b *builder) freeze() error {
 	for _, name := range b.Frozen {
 		in, current := b.inputs[name], b.State.Unit(name)
@@ -15,10 +15,13 @@ func (b *builder) freeze() error {
 			continue
 		}
 		in.stage, in.causes = done, nil
-		if err := b.write(in, current.Spec); err != nil {
+		spec, err := b.resolveAgain(in, current)
+		if err == nil {
+			err = b.write(in, spec)
+		}
+		if err != nil {
 			return err
 		}
-		b.carryPayload(name)
 	}
 	return nil
 }

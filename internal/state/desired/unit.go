@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -56,6 +57,10 @@ func (b *builder) prepare(ctx context.Context, in *unitInput) error {
 		current = nil // what comes is a new resource
 	}
 	if in.doc.Unit == nil {
+		return nil
+	}
+	if current != nil && slices.Contains(b.Frozen, in.name) {
+		in.source = current.Source()
 		return nil
 	}
 	return b.resolveSource(ctx, in, current)

@@ -1,11 +1,13 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -21,6 +23,7 @@ type View struct {
 	HoldRevision string
 	Cache        *observed.Cache
 	repository   *Repository
+	freshness    *freshness.Checker
 	// noImpliedHold saves searching the history again on each refresh.
 	noImpliedHold bool
 	// pinned is set by PinProducers.
@@ -54,7 +57,7 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 	if err := r.ReadExternal(ctx, s, v.State); err != nil {
 		return nil, err
 	}
-	return v, v.checkLost(ctx)
+	return v, cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
 }
 
 // readHold sets the hold that is in force, given the head of the hold branch.
@@ -92,7 +95,15 @@ func (v *View) FetchHold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return v.readHold(ctx, heads[v.HoldRef()])
+	return cmp.Or(v.readHold(ctx, heads[v.HoldRef()]), v.CheckInputs(ctx))
+}
+
+// CheckInputs finds the Units with outdated inputs. Reading and refreshing a view include it; SetDesired does not.
+func (v *View) CheckInputs(ctx context.Context) error { return v.freshness.Check(ctx, v.State, v.Hold) }
+
+// Freshness returns a new checker for outdated inputs.
+func (r *Repository) Freshness() *freshness.Checker {
+	return &freshness.Checker{Store: r.Store, Offline: r.Offline}
 }
 
 // At reports whether the view was read at these heads of the desired and the hold branch. A missing branch is nil.
@@ -102,7 +113,8 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 
 // ReadAt is the view of the environment at two commits; nil is a branch that is not there.
 func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
-	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r}
+	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r,
+		freshness: r.Freshness()}
 	return v, v.load()
 }
 
@@ -137,7 +149,7 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	if err := v.repository.ReadExternal(ctx, v.Scope, v.State); err != nil {
 		return err
 	}
-	return v.checkLost(ctx)
+	return cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
 }
 
 // SetDesired puts the view on a desired commit that this run has published, or was asked to work on.

@@ -30,6 +30,8 @@ type Hold struct {
 	Reason       string
 	// Units are those whose documents the rollback changed, sorted.
 	Units []string
+	// Unchanged are the other Units that it covered, whose documents already were the earlier ones.
+	Unchanged []string
 	// Tree is the tree of the candidate that proposes the rollback, "" for one that was published directly. Such a hold begins when
 	// the candidate is merged.
 	Tree string
@@ -73,7 +75,7 @@ func Read(head *gitstate.Snapshot) (*Hold, error) {
 		Reason: text("reason"), Tree: text("candidateTree"), By: text("by"), Revision: head.Revision(),
 	}
 	h.At, _ = time.Parse(time.RFC3339, text("at")) // for people only
-	h.Units = n.Path("units").Strs()
+	h.Units, h.Unchanged = n.Path("units").Strs(), n.Path("unchangedUnits").Strs()
 	return h, nil
 }
 
@@ -86,6 +88,7 @@ func (h *Hold) encode() []byte {
 		document.NewField("targetDesiredRevision", document.NewString(h.Target)),
 		document.NewField("reason", document.NewString(h.Reason)),
 		document.NewField("units", document.NewStrings(h.Units)),
+		document.NewField("unchangedUnits", document.NewStrings(h.Unchanged)),
 		document.NewField("candidateTree", document.NewString(h.Tree)),
 		document.NewField("at", document.NewString(h.At.UTC().Format(time.RFC3339))),
 		document.NewField("by", document.NewString(h.By)),
@@ -97,13 +100,7 @@ func (h *Hold) encode() []byte {
 func Place(ctx context.Context, store *gitstate.Store, h *Hold) (placed, earlier *Hold, err error) {
 	result, err := store.Publisher.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		earlier, _ = Read(current) // an unreadable hold is replaced
-		next := *h
-		if earlier != nil {
-			next.Units = slices.Concat(next.Units, earlier.Units)
-			slices.Sort(next.Units)
-			next.Units = slices.Compact(next.Units)
-		}
-		return next.commit(), nil
+		return h.After(earlier).commit(), nil
 	})
 	if err != nil {
 		return nil, nil, fmt.Errorf("hold %s: %w", h.Environment, err)
@@ -206,6 +203,24 @@ func (h *Hold) Keeps(units []string) []string {
 	}
 	slices.Sort(out)
 	return out
+}
+
+// Restores reports whether the rollback covered a Unit.
+func (h *Hold) Restores(unit string) bool {
+	return slices.Contains(h.Units, unit) || slices.Contains(h.Unchanged, unit)
+}
+
+// After returns the hold together with the Units of an earlier one, which may be nil.
+func (h *Hold) After(earlier *Hold) *Hold {
+	next := *h
+	if earlier != nil {
+		next.Units, next.Unchanged = union(h.Units, earlier.Units), union(h.Unchanged, earlier.Unchanged)
+	}
+	return &next
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // Text says what is held since when and why.

@@ -16,7 +16,7 @@ var (
 	rollbackSubject = regexp.MustCompile(`^Roll ?back (\S+) to ([0-9a-f]{7,40})`)
 	rollbackReason  = regexp.MustCompile(`(?m)^Reason: (.*)$`)
 	// progressSubject matches commits that apply no documents.
-	progressSubject = regexp.MustCompile(`^(Finalize deletion of |Mark .* for deletion|Advance durable Stack projections)`)
+	progressSubject = regexp.MustCompile(`^(Finalize deletion of |Mark .* for deletion|Advance durable Stack projections|Advance the rollback of )`)
 )
 
 // maxImpliedDepth bounds the history that a run reads to find a rollback.

@@ -100,6 +100,7 @@ func (s *State) Touched(since *State) (names []string, known bool) {
 	for _, a := range s.lineage[at:] {
 		names = append(names, a.touched...)
 	}
+	names = slices.AppendSeq(slices.AppendSeq(names, maps.Keys(since.outdated)), maps.Keys(s.outdated))
 	slices.Sort(names)
 	return slices.Compact(names), true
 }

@@ -23,6 +23,9 @@ func (p ImagePin) Outdated() bool { return p.Now != "" && p.Now != p.URI }
 
 var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
 
+// IsImagePin reports whether a string has the form REPOSITORY@DIGEST.
+func IsImagePin(s string) bool { return pinnedImage.MatchString(s) }
+
 // ImagePins are the images in a Unit's desired document, each once, in the order of the document. Only a document that was resolved
 // from artifacts or promotions has any: what its authors wrote themselves is not ours to look after.
 func (s *State) ImagePins(name string) []ImagePin {
@@ -74,35 +77,6 @@ func (s *State) attribute(pins []ImagePin, producer, artifact string) {
 			}
 		}
 	})
-}
-
-// OutdatedPins are the pins of a Unit whose producers have recorded other images since the document was resolved. It reads artifacts
-// only where a Receipt describes another one than the document was made from.
-func (s *State) OutdatedPins(name string) []ImagePin {
-	u := s.Unit(name)
-	if u == nil || u.Metadata.Deletion != nil {
-		return nil
-	}
-	artifacts := u.ResolvedInputs().Get("artifacts")
-	if artifacts.IsNull() || !slices.ContainsFunc(artifacts.Fields(),
-		func(f document.Field) bool { return s.artifactChanged(f.Key, f.Value.Str()) }) {
-		return nil
-	}
-	return slices.DeleteFunc(s.ImagePins(name), func(p ImagePin) bool { return !p.Outdated() })
-}
-
-// artifactChanged tells whether a Receipt describes an artifact, written UNIT/NAME, with another digest.
-func (s *State) artifactChanged(name, digest string) bool {
-	slash := strings.LastIndexByte(name, '/')
-	if slash < 0 {
-		return false
-	}
-	r, err := s.Receipt(name[:slash])
-	if err != nil || r == nil {
-		return false
-	}
-	d, ok := r.Artifact(name[slash+1:])
-	return ok && d.Digest != digest
 }
 
 // eachText visits the strings in a value.

@@ -36,7 +36,8 @@ func readChanges(before *State, desired, observed Plane) (*State, error) {
 		return Load(desired, observed, before.cache)
 	}
 	s := &State{Desired: desired, Observed: observed, Environment: before.Environment, Blocks: before.Blocks,
-		units: before.units, receipts: before.receipts, opaque: before.opaque, cache: before.cache, derived: derived{id: new(int)}}
+		units: before.units, receipts: before.receipts, opaque: before.opaque, cache: before.cache, outdated: before.outdated,
+		derived: derived{id: new(int)}}
 	touched := map[string]bool{}
 	if err := s.nextDesired(before, inDesired, touched); err != nil {
 		return nil, fmt.Errorf("read %s: %w", desired.Ref, err)

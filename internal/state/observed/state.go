@@ -63,6 +63,7 @@ type State struct {
 	opaque   []string
 	cache    *Cache
 	external atomic.Pointer[External]
+	outdated Outdated
 	derived
 }
 

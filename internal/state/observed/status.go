@@ -41,6 +41,8 @@ type Status struct {
 	Unit      string
 	Condition Condition
 	Reason    string
+	// Outdated reports that the condition is due to an outdated input.
+	Outdated bool
 }
 
 // Status classifies a Unit by its qualified name; the first rule of chapter D, 2.1 that holds decides. Evidence that is not
@@ -50,7 +52,7 @@ func (s *State) Status(name string) (Status, error) {
 	known, ok := s.statuses[name]
 	s.statusMu.Unlock()
 	if ok {
-		return known, nil
+		return withOutdated(s, known), nil
 	}
 	status, err := s.classify(name)
 	if err == nil {
@@ -61,7 +63,7 @@ func (s *State) Status(name string) (Status, error) {
 		}
 		s.statuses[name] = status
 	}
-	return status, err
+	return withOutdated(s, status), err
 }
 
 func (s *State) classify(name string) (Status, error) {

@@ -1,0 +1,74 @@
+package observed
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Outdated holds the inputs that differ from their producers' current values, by consumer. Package freshness computes it.
+type Outdated map[string][]OutdatedInput
+
+// An OutdatedInput is a Receipt or Artifact that has changed in a way that concerns one consumer.
+type OutdatedInput struct {
+	// UnitBlob is the consumer's desired document that was checked.
+	UnitBlob string
+	// Artifact is "" for the producer's Receipt.
+	Producer, Artifact string
+	// Change describes the difference. It contains no values except image digests.
+	Change string
+	// Before is the result or Artifact that the consumer was resolved from, or nil if that is unavailable.
+	Before *document.Node
+	Remedy Remedy
+}
+
+// A Remedy is the step that brings an outdated input up to date.
+type Remedy int
+
+// The remedies.
+const (
+	ApplyDocuments Remedy = iota // the desired document needs the new value
+	Rerun                        // the value is not recorded, so the driver reads it itself
+	ResolveAgain                 // a rollback restored both Units; a converge needs no documents for this
+	AwaitProducer                // the restored producer has to be resolved again first
+	LiftHold                     // a rollback pinned the value, so it is not pending work
+)
+
+// SetOutdated makes Status report outdated inputs. Without it a status only says whether a Unit's own document is deployed,
+// which is the question for historic states.
+func (s *State) SetOutdated(o Outdated) { s.outdated = o }
+
+// OutdatedInputs returns the outdated inputs of a Unit that have one of the remedies.
+func (s *State) OutdatedInputs(name string, remedies ...Remedy) []OutdatedInput {
+	u := s.Unit(name)
+	return slices.DeleteFunc(slices.Clone(s.outdated[name]), func(in OutdatedInput) bool {
+		return u == nil || in.UnitBlob != u.Blob || !slices.Contains(remedies, in.Remedy)
+	})
+}
+
+// outdatedRules are the rows of the status table in docs/spec/deployments.md. The first match decides.
+var outdatedRules = []struct {
+	remedies []Remedy
+	from     []Condition
+	to       Condition
+	advice   string
+}{
+	{[]Remedy{ResolveAgain, AwaitProducer}, []Condition{Clean, Materialized, Ready}, Wait, ""},
+	{[]Remedy{ApplyDocuments}, []Condition{Clean, Materialized}, Wait, "; run converge with its document (--authored), or promote again"},
+	{[]Remedy{Rerun}, []Condition{Clean}, Ready, ""},
+}
+
+func withOutdated(s *State, status Status) Status {
+	for _, rule := range outdatedRules {
+		var changes []string
+		for _, in := range s.OutdatedInputs(status.Unit, rule.remedies...) {
+			changes = append(changes, in.Change)
+		}
+		if len(changes) > 0 && slices.Contains(rule.from, status.Condition) {
+			return Status{Unit: status.Unit, Condition: rule.to, Outdated: true,
+				Reason: "its inputs are outdated: " + strings.Join(changes, "; ") + rule.advice}
+		}
+	}
+	return status
+}
