@@ -13,19 +13,18 @@ inputs:
       lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to
       source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group.
     default: ""
-  source-branch:
-    description: >-
-      Branch to deploy from. If operation is empty, pushes to other branches and tags are ignored. Defaults to the
-      repository's default branch.
-    default: ""
-  working-directory:
-    description: >-
-      Directory of the Project, relative to the workspace. Paths in files are relative to it.
-    default: .
   environment:
     description: >-
       Name of the environment. Optional for status, get and validate, which default to all environments. Not used by
       promote and check-candidate.
+    default: ""
+  from-environment:
+    description: >-
+      Environment to promote from.
+    default: ""
+  to-environment:
+    description: >-
+      Environment to promote to.
     default: ""
   unit:
     description: >-
@@ -35,6 +34,10 @@ inputs:
   units:
     description: >-
       Comma-separated Unit names, in addition to unit.
+    default: ""
+  stacks:
+    description: >-
+      Comma-separated Stacks to roll back, in addition to unit and units.
     default: ""
   kind:
     description: >-
@@ -49,9 +52,38 @@ inputs:
     description: >-
       UID of the resource to delete, as shown by get. Protects a newer resource of the same name.
     default: ""
-  stacks:
+  rollback-revision:
     description: >-
-      Comma-separated Stacks to roll back, in addition to unit and units.
+      Desired commit to restore. Without it, the step fails and lists the possible revisions.
+    default: ""
+  reason:
+    description: >-
+      Reason for the rollback, recorded in the commit.
+    default: ""
+  dry:
+    description: >-
+      Preview the change without publishing it.
+    default: "false"
+  plan:
+    description: >-
+      Plan the Unit without deploying it.
+    default: "false"
+  fail-on:
+    description: >-
+      Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a
+      rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run
+      or needs state recovery. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit
+      verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one)
+      destroys or replaces resources; a deployment blocks the Unit before its apply.
+    default: failed,unpublished,stuck
+  working-directory:
+    description: >-
+      Directory of the Project, relative to the workspace. Paths in files are relative to it.
+    default: .
+  source-branch:
+    description: >-
+      Branch to deploy from. If operation is empty, pushes to other branches and tags are ignored. Defaults to the
+      repository's default branch.
     default: ""
   files:
     description: >-
@@ -68,34 +100,6 @@ inputs:
       Partition that owns the documents. Units in the partition that have no document are deleted. Cannot be combined
       with unit in converge.
     default: ""
-  from-environment:
-    description: >-
-      Environment to promote from.
-    default: ""
-  to-environment:
-    description: >-
-      Environment to promote to.
-    default: ""
-  require-proven-source:
-    description: >-
-      Refuse to promote source files that the source environment has not deployed. Otherwise they cause a warning.
-    default: "false"
-  desired-ref:
-    description: >-
-      Override the configured desired branch.
-    default: ""
-  observed-ref:
-    description: >-
-      Override the configured observed branch.
-    default: ""
-  candidate-ref:
-    description: >-
-      Override the configured candidate branch of a gated environment.
-    default: ""
-  desired-revision:
-    description: >-
-      Desired commit to use instead of the branch head.
-    default: ""
   source-revision:
     description: >-
       Commit to read documents and sources from. Converge and plan default to the workflow's commit. For promote, an
@@ -109,19 +113,75 @@ inputs:
     description: >-
       Commit to read the target environment's documents from. Defaults to the workflow's commit.
     default: ""
-  rollback-revision:
+  desired-revision:
     description: >-
-      Desired commit to restore. Without it, the step fails and lists the possible revisions.
+      Desired commit to use instead of the branch head.
     default: ""
-  reason:
+  with-dependencies:
     description: >-
-      Reason for the rollback, recorded in the commit.
+      Include the producers of the selected Units.
+    default: "true"
+  documents-only:
+    description: >-
+      Resolve and compare documents without running drivers.
+    default: "false"
+  refresh:
+    description: >-
+      With "false", Terraform plans use the stored state and are marked as not refreshed. An apply always refreshes.
+    default: "true"
+  build-images:
+    description: >-
+      Build unpublished images during a plan, without pushing them.
+    default: "false"
+  replace:
+    description: >-
+      Addresses of Terraform resources that reconcile replaces, one per line.
     default: ""
+  reapply:
+    description: >-
+      Run the driver even if the Unit is clean.
+    default: "false"
+  accept-new-result:
+    description: >-
+      With reapply, accept a result that differs from the Receipt, such as a new image digest. Only needed for Units
+      that publish artifacts.
+    default: "false"
+  rebuild:
+    description: >-
+      Rebuild a published image or bundle without caches, from the latest base images, and record the new digest. For a
+      Terraform Unit whose state is missing, create the resources again.
+    default: "false"
+  repair-drift:
+    description: >-
+      With "true", converge also reapplies drifted Units and updates their consumers. Such a run never destroys or
+      replaces resources. Without operation, it applies to scheduled runs only.
+    default: "false"
+  equal-inputs:
+    description: >-
+      How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it
+      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run.
+    default: run
+  max-parallel:
+    description: >-
+      Maximum number of Units to run in parallel. Defaults to the number of CPUs.
+    default: ""
+  max-steps:
+    description: >-
+      Fail if converge needs more than this many driver runs. Unlimited by default.
+    default: ""
+  fail-on-repeat:
+    description: >-
+      Fail if a Unit needs to run twice.
+    default: "false"
   converge:
     description: >-
       Deploy a rollback or deletion in the same step. With "false", or behind a change gate, a later converge deploys
       it.
     default: "true"
+  shards:
+    description: >-
+      Number of independent groups to split the Units into. See the matrix output.
+    default: ""
   keep-resources:
     description: >-
       Stop managing the Unit without destroying its resources. No driver runs.
@@ -143,127 +203,6 @@ inputs:
     description: >-
       Release the named Units that need state recovery. Push the rescued state first.
     default: "false"
-  allow-older-source:
-    description: >-
-      Allow a source commit older than the applied one. Otherwise such a run, for example a re-run, ends with the result
-      stale. Not needed after a force-push.
-    default: "false"
-  allow-empty:
-    description: >-
-      Allow deleting all Units of a partition that has no documents.
-    default: "false"
-  allow-unpushed:
-    description: >-
-      Allow a commit that is not on a remote branch or tag. Not needed for the workflow's own commit.
-    default: "false"
-  lift-hold:
-    description: >-
-      Lift a rollback's hold and apply the documents. Otherwise a run that would change the restored Units applies
-      nothing and ends with the result held.
-    default: "false"
-  gate-covers:
-    description: >-
-      Scope of a change gate's approval. step approves the documents in the pull request. chain also approves the
-      follow-up changes as their referenced values become available. Set chain on both the proposing and the converging
-      job.
-    default: step
-  dry:
-    description: >-
-      Preview the change without publishing it.
-    default: "false"
-  plan:
-    description: >-
-      Plan the Unit without deploying it.
-    default: "false"
-  documents-only:
-    description: >-
-      Resolve and compare documents without running drivers.
-    default: "false"
-  with-dependencies:
-    description: >-
-      Include the producers of the selected Units.
-    default: "true"
-  max-steps:
-    description: >-
-      Fail if converge needs more than this many driver runs. Unlimited by default.
-    default: ""
-  repair-drift:
-    description: >-
-      With "true", converge also reapplies drifted Units and updates their consumers. Such a run never destroys or
-      replaces resources. Without operation, it applies to scheduled runs only.
-    default: "false"
-  fail-on-repeat:
-    description: >-
-      Fail if a Unit needs to run twice.
-    default: "false"
-  reapply:
-    description: >-
-      Run the driver even if the Unit is clean.
-    default: "false"
-  accept-new-result:
-    description: >-
-      With reapply, accept a result that differs from the Receipt, such as a new image digest. Only needed for Units
-      that publish artifacts.
-    default: "false"
-  rebuild:
-    description: >-
-      Rebuild a published image or bundle without caches, from the latest base images, and record the new digest. For a
-      Terraform Unit whose state is missing, create the resources again.
-    default: "false"
-  replace:
-    description: >-
-      Addresses of Terraform resources that reconcile replaces, one per line.
-    default: ""
-  refresh:
-    description: >-
-      With "false", Terraform plans use the stored state and are marked as not refreshed. An apply always refreshes.
-    default: "true"
-  report:
-    description: >-
-      Directory for the drivers' plan files and for the full report of plan or verify.
-    default: ""
-  max-parallel:
-    description: >-
-      Maximum number of Units to run in parallel. Defaults to the number of CPUs.
-    default: ""
-  lock-timeout:
-    description: >-
-      How long to wait for a Terraform state lock, such as "90s" or "5m".
-    default: 5m
-  build-images:
-    description: >-
-      Build unpublished images during a plan, without pushing them.
-    default: "false"
-  driver-env:
-    description: >-
-      Filtered environment variables to pass to drivers, separated by commas or newlines, such as GITHUB_TOKEN for
-      Terraform's github provider. Set their values in the step's env.
-    default: ""
-  terraform:
-    description: >-
-      Path of the terraform or tofu binary. Defaults to GITOPSCTR_TERRAFORM, then the Unit's version file, then PATH.
-    default: ""
-  terraform-version:
-    description: >-
-      Exact Terraform version to download, verify and use.
-    default: ""
-  opentofu-version:
-    description: >-
-      Exact OpenTofu version to download, verify and use.
-    default: ""
-  equal-inputs:
-    description: >-
-      How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it
-      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run.
-    default: run
-  fail-on:
-    description: >-
-      Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a
-      rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run
-      or needs state recovery. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit
-      verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one)
-      destroys or replaces resources; a deployment blocks the Unit before its apply.
-    default: failed,unpublished,stuck
   reviewed-plan:
     description: >-
       What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports
@@ -294,12 +233,73 @@ inputs:
       Shell command that checks each Unit's plan JSON, in a plan and before an apply. The JSON is on standard input and
       in the file that GITOPSCTR_PLAN_JSON names. A failure blocks the Unit.
     default: ""
+  gate-covers:
+    description: >-
+      Scope of a change gate's approval. step approves the documents in the pull request. chain also approves the
+      follow-up changes as their referenced values become available. Set chain on both the proposing and the converging
+      job.
+    default: step
+  require-proven-source:
+    description: >-
+      Refuse to promote source files that the source environment has not deployed. Otherwise they cause a warning.
+    default: "false"
+  report:
+    description: >-
+      Directory for the drivers' plan files and for the full report of plan or verify.
+    default: ""
   comment-mode:
     description: >-
       How to post the plan on a pull request: update edits one comment per environment, recreate replaces it with a new
       comment, and off posts nothing. Converge adds the outcome after the merge. Needs pull-requests write. The job
       summary has the plan in any case.
     default: update
+  plan-json:
+    description: >-
+      Plan file to post, from the plan-json output of an earlier run.
+    default: ""
+  drift-issue:
+    description: >-
+      Keep one issue per environment open while Units have drifted. Needs issues write.
+    default: "false"
+  terraform:
+    description: >-
+      Path of the terraform or tofu binary. Defaults to GITOPSCTR_TERRAFORM, then the Unit's version file, then PATH.
+    default: ""
+  terraform-version:
+    description: >-
+      Exact Terraform version to download, verify and use.
+    default: ""
+  opentofu-version:
+    description: >-
+      Exact OpenTofu version to download, verify and use.
+    default: ""
+  lock-timeout:
+    description: >-
+      How long to wait for a Terraform state lock, such as "90s" or "5m".
+    default: 5m
+  driver-env:
+    description: >-
+      Filtered environment variables to pass to drivers, separated by commas or newlines, such as GITHUB_TOKEN for
+      Terraform's github provider. Set their values in the step's env.
+    default: ""
+  lift-hold:
+    description: >-
+      Lift a rollback's hold and apply the documents. Otherwise a run that would change the restored Units applies
+      nothing and ends with the result held.
+    default: "false"
+  allow-older-source:
+    description: >-
+      Allow a source commit older than the applied one. Otherwise such a run, for example a re-run, ends with the result
+      stale. Not needed after a force-push.
+    default: "false"
+  allow-empty:
+    description: >-
+      Allow deleting all Units of a partition that has no documents.
+    default: "false"
+  allow-unpushed:
+    description: >-
+      Allow a commit that is not on a remote branch or tag. Not needed for the workflow's own commit.
+    default: "false"
   allow-fork-plans:
     description: >-
       Run drivers when planning untrusted commits, which executes their code with the job's credentials. Otherwise only
@@ -311,17 +311,17 @@ inputs:
       not identify. Set it only if everyone whose commits the workflow can check out may deploy. Commits known to come
       from forks stay untrusted.
     default: "false"
-  drift-issue:
+  desired-ref:
     description: >-
-      Keep one issue per environment open while Units have drifted. Needs issues write.
-    default: "false"
-  shards:
-    description: >-
-      Number of independent groups to split the Units into. See the matrix output.
+      Override the configured desired branch.
     default: ""
-  plan-json:
+  observed-ref:
     description: >-
-      Plan file to post, from the plan-json output of an earlier run.
+      Override the configured observed branch.
+    default: ""
+  candidate-ref:
+    description: >-
+      Override the configured candidate branch of a gated environment.
     default: ""
   github-token:
     description: >-

@@ -123,6 +123,11 @@ func (l *lab) flags(program string, command ...string) []string {
 			}
 		}
 	}
+	if len(command) == 0 { // the help lists these as subcommands of recover
+		for _, alias := range []string{"confirm-recovery", "recover-effect-lease", "recover-opaque-unit", "resolve-opaque-unit"} {
+			facts = append(facts, l.flags(program, alias)...)
+		}
+	}
 	slices.Sort(facts)
 	return slices.Compact(facts)
 }

@@ -3,11 +3,13 @@ package action
 import (
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -43,18 +45,18 @@ func argv(r Request) string {
 		}
 		args[2] = "resolve-desired"
 		add("--desired-ref", ref)
-	case *applyCall:
-		documents(engine.ApplyRequest(*c))
-	case *convergeCall:
+	case *engine.ApplyRequest:
+		documents(*c)
+	case *engine.ConvergeRequest:
 		documents(c.ApplyRequest, c.Units...)
-	case *reconcileCall:
+	case *engine.ReconcileRequest:
 		add("--environment", c.Environment)
 		add("--unit", c.Unit)
 		add("--desired-revision", c.DesiredRevision)
 		add("--report", c.ReportDir)
 		on("--plan", c.Plan)
 		on("--reapply", c.Reapply)
-	case *promoteCall:
+	case *engine.PromoteRequest:
 		add("--from-environment", c.From)
 		add("--to-environment", c.To)
 		add("--specification-revision", c.SpecificationRevision)
@@ -63,7 +65,7 @@ func argv(r Request) string {
 		add("--source-desired-revision", c.SourceDesiredRevision)
 		add("--candidate-ref", c.CandidateRef)
 		on("--dry", c.Dry)
-	case *rollbackCall:
+	case *engine.RollbackRequest:
 		add("--environment", c.Environment)
 		add("--to-desired-revision", c.ToDesiredRevision)
 		add("--reason", c.Reason)
@@ -149,13 +151,16 @@ func TestArgvVectors(t *testing.T) {
 		t.Run(v.name, func(t *testing.T) {
 			t.Parallel()
 			get := func(name string) string { return v.inputs[name] }
-			if job, err := Parse(get, event, "$REPO"); v.code != "2" && unusedStrict(get, []Operation{Operation(v.inputs["operation"])}) != "" {
+			refused := func(in params.Option) bool {
+				return get(in.Name) != "" && get(in.Name) != in.Default && in.RefusedBy(params.Operation(get("operation")))
+			}
+			if job, err := Parse(get, event, "$REPO"); v.code != "2" && slices.ContainsFunc(params.Inputs, refused) {
 				// The reference drops what an operation does not use, also what selects; we refuse it (docs/compatibility.md).
 				if usage := (*InputError)(nil); !errors.As(err, &usage) {
 					t.Fatalf("Parse = %v, %v, want an InputError", job, err)
 				}
 				for name := range v.inputs {
-					if !used(name, []Operation{Operation(v.inputs["operation"])}) {
+					if !params.Named(name).InputOf(params.Operation(v.inputs["operation"])) {
 						delete(v.inputs, name)
 					}
 				}

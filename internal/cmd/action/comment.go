@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -36,7 +37,7 @@ type comment struct {
 // openComment begins a plan's comment; nil when it has none. An earlier comment is marked as outdated while the plan is made, so
 // that nobody takes it for one of the newest commit, also when the run fails or is cancelled.
 func (s *step) openComment(ctx context.Context, p Process, req Request, event Event) *comment {
-	if req.Operation != Plan || event.PullRequest == 0 || event.Repository == "" || req.CommentMode == commentOff || p.Forge == nil {
+	if req.Operation != params.Plan || event.PullRequest == 0 || event.Repository == "" || req.CommentMode == commentOff || p.Forge == nil {
 		return nil
 	}
 	c := &comment{

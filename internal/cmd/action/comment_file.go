@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -61,10 +60,7 @@ func (s *step) commentFromFile(ctx context.Context, p Process, req Request, even
 
 // readPlanFile reads the plan of the input plan-json; it must be of the environment that the trusted workflow names.
 func readPlanFile(req Request) (report.Run, error) {
-	name := req.PlanJSON
-	if !filepath.IsAbs(name) {
-		name = filepath.Join(req.Directory, name)
-	}
+	name := absolute(req.Directory, req.PlanJSON)
 	info, err := os.Lstat(name)
 	if err != nil || !info.Mode().IsRegular() {
 		return report.Run{}, &InputError{"plan-json", fmt.Sprintf("is %q, which is not a regular file", req.PlanJSON),

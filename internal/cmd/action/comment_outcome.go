@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
@@ -38,7 +39,7 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 }
 
 func commentsOnOutcome(p Process, req Request, event Event) bool {
-	return req.Operation == Converge && event.Repository != "" && req.CommentMode != commentOff && p.Forge != nil &&
+	return req.Operation == params.Converge && event.Repository != "" && req.CommentMode != commentOff && p.Forge != nil &&
 		req.Token != "" && (!event.isPullRequest() || event.Proposal.Merged)
 }
 

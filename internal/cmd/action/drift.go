@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +26,7 @@ func driftMark(key string) string {
 
 // runOnce runs a request. The drift check after a repair reuses the checks of the repair.
 func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
-	if req.Operation == Verify && s.repair.Drift != nil {
+	if req.Operation == params.Verify && s.repair.Drift != nil {
 		done.Run = *s.repair.Drift
 		return done, nil
 	}
@@ -36,7 +38,7 @@ func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops O
 
 // driftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check.
 func (s *step) driftIssue(ctx context.Context, p Process, req Request, run report.Run, event Event) {
-	if req.Operation != Verify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
+	if req.Operation != params.Verify || !req.DriftIssue || event.Repository == "" || p.Forge == nil || ctx.Err() != nil {
 		return
 	}
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
@@ -63,7 +65,7 @@ func (s *step) keepDriftIssue(ctx context.Context, p Process, req Request, run r
 	facts := markdown.DriftFacts{Now: time.Now()}
 	facts.Workflow, facts.WorkflowURL = reapplies(s.gh.Getenv("GITHUB_WORKSPACE"), event)
 	var since string
-	call, _ := req.Call.(*verifyCall)
+	call, _ := req.Call.(*engine.VerifyRequest)
 	partial := call != nil && len(call.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""
 	if facts.Since, since = driftedSince(run, partial, issues, facts.Now); len(since) > maxSince {
 		since = ""

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sethvargo/go-githubactions"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -167,14 +168,14 @@ func valueAt(value any, keys ...string) any {
 }
 
 // defaults are the operations of a step that names none.
-func (e Event) defaults() ([]Operation, error) {
+func (e Event) defaults() ([]params.Operation, error) {
 	switch e.Name {
 	case "push", "workflow_dispatch":
-		return []Operation{Converge}, nil
+		return []params.Operation{params.Converge}, nil
 	case "schedule":
-		return []Operation{Converge, Verify}, nil
+		return []params.Operation{params.Converge, params.Verify}, nil
 	case "pull_request", "pull_request_target", "pull_request_review", "merge_group": // not merged yet: show, do not do
-		return []Operation{Plan}, nil
+		return []params.Operation{params.Plan}, nil
 	}
 	fix := map[string]string{
 		"workflow_run":  "set it: comment posts the plan that the other run left, plan makes one of its commit",
@@ -187,10 +188,12 @@ func (e Event) defaults() ([]Operation, error) {
 
 // idle says why there is nothing to do on this event, "" when there is. What a step names is done on any branch; what the
 // event decides is done for the branch that environments follow.
-func (e Event) idle(operations []Operation, byEvent bool, sourceBranch string) string {
+func (e Event) idle(operations []params.Operation, byEvent bool, sourceBranch string) string {
 	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
-	reads := slices.ContainsFunc(operations, func(op Operation) bool { return op == Apply || op == Converge || op == Promote || op == Plan })
+	reads := slices.ContainsFunc(operations, func(op params.Operation) bool {
+		return op == params.Apply || op == params.Converge || op == params.Promote || op == params.Plan
+	})
 	switch {
 	case e.Name == "push" && e.Deleted && reads:
 		return "the push deleted " + e.Ref + ", so there are no documents to apply"
@@ -198,7 +201,7 @@ func (e Event) idle(operations []Operation, byEvent bool, sourceBranch string) s
 		return e.Ref + " is not a branch; to converge anyway, set operation to converge"
 	case e.Name == "push" && byEvent && follows != "" && isBranch && branch != follows:
 		return "the push was to " + branch + ", and environments follow " + follows + "; if this one follows " + branch + ", set source-branch to it"
-	case e.Closed && slices.Contains(operations, Plan):
+	case e.Closed && slices.Contains(operations, params.Plan):
 		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan; to deploy the merged change, set operation to converge", e.PullRequest)
 	}
 	return ""

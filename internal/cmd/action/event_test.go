@@ -72,7 +72,7 @@ func TestEvents(t *testing.T) {
 		"no event":                          {"", "", `{}`, "", nil, "start the step in a workflow", exitUsage},
 		"an input is wrong all the same":    {"push", "refs/heads/topic", push(""), "DRY=yes", nil, `"yes"`, exitUsage},
 		"so is a value, though idle":        {"push", "refs/heads/topic", push(""), "MAX-STEPS=many", nil, "max-steps", exitUsage},
-		"and an input of another operation": {"push", "refs/heads/topic", push(""), "FAIL-ON=unplanned", nil, "which the operation converge does not look at", exitUsage},
+		"and an input of another operation": {"push", "refs/heads/topic", push(""), "FAIL-ON=unplanned", nil, "which the operation converge does not use", exitUsage},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,7 +1,12 @@
 package action
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
@@ -22,35 +27,114 @@ func (e *InputError) Error() string {
 	return s
 }
 
-// used tells whether one of the operations uses the input.
-func used(name string, by []Operation) bool {
-	in, _ := params.OfName(name)
-	return in.UsedBy(by)
+// inputs reads the inputs of one operation. Those that it does not use are empty.
+type inputs struct {
+	*parser
+	op params.Operation
 }
 
-// unusedStrict is the first strict input that is set although no operation of the step uses it, "" when there is none.
-func unusedStrict(get func(string) string, operations []Operation) string {
-	for _, in := range params.Inputs {
-		if value := get(in.Name); value != "" && value != in.Default && in.RefusedBy(operations) {
-			return in.Name
-		}
+func (in inputs) text(name string) string {
+	switch {
+	case !params.Named(name).InputOf(in.op):
+		return ""
+	case name == "unit":
+		return cmp.Or(in.get("unit"), in.get("units"))
 	}
-	return ""
+	return in.get(name)
 }
 
-// ignored warns of each input that is set although no operation of the step uses it, and that may be.
-func ignored(get func(string) string, operations []Operation) []string {
-	var warnings []string
-	for _, in := range params.Inputs {
-		value := get(in.Name)
-		if value == "" || value == in.Default || in.RefusedBy(operations) || in.UsedBy(operations) {
+// bound returns a new request with its fields set from the inputs.
+func bound[R any](in inputs, fields func(*R) params.Fields) *R {
+	r := new(R)
+	in.bind(fields(r))
+	return r
+}
+
+// bind sets fields from the inputs. The runner has already filled in the defaults of action.yml.
+func (in inputs) bind(fields params.Fields) {
+	for _, o := range params.Inputs {
+		value := in.text(o.Name)
+		if value == "" {
 			continue
 		}
-		why := fmt.Sprintf("the operation %s does not use it", operations[0])
-		if len(in.Users) == 0 {
-			why = "this version of the action does not use it"
+		var err error
+		switch field := fields[o.Name].(type) {
+		case *string:
+			*field = value
+		case *[]string:
+			*field = in.list(o)
+		case *bool:
+			*field = in.boolean(o.Name)
+		case params.Not:
+			*field.Field = !in.boolean(o.Name)
+		case *int: // unlike a flag, it cannot be 0
+			if *field, err = strconv.Atoi(value); err != nil || *field < 1 {
+				in.fail(o.Name, fmt.Sprintf("is %q", value), "use a whole number from 1")
+			}
+		case *time.Duration:
+			if *field, err = time.ParseDuration(value); err != nil || *field < 0 {
+				in.fail(o.Name, fmt.Sprintf("is %q", value), `use a duration such as "90s" or "5m"`)
+			}
 		}
-		warnings = append(warnings, fmt.Sprintf("input %q is ignored: %s", in.Name, why))
 	}
-	return warnings
+}
+
+func (p *parser) list(o params.Option) (values []string) {
+	value := p.get(o.Name)
+	switch {
+	case o.Name == "unit":
+		return p.units()
+	case o.List == params.Names:
+		return p.names(o.Name, value)
+	case o.List == params.Words:
+		return strings.Fields(strings.ReplaceAll(value, ",", " "))
+	}
+	for line := range strings.Lines(value) {
+		if line = strings.TrimSpace(line); line != "" {
+			values = append(values, line)
+		}
+	}
+	return values
+}
+
+// units combines the inputs unit and units.
+func (p *parser) units() []string {
+	units := p.names("units", p.get("units"))
+	if unit := p.get("unit"); unit != "" && !slices.Contains(units, unit) {
+		return append([]string{unit}, units...)
+	}
+	return units
+}
+
+// names splits a comma-separated list, which may end with a comma.
+func (p *parser) names(name, value string) []string {
+	if value == "" {
+		return nil
+	}
+	names := strings.Split(strings.TrimSuffix(value, ","), ",")
+	for i := range names {
+		if names[i] = strings.TrimSpace(names[i]); names[i] == "" {
+			p.fail(name, "has an empty element", "separate names by single commas")
+		}
+	}
+	return names
+}
+
+func (p *parser) boolean(name string) bool {
+	value := p.get(name)
+	if value != "" && value != "true" && value != "false" {
+		p.fail(name, fmt.Sprintf("is %q", value), `use "true" or "false"`)
+	}
+	return value == "true"
+}
+
+// reject records a validation error, if there is one.
+func (in inputs) reject(err *params.Error) {
+	switch {
+	case err == nil:
+	case err.Kind == params.Missing:
+		in.fail(err.Option, fmt.Sprintf("is required by the operation %s", in.op), "set it")
+	default:
+		in.fail(err.Option, err.Problem, "")
+	}
 }

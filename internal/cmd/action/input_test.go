@@ -14,11 +14,11 @@ import (
 // Over all operations and inputs: what narrows, selects or forbids something is used or refused, never ignored.
 func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	t.Parallel()
-	needed := map[Operation]map[string]string{
-		Prepare: {"environment": "dev"}, Apply: {"environment": "dev", "files": "f"}, Converge: {"environment": "dev"},
-		Reconcile: {"environment": "dev", "unit": "u"}, Promote: {"from-environment": "a", "to-environment": "b", "files": "f"},
-		Rollback: {"environment": "dev", "rollback-revision": "r", "reason": "r"}, Plan: {"environment": "dev"},
-		Verify: {"environment": "dev"}, Comment: {"environment": "dev", "plan-json": "p"}, LiftHold: {"environment": "dev"},
+	needed := map[params.Operation]map[string]string{
+		params.Prepare: {"environment": "dev"}, params.Apply: {"environment": "dev", "files": "f"}, params.Converge: {"environment": "dev"},
+		params.Reconcile: {"environment": "dev", "unit": "u"}, params.Promote: {"from-environment": "a", "to-environment": "b", "files": "f"},
+		params.Rollback: {"environment": "dev", "rollback-revision": "r", "reason": "r"}, params.Plan: {"environment": "dev"},
+		params.Verify: {"environment": "dev"}, params.Comment: {"environment": "dev", "plan-json": "p"}, params.LiftHold: {"environment": "dev"},
 	}
 	values := map[string]string{"dry": "true", "keep-resources": "true", "cancel": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
 		"converge": "false", "documents-only": "true", "shards": "2", "fail-on": "waiting"}
@@ -26,8 +26,8 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	if err := review.WriteFile("", values["reviewed"], "", "dev", nil); err != nil {
 		t.Fatal(err)
 	}
-	needed[Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
-	needed[Recover] = map[string]string{"environment": "dev", "unit": "u"}
+	needed[params.Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
+	needed[params.Recover] = map[string]string{"environment": "dev", "unit": "u"}
 	for _, op := range params.Operations {
 		for _, in := range params.Inputs {
 			if !in.Strict {
@@ -42,23 +42,23 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 				set[in.Name] = value
 			}
 			switch {
-			case in.Name == "authored" && in.UsedBy([]Operation{op}):
+			case in.Name == "authored" && in.InputOf(op):
 				delete(set, "files")
-			case op == Converge && in.Name == "partition":
+			case op == params.Converge && in.Name == "partition":
 				set["files"] = "f"
-			case op == Reconcile && in.Name == "units":
+			case op == params.Reconcile && in.Name == "units":
 				delete(set, "unit")
 			}
 			job, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: engine.CandidateCheck{Head: "h", Base: "b"}})
 			var usage *InputError
 			switch refused := errors.As(err, &usage) && usage.Input == in.Name; {
-			case op == Prepare && (in.Name == "unit" || in.Name == "units"):
+			case op == params.Prepare && (in.Name == "unit" || in.Name == "units"):
 				if err != nil || len(job.Warnings) != 1 {
 					t.Errorf("%s with %s: error %v and warnings %q, want one warning", op, in.Name, err, job.Warnings)
 				}
-			case used(in.Name, []Operation{op}) && err != nil:
+			case params.Named(in.Name).InputOf(op) && err != nil:
 				t.Errorf("%s with %s: %v", op, in.Name, err)
-			case !used(in.Name, []Operation{op}) && !refused:
+			case !params.Named(in.Name).InputOf(op) && !refused:
 				t.Errorf("%s with %s: error %v, want it refused", op, in.Name, err)
 			}
 		}
@@ -69,12 +69,12 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	}{
 		{map[string]string{"operation": "reconcile", "environment": "dev", "unit": "a", "units": "b"}, `input "units" names more than one Unit, and reconcile runs one; use converge for several`},
 		{map[string]string{"operation": "apply", "environment": "dev", "files": "f", "authored": "true"}, `input "authored" cannot be used together with files`},
-		{map[string]string{"environment": "dev", "partition": "p"}, `input "authored" has to be set, as partition is, and files is not`},
-		{map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "source-revision": "r", "source-desired-revision": "r"}, `input "source-revision" is the same as source-desired-revision in a promotion`},
-		{map[string]string{"operation": "verify", "environment": "dev", "fail-on": "destroy"}, `input "fail-on" has the element "destroy", which the operation verify does not look at; it is for plan`},
-		{map[string]string{"environment": "dev", "fail-on": "unplanned"}, `which the operation converge does not look at`},
-		{map[string]string{"operation": "converge", "environment": "dev", "source-revision": "r", "authored": "false"}, `input "source-revision" selects nothing`},
-		{map[string]string{"environment": "dev", "require-source-ref": "main"}, `this version does not look at it`},
+		{map[string]string{"environment": "dev", "partition": "p"}, `input "authored" must be set if partition is set without files`},
+		{map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "source-revision": "r", "source-desired-revision": "r"}, `input "source-revision" cannot be used together with source-desired-revision`},
+		{map[string]string{"operation": "verify", "environment": "dev", "fail-on": "destroy"}, `input "fail-on" has the element "destroy", which the operation verify does not use; it is for plan`},
+		{map[string]string{"environment": "dev", "fail-on": "unplanned"}, `which the operation converge does not use`},
+		{map[string]string{"operation": "converge", "environment": "dev", "source-revision": "r", "authored": "false"}, `input "source-revision" requires authored or files`},
+		{map[string]string{"environment": "dev", "require-source-ref": "main"}, `test github.ref`},
 	} {
 		if _, err := parse(tt.inputs, Event{Name: "push", SHA: "abc"}); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%v: error %v, want %s", tt.inputs, err, tt.want)

@@ -3,8 +3,10 @@ package action
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -34,7 +36,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	e.Enforce(req.Review)
-	result, err = req.Call.run(ctx, e, sink)
+	result, err = execute(ctx, e, req, sink)
 	if req.ListCommits {
 		result.listCommits(ctx, e)
 	}
@@ -42,7 +44,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		*result.Drift = report.MaskedRun(*result.Drift, e.Masker.String)
 	}
 	result.Run, err = e.Redact(result.Run, err)
-	if req.Operation == Status && err == nil {
+	if req.Operation == params.Status && err == nil {
 		text := &strings.Builder{}
 		err = export.WriteJSON(text, result.Run)
 		result.JSON = text.String()
@@ -53,97 +55,60 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	return result, err
 }
 
-// A Call is the request of one operation.
-type Call interface {
-	run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error)
-}
-
 // A resolver is a Call that needs the repository to find out which commit it is about.
 type resolver interface {
 	resolve(ctx context.Context, e *engine.Engine) error
 }
 
-type (
-	applyCall          engine.ApplyRequest
-	convergeCall       engine.ConvergeRequest
-	promoteCall        engine.PromoteRequest
-	reconcileCall      engine.ReconcileRequest
-	rollbackCall       engine.RollbackRequest
-	deleteCall         engine.DeleteRequest
-	verifyCall         engine.VerifyRequest
-	recoverCall        engine.RecoverLeasesRequest
-	liftHoldCall       engine.LiftRequest
-	statusCall         engine.StatusRequest
-	checkCandidateCall engine.CandidateCheck
-	getCall            inspect.Query
-	validateCall       struct{ Environment string }
-)
+// execute calls the engine with the operation's own request.
+func execute(ctx context.Context, e *engine.Engine, req Request, sink report.Sink) (Result, error) {
+	switch r := req.Call.(type) {
+	case *engine.ApplyRequest:
+		return resultOf(e.Apply(ctx, *r))
+	case *engine.ConvergeRequest:
+		return resultOf(e.Converge(ctx, *r))
+	case *engine.PromoteRequest:
+		return resultOf(e.Promote(ctx, *r))
+	case *engine.ReconcileRequest:
+		return resultOf(e.Reconcile(ctx, *r))
+	case *engine.RollbackRequest:
+		return resultOf(e.Rollback(ctx, *r))
+	case *engine.DeleteRequest:
+		return resultOf(e.Delete(ctx, *r))
+	case *engine.VerifyRequest:
+		return resultOf(e.Verify(ctx, *r))
+	case *engine.RecoverLeasesRequest:
+		return resultOf(e.RecoverLeases(ctx, *r))
+	case *engine.LiftRequest:
+		return resultOf(e.LiftHold(ctx, *r))
+	case *engine.StatusRequest:
+		return resultOf(e.Status(ctx, *r))
+	case *engine.CandidateCheck:
+		run := report.Run{Operation: string(params.CheckCandidate), Result: report.RunClean}
+		return resultOf(engine.Outcome{Run: run}, e.CheckCandidate(ctx, *r))
+	case *validation.Request:
+		outcome, err := e.Validate(ctx, *r)
+		outcome.Run.Environment = req.Environment
+		return resultOf(outcome, err)
+	case *inspect.Query:
+		return runGet(ctx, e, *r, sink)
+	case *planCall:
+		return r.run(ctx, e, sink)
+	case *prepareCall:
+		return r.run(ctx, e)
+	}
+	return Result{}, fmt.Errorf("operation %s: %w", req.Operation, errors.ErrUnsupported)
+}
 
 func resultOf(outcome engine.Outcome, err error) (Result, error) {
 	return Result{Outcome: outcome}, err
 }
 
-func (c *applyCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Apply(ctx, engine.ApplyRequest(*c)))
-}
-
-func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Converge(ctx, engine.ConvergeRequest(*c)))
-}
-
-func (c *promoteCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Promote(ctx, engine.PromoteRequest(*c)))
-}
-
-func (c *reconcileCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Reconcile(ctx, engine.ReconcileRequest(*c)))
-}
-
-func (c *rollbackCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Rollback(ctx, engine.RollbackRequest(*c)))
-}
-
-func (c *deleteCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Delete(ctx, engine.DeleteRequest(*c)))
-}
-
-func (c *verifyCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Verify(ctx, engine.VerifyRequest(*c)))
-}
-
-func (c *recoverCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.RecoverLeases(ctx, engine.RecoverLeasesRequest(*c)))
-}
-
-func (c *liftHoldCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.LiftHold(ctx, engine.LiftRequest(*c)))
-}
-
-func (c *statusCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Status(ctx, engine.StatusRequest(*c)))
-}
-
-func (c *checkCandidateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	run := report.Run{Operation: string(CheckCandidate), Result: report.RunClean}
-	return resultOf(engine.Outcome{Run: run}, e.CheckCandidate(ctx, engine.CandidateCheck(*c)))
-}
-
-func (c *validateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	var selected validation.Request
-	if c.Environment != "" {
-		selected.Environments = []string{c.Environment}
-	}
-	outcome, err := e.Validate(ctx, selected)
-	outcome.Run.Environment = c.Environment
-	return resultOf(outcome, err)
-}
-
-// run reports unreadable documents as problems of a failed run, and still lists the rest.
-func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
-	result := Result{Outcome: engine.Outcome{Run: report.Run{Operation: string(Get), Environment: c.Environment,
+// runGet reports unreadable documents as problems of a failed run, and still lists the rest.
+func runGet(ctx context.Context, e *engine.Engine, table inspect.Query, sink report.Sink) (Result, error) {
+	result := Result{Outcome: engine.Outcome{Run: report.Run{Operation: string(params.Get), Environment: table.Environment,
 		Result: report.RunUnchanged}}}
-	table := inspect.Query(*c)
-	table.AllEnvironments = c.Environment == "" && !table.OfEnvironments()
+	table.AllEnvironments = table.Environment == "" && !table.OfEnvironments()
 	data := table
 	data.Output = inspect.JSON
 	list, err := e.Inspect.Get(ctx, table)

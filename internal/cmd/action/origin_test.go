@@ -96,15 +96,15 @@ func TestUnknownSourcesAreStrangers(t *testing.T) {
 			for _, in := range unusedBy(op, inputs) {
 				delete(inputs, in)
 			}
-			if op == Apply || op == Promote {
+			if op == params.Apply || op == params.Promote {
 				inputs["files"] = "f"
 			}
 			about := Event{Name: event, SHA: "abc", Run: WorkflowRun{HeadSHA: "r"}, Candidate: engine.CandidateCheck{Head: "h", Base: "b"}}
 			job, err := parse(inputs, about)
 			switch {
-			case op == Plan && (err != nil || job.Requests[0].Untrusted == nil):
+			case op == params.Plan && (err != nil || job.Requests[0].Untrusted == nil):
 				t.Errorf("%s on %q: error %v, want a static plan", op, event, err)
-			case op == Prepare || op == Comment || op == Plan || op == CheckCandidate || op == Status || op == Get || op == Validate:
+			case op == params.Prepare || op == params.Comment || op == params.Plan || op == params.CheckCandidate || op == params.Status || op == params.Get || op == params.Validate:
 			case err == nil:
 				t.Errorf("%s on %q is not refused", op, event)
 			case !strings.Contains(err.Error(), "allow-unknown-source"):
@@ -119,10 +119,10 @@ func TestUnknownSourcesAreStrangers(t *testing.T) {
 }
 
 // unusedBy are the inputs of a set that an operation does not use.
-func unusedBy(op Operation, set map[string]string) []string {
+func unusedBy(op params.Operation, set map[string]string) []string {
 	var out []string
 	for name := range set {
-		if !used(name, []Operation{op}) {
+		if !params.Named(name).InputOf(op) {
 			out = append(out, name)
 		}
 	}

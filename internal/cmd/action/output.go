@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -31,7 +32,7 @@ var severity = []report.Result{
 }
 
 func (t *tally) add(run report.Run) {
-	madeTrue := t.result == report.RunPublished && run.Operation == string(Converge) // what a rollback published, see afterRollback
+	madeTrue := t.result == report.RunPublished && run.Operation == string(params.Converge) // what a rollback published, see afterRollback
 	if madeTrue || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
 		t.result = run.Result
 	}
@@ -120,10 +121,10 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	add("waiting", list(t.waiting))
 	add("failed", list(t.failed))
 	add("drifted", list(t.drifted))
-	if run.Operation == string(Plan) || run.Operation == string(Converge) {
+	if run.Operation == string(params.Plan) || run.Operation == string(params.Converge) {
 		add("changes", counts(t.changes))
 	}
-	if run.Operation == string(Plan) {
+	if run.Operation == string(params.Plan) {
 		add("destroys", strconv.Itoa(t.destroys))
 		add("plan-json", t.planJSON)
 		add("comment-url", t.commentURL)
@@ -133,7 +134,7 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 			add("json", text)
 		}
 	}
-	if run.Operation == string(Verify) && t.planJSON != "" {
+	if run.Operation == string(params.Verify) && t.planJSON != "" {
 		add("plan-json", t.planJSON)
 	}
 	return out

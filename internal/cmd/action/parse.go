@@ -1,15 +1,18 @@
 package action
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
 
-// Parse makes a Job of a step's inputs and event. get returns an input's value, "" when it is not set; dir is the absolute
-// directory that working-directory is relative to. An error is an *InputError; which one comes first when several inputs
-// are wrong is the order of chapter F, 8.2.
+// Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
+// dir. It returns the first *InputError in the order of docs/spec/f-promotion-git-action.md, section 8.2.
 func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	p := &parser{get: get, event: event}
 	for _, name := range []string{"dry", "plan", "reapply"} {
@@ -20,54 +23,38 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 			p.boolean(in.Name)
 		}
 	}
-	operations := []Operation{Operation(get("operation"))}
+	operations := []params.Operation{params.Operation(get("operation"))}
 	byEvent := operations[0] == ""
 	if byEvent && p.err == nil {
 		operations, p.err = event.defaults()
 	}
-	if slices.Equal(operations, []Operation{Converge}) && p.repairsDrift() {
-		operations = append(operations, Verify) // reports the remaining drift
+	if slices.Equal(operations, []params.Operation{params.Converge}) && p.repairsDrift() {
+		operations = append(operations, params.Verify) // reports the remaining drift
 	}
-	for _, name := range []string{"plan", "dry"} {
-		if p.err == nil && p.boolean(name) && !used(name, operations) {
-			p.refuse(name, operations)
-		}
-	}
-	for _, name := range []string{"files", "partition"} {
-		if p.err == nil && get(name) != "" && !used(name, operations) {
-			p.refuse(name, operations)
-		}
+	for _, name := range []string{"plan", "dry", "files", "partition"} {
+		p.checkUsed(params.Named(name), operations)
 	}
 	if p.err != nil {
 		return Job{}, p.err
 	}
-	job := Job{Warnings: ignored(get, operations)}
-	if job.Idle = event.idle(operations, byEvent, get("source-branch")); job.Idle != "" {
-		for _, op := range operations { // a mistake shows on every event, not only on the one that matters
-			p.check(op)
-			inputs{p, op}.request(dir)
-		}
-		if name := unusedStrict(get, operations); name != "" {
-			p.refuse(name, operations)
-		}
-		return job, p.err
-	}
+	job := Job{Idle: event.idle(operations, byEvent, get("source-branch"))}
 	for _, op := range operations {
-		req := p.request(op, byEvent, dir)
-		if p.err != nil {
-			return Job{Warnings: job.Warnings}, p.err
+		in := inputs{p, op}
+		req := in.request(dir) // also in an idle step, so that usage errors show on every event
+		if job.Idle != "" || p.err != nil {
+			continue
 		}
-		job.Requests, job.Warnings = append(job.Requests, req), append(job.Warnings, p.warnings...)
-		p.warnings = nil
-		if next := (inputs{p, op}).followUp(req.Call); next != nil {
-			req.Operation, req.Call = Converge, next
+		p.applyEvent(&req, byEvent)
+		job.Requests = append(job.Requests, req)
+		if next := in.followUp(req.Call); next != nil {
+			req.Operation, req.Call = params.Converge, next
 			job.Requests = append(job.Requests, req)
 		}
 	}
-	if name := unusedStrict(get, operations); name != "" {
-		p.refuse(name, operations)
-		return Job{Warnings: job.Warnings}, p.err
+	for _, in := range params.Inputs {
+		p.checkUsed(in, operations)
 	}
+	job.Warnings = p.warnings
 	return job, p.err
 }
 
@@ -79,11 +66,37 @@ type parser struct {
 	warnings []string
 }
 
-func (p *parser) request(op Operation, byEvent bool, dir string) Request {
-	if p.check(op); p.err != nil {
-		return Request{}
+// checkUsed refuses, or warns about, an input that is set although no operation of the step uses it.
+func (p *parser) checkUsed(in params.Option, operations []params.Operation) {
+	if value := p.get(in.Name); value == "" || value == in.Default || len(operations) == 0 || in.InputOf(operations...) {
+		return
 	}
-	req := inputs{p, op}.request(dir)
+	users := slices.Concat(in.For, in.ActionOnly)
+	why, fix := fmt.Sprintf("the operation %s does not use it", operations[0]), "it is for "+oneOf(users)
+	switch {
+	case len(users) == 0:
+		why, fix = "this version of the action does not use it", "remove it, and test github.ref in the job's if condition"
+	case in.Name == "environment" && operations[0] == params.Promote:
+		fix = "promote takes from-environment and to-environment"
+	}
+	if in.RefusedBy(operations...) {
+		p.fail(in.Name, fmt.Sprintf("cannot be used with the operation %s", operations[0]), fix)
+	} else {
+		p.warnings = append(p.warnings, fmt.Sprintf("input %q is ignored: %s", in.Name, why))
+	}
+}
+
+func oneOf(operations []params.Operation) string {
+	var names []string
+	for _, op := range operations {
+		names = append(names, string(op))
+	}
+	return wording.Either(names)
+}
+
+// applyEvent adjusts a request to the event: its trust, and the commit under review.
+func (p *parser) applyEvent(req *Request, byEvent bool) {
+	op := req.Operation
 	req.Trust = p.trust(op)
 	switch c := req.Call.(type) {
 	case *planCall:
@@ -96,14 +109,13 @@ func (p *parser) request(op Operation, byEvent bool, dir string) Request {
 		if c.Shards > 0 {
 			c.UnderReview = p.review(op, &c.ApplyRequest)
 		}
-	case *convergeCall:
+	case *engine.ConvergeRequest:
 		c.RepairDrift = p.repairsDrift()
-	case *verifyCall:
+	case *engine.VerifyRequest:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent
-	case *getCall:
-		req.Operation = Get // also for the status of all environments
+	case *inspect.Query:
+		req.Operation = params.Get // also for the status of all environments
 	}
-	return req
 }
 
 // repairsDrift reports whether the step's converge repairs drift. A step that follows its event still deploys pushes in full.

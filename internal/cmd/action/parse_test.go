@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -42,9 +43,9 @@ func TestInputErrors(t *testing.T) {
 		{"environment first", map[string]string{"operation": "rollback"}, `input "environment" is required by the operation rollback; set it`},
 		{"then the rest in order", map[string]string{"operation": "rollback", "environment": "dev", "rollback-revision": "r"}, `input "reason" is required by the operation rollback; set it`},
 		{"reconcile needs a unit", map[string]string{"operation": "reconcile", "environment": "dev"}, `input "unit" is required by the operation reconcile; set it`},
-		{"promote needs files", map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b"}, `input "files" is required by the operation promote; set it, or set authored to "true" for the environment's own documents`},
-		{"prepare refuses require-source-ref", map[string]string{"operation": "prepare", "environment": "dev", "require-source-ref": "main"}, `input "require-source-ref" cannot be used with the operation prepare; remove it`},
-		{"units and partition", map[string]string{"operation": "converge", "environment": "dev", "units": "a", "partition": "p"}, `input "partition" cannot be used together with unit; select by one of them`},
+		{"promote needs files", map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b"}, `input "files" is required; set it, or enable authored to use the environment's own documents`},
+		{"prepare refuses require-source-ref", map[string]string{"operation": "prepare", "environment": "dev", "require-source-ref": "main"}, `input "require-source-ref" cannot be used with the operation prepare; remove it, and test github.ref in the job's if condition`},
+		{"units and partition", map[string]string{"operation": "converge", "environment": "dev", "units": "a", "partition": "p"}, `input "partition" cannot be used together with unit; remove one of them`},
 		{"empty element", map[string]string{"operation": "verify", "environment": "dev", "units": "a, ,b"}, `input "units" has an empty element; separate names by single commas`},
 		{"only a comma", map[string]string{"operation": "verify", "environment": "dev", "units": ","}, `input "units" has an empty element; separate names by single commas`},
 		{"fail-on", map[string]string{"operation": "verify", "environment": "dev", "fail-on": "drifted"}, `input "fail-on" has the element "drifted"; use failed, unpublished, stuck, waiting, drift, destroy and unplanned, separated by commas`},
@@ -69,7 +70,7 @@ func TestInputErrors(t *testing.T) {
 func TestParse(t *testing.T) {
 	t.Parallel()
 	abc, dev := Trust{TrustedCommits: []string{"abc"}}, engine.Target{Environment: "dev"}
-	repo, elsewhere := Settings{Directory: "/repo"}, Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
+	repo, elsewhere := params.Settings{Directory: "/repo"}, params.Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
 	commit := engine.ApplyRequest{Target: dev, Authored: true, SourceRevision: "abc"}
 	plan := &planCall{PlanRequest: engine.PlanRequest{ApplyRequest: commit}, UnderReview: underReview{Configured: true}}
 	tests := []struct {
@@ -82,80 +83,80 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit}, Trust: abc, Settings: Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit}, Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
 			map[string]string{"environment": "dev", "files": "a.yaml\n\n b c.yaml \r\n", "source-revision": "def"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"schedule converges and verifies",
 			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit}, Trust: abc, Settings: elsewhere},
-				{Operation: Verify, Environment: "dev", Call: &verifyCall{Target: dev, Able: true}, Trust: abc, Settings: elsewhere},
+				{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit}, Trust: abc, Settings: elsewhere},
+				{Operation: params.Verify, Environment: "dev", Call: &engine.VerifyRequest{Target: dev, Able: true}, Trust: abc, Settings: elsewhere},
 			}},
 		},
 		{
 			"pull request plans",
 			map[string]string{"environment": "dev", "terraform-version": "1.9.8", "github-token": "tok"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: own},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Trust: Trust{TrustedCommits: []string{"abc", "head"}}, Settings: Settings{Directory: "/repo", TerraformVersion: "1.9.8", Token: "tok"}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Trust: Trust{TrustedCommits: []string{"abc", "head"}}, Settings: params.Settings{Directory: "/repo", TerraformVersion: "1.9.8", Token: "tok"}}}},
 		},
 		{
 			"foreign pull request plans without drivers",
 			map[string]string{"environment": "dev"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
 		},
 		{
 			"merge group plans without drivers, as it does not say whose code it is",
 			map[string]string{"environment": "dev"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
 		},
 		{
 			"merge group that is allowed",
 			map[string]string{"environment": "dev", "allow-unknown-source": "true"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Plan, Environment: "dev", Call: plan, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo}}},
 		},
 		{
 			"a named converge does what an event's does",
 			map[string]string{"operation": "converge", "environment": "dev", "unit": "a"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: commit, Units: []string{"a"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit, Units: []string{"a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"converge applies nothing when it is told so",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"what a rollback published is made true",
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: Rollback, Environment: "dev", Call: &rollbackCall{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
-				{Operation: Converge, Environment: "dev", Call: &convergeCall{ApplyRequest: engine.ApplyRequest{Target: dev}}, Trust: abc, Settings: repo},
+				{Operation: params.Rollback, Environment: "dev", Call: &engine.RollbackRequest{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
+				{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}}, Trust: abc, Settings: repo},
 			}},
 		},
 		{
 			"named verify fails on drift",
 			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
 			Event{Name: "schedule", SHA: "abc"},
-			Job{Requests: []Request{{Operation: Verify, Environment: "dev", Call: &verifyCall{Target: dev, Units: []string{"a"}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: &engine.VerifyRequest{Target: dev, Units: []string{"a"}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
 		},
 		{
 			"what an operation does not use is ignored aloud",
 			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "max-parallel": "3", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
 			Event{Name: "push", SHA: "abc"},
 			Job{
-				Requests: []Request{{Operation: Promote, Environment: "b", Call: &promoteCall{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}, Trust: abc, Settings: Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
+				Requests: []Request{{Operation: params.Promote, Environment: "b", Call: &engine.PromoteRequest{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}, Trust: abc, Settings: params.Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
 				Warnings: []string{
 					`input "max-parallel" is ignored: the operation promote does not use it`,
 					`input "comment-mode" is ignored: the operation promote does not use it`,
@@ -185,23 +186,23 @@ func TestParse(t *testing.T) {
 
 func TestForeignPullRequests(t *testing.T) {
 	t.Parallel()
-	full := func(op Operation, dry string) map[string]string {
+	full := func(op params.Operation, dry string) map[string]string {
 		return map[string]string{"operation": string(op), "environment": "dev", "unit": "u", "from-environment": "a", "to-environment": "b", "rollback-revision": "r", "reason": "r", "dry": dry}
 	}
 	tests := []struct {
-		op      Operation
+		op      params.Operation
 		dry     string
 		allowed bool
 	}{
-		{Prepare, "", true}, {Plan, "", true}, {Apply, "true", true},
-		{Apply, "", false}, {Converge, "", false}, {Reconcile, "", false}, {Verify, "", false}, {Rollback, "true", false}, {Promote, "true", false},
+		{params.Prepare, "", true}, {params.Plan, "", true}, {params.Apply, "true", true},
+		{params.Apply, "", false}, {params.Converge, "", false}, {params.Reconcile, "", false}, {params.Verify, "", false}, {params.Rollback, "true", false}, {params.Promote, "true", false},
 	}
 	for _, tt := range tests {
 		inputs := full(tt.op, tt.dry)
 		for _, name := range unusedBy(tt.op, inputs) {
 			delete(inputs, name)
 		}
-		if tt.op == Apply || tt.op == Promote {
+		if tt.op == params.Apply || tt.op == params.Promote {
 			inputs["files"] = "f"
 		}
 		inputs["allow-unknown-source"] = "true" // is not for forks
@@ -220,7 +221,7 @@ func TestForeignPullRequests(t *testing.T) {
 
 func TestSecretsDoNotShow(t *testing.T) {
 	t.Parallel()
-	req := Request{Settings: Settings{Token: "hunter2"}}
+	req := Request{Settings: params.Settings{Token: "hunter2"}}
 	encoded, err := json.Marshal(req)
 	if err != nil {
 		t.Fatal(err)

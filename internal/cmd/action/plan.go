@@ -7,39 +7,11 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
-
-// planForbidden says why a plan fails the step although it succeeded, "" when it does not.
-func planForbidden(run report.Run, failOn FailOn) string {
-	var parts []string
-	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
-		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
-	}
-	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }); failOn.Destroy && len(units) > 0 {
-		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
-	}
-	if units := unitsThat(run, report.UnitResult.Unplanned); failOn.Unplanned && len(units) > 0 {
-		parts = append(parts, "changed units could not be planned: "+strings.Join(units, ", "))
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return strings.Join(parts, "; ")
-}
-
-// unitsThat are the names of the Units for which it holds.
-func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
-	var names []string
-	for _, u := range run.Units {
-		if holds(u) {
-			names = append(names, u.Unit)
-		}
-	}
-	return names
-}
 
 // changedUnits are the Units that a run changed, or would change.
 func changedUnits(run report.Run) []string {
@@ -60,13 +32,10 @@ func changedUnits(run report.Run) []string {
 // when no directory was asked for. The data is what a trusted workflow can make a comment of. The path is relative to the
 // workspace, as steps outside of the container see it, where the file is in there.
 func (s *step) planFiles(req Request, run report.Run) string {
-	if req.ReportDir == "" || req.Operation != Plan && req.Operation != Verify {
+	if req.ReportDir == "" || req.Operation != params.Plan && req.Operation != params.Verify {
 		return ""
 	}
-	dir := req.ReportDir
-	if !filepath.IsAbs(dir) {
-		dir = filepath.Join(req.Directory, dir)
-	}
+	dir := absolute(req.Directory, req.ReportDir)
 	name := string(req.Operation) + "-" + req.Environment
 	if err := writePlanFiles(filepath.Join(dir, name), run, req.Directory, s.gh.Getenv("GITHUB_WORKSPACE")); err != nil {
 		s.warn(fmt.Sprintf("the report directory has no plan: %s", err))

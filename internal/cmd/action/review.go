@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -37,7 +38,7 @@ func (e Event) review() (engine.Review, error) {
 }
 
 // review has a request read from the commit under review, unless the step names a commit.
-func (p *parser) review(op Operation, req *engine.ApplyRequest) (u underReview) {
+func (p *parser) review(op params.Operation, req *engine.ApplyRequest) (u underReview) {
 	u.Configured = p.event.reviews()
 	if req.SourceRevision != "" {
 		return u
@@ -63,7 +64,7 @@ func (p *parser) review(op Operation, req *engine.ApplyRequest) (u underReview) 
 // ask completes an event that names a pull request and not its commit, by asking the forge.
 func (s *step) ask(ctx context.Context, p Process, event Event) Event {
 	if event.Name != "issue_comment" || event.PullRequest == 0 || s.gh.GetInput("source-revision") != "" ||
-		Operation(s.gh.GetInput("operation")) != Plan {
+		params.Operation(s.gh.GetInput("operation")) != params.Plan {
 		return event
 	}
 	if p.Forge == nil || event.Repository == "" {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -46,7 +47,7 @@ func TestCommitUnderReview(t *testing.T) {
 			tt.event.SHA = "abc"
 			p := &parser{event: tt.event}
 			req := engine.ApplyRequest{SourceRevision: tt.source}
-			u := p.review(Plan, &req)
+			u := p.review(params.Plan, &req)
 			got := want{Review: u.Review, Source: req.SourceRevision, Configured: u.Configured}
 			if p.err != nil {
 				got.Err, got.Source = p.err.Error(), ""

@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -16,41 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
-
-// reviewPolicy reads the conditions for applying a plan. Relative files start at dir.
-func (in inputs) reviewPolicy(dir string) review.Policy {
-	policy := review.Policy{
-		Check:         in.text("plan-check"),
-		ForbidDestroy: in.op != Plan && in.failOn("fail-on", in.text("fail-on")).Destroy,
-		Approvals:     slices.Collect(strings.FieldsFuncSeq(in.text("approve"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })),
-	}
-	switch mode := in.text("reviewed-plan"); mode {
-	case "require":
-		policy.Mode = review.Require
-	case "warn":
-		policy.Mode = review.Warn
-	case "", "off":
-		if in.text("reviewed") != "" || in.text("plan-out") != "" {
-			policy.Mode = review.Require
-		}
-	default:
-		in.fail("reviewed-plan", fmt.Sprintf("is %q", mode), "use require, warn or off")
-	}
-	if err := policy.CheckApprovals(); err != nil {
-		in.fail("approve", "cannot be used: "+err.Error(), "")
-	}
-	if len(policy.Approvals) > 0 && in.event.Name != "workflow_dispatch" {
-		in.fail("approve", "is only accepted in a manual run", "pass it from an input of workflow_dispatch")
-	}
-	var err error
-	if policy.Files, err = review.ReadFiles(dir, lines(in.text("reviewed")), in.text("environment")); err != nil {
-		in.fail("reviewed", "cannot be used: "+err.Error(), "")
-	}
-	if policy.Mode != review.Off {
-		policy.SourceBranch = cmp.Or(strings.TrimPrefix(in.text("source-branch"), "refs/heads/"), in.event.deployedBranch())
-	}
-	return policy
-}
 
 // deployedBranch is the branch whose pull requests the event delivers.
 func (e Event) deployedBranch() string {

@@ -9,7 +9,6 @@ package action
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -108,13 +108,13 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 	code := exitOK
 	for _, req := range job.Requests {
 		// A failed deployment must not hide the drift of other Units.
-		if s.tally.result == report.RunFailed && (req.Operation != Verify || code == exitUsage || ctx.Err() != nil) {
+		if s.tally.result == report.RunFailed && (req.Operation != params.Verify || code == exitUsage || ctx.Err() != nil) {
 			break
 		}
 		s.all.Environment = req.Environment
 		result := s.do(ctx, p, req, event, len(job.Requests), ops)
 		code = max(code, result)
-		if (req.Operation == Rollback || req.Operation == Delete) && s.tally.result == report.RunProposed { // to be merged first
+		if (req.Operation == params.Rollback || req.Operation == params.Delete) && s.tally.result == report.RunProposed { // to be merged first
 			break
 		}
 	}
@@ -125,7 +125,7 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 func (s *step) do(ctx context.Context, p Process, req Request, event Event, of int, ops Operations) int {
 	sink := newSink(s.log)
 	bus := report.Serial(sink)
-	if req.Operation == Comment {
+	if req.Operation == params.Comment {
 		return s.doComment(ctx, p, req, event, bus)
 	}
 	comment := s.openComment(ctx, p, req, event)
@@ -143,7 +143,7 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 		run.Operation, run.Environment = string(req.Operation), req.Environment
 	}
 
-	if text := event.behind(); text != "" && req.Operation == Plan {
+	if text := event.behind(); text != "" && req.Operation == params.Plan {
 		behind := report.Problem{Severity: report.Warning, Message: text}
 		run.Problems = append(run.Problems, behind)
 		bus.Event(behind)
@@ -238,48 +238,6 @@ func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
 	s.all.Problems = append(s.all.Problems, problems...)
 }
 
-// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1).
-func verdict(done Result, failOn FailOn) int {
-	if done.Run.Result == report.RunFailed || len(forbidden(done, failOn)) > 0 {
-		return exitFailed
-	}
-	return exitOK
-}
-
-// forbidden says why a Run that did not fail fails the step nevertheless.
-func forbidden(done Result, failOn FailOn) []report.Problem {
-	run := done.Run
-	var out []report.Problem
-	add := func(format string, values ...any) {
-		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see the input fail-on)"})
-	}
-	if run.Operation == string(Plan) {
-		if text := planForbidden(run, failOn); text != "" {
-			add("%s", text)
-		}
-		return out
-	}
-	stuck := unitsThat(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
-	switch waiting := report.Named(run, report.Waiting); {
-	case failOn.Waiting && run.Result == report.RunWaiting:
-		add("units that wait fail this step: %s", strings.Join(waiting, ", "))
-	case failOn.Stuck && len(stuck) > 0:
-		add("units that wait until a person releases them fail this step: %s", strings.Join(stuck, ", "))
-	}
-	if failOn.Drift && run.Result == report.RunDrifted {
-		add("units that have drifted fail this step: %s", strings.Join(report.Named(run, report.Drifted), ", "))
-	}
-	if failOn.Unpublished {
-		switch p := done.Publication; {
-		case run.Result == report.RunHeld:
-			add("documents were not applied, which fails this step")
-		case p.CandidateRef != "" && p.Status == "manual":
-			add("no pull request was opened for %s, which fails this step: open it by hand, or grant the permission named in the log", p.CandidateRef)
-		}
-	}
-	return out
-}
-
 // answer writes an answer of several lines to the log.
 func (s *step) answer(text string) {
 	for line := range strings.Lines(text) {
@@ -294,7 +252,7 @@ func (s *step) summarize(req Request, done Result, event Event, of int) {
 	if done.Promotion != nil {
 		text = done.Promotion.Summary
 	}
-	if req.Operation != Prepare && req.Operation != CheckCandidate && req.Operation != Get {
+	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
 		drawn, size := dependencyGraph(done.Run)
 		text += markdown.Summary(done.Run, markdown.SummaryOptions{
 			ServerURL: event.ServerURL, Repository: event.Repository, Graph: drawn, GraphSize: size,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
@@ -18,15 +19,15 @@ type Trust struct {
 }
 
 // trust judges the event, and refuses operations that untrusted code could misuse.
-func (p *parser) trust(op Operation) Trust {
+func (p *parser) trust(op params.Operation) Trust {
 	origin := p.event.Origin()
 	if origin.Untrusted != nil {
 		p.admit(op, origin)
 	}
 	anySource := p.boolean("allow-unknown-source")
 	switch {
-	case slices.Contains([]Operation{Status, Get, Validate, CheckCandidate}, op): // they run no driver
-	case op == Plan && p.boolean("allow-fork-plans"):
+	case slices.Contains([]params.Operation{params.Status, params.Get, params.Validate, params.CheckCandidate}, op): // they run no driver
+	case op == params.Plan && p.boolean("allow-fork-plans"):
 	case origin.Untrusted != nil && (origin.Fork || !anySource):
 		return Trust{Untrusted: origin.Untrusted}
 	case !anySource:
@@ -47,13 +48,13 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		}
 	case *prepareCall:
 		revision, readOnly = c.SourceRevision, &c.ApplyRequest
-	case *applyCall:
+	case *engine.ApplyRequest:
 		if revision = c.SourceRevision; c.Dry {
-			readOnly = (*engine.ApplyRequest)(c)
+			readOnly = c
 		}
-	case *convergeCall:
+	case *engine.ConvergeRequest:
 		revision = c.SourceRevision
-	case *promoteCall:
+	case *engine.PromoteRequest:
 		revision = c.SpecificationRevision
 	}
 	if req.Untrusted == nil && len(req.TrustedCommits) > 0 {
@@ -76,8 +77,8 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 }
 
 // admit refuses operations that a stranger's code could misuse: those that publish, and those that run drivers with it.
-func (p *parser) admit(op Operation, origin Origin) {
-	if slices.Contains([]Operation{Prepare, Plan, Comment, CheckCandidate, Status, Get, Validate}, op) || op == Apply && p.boolean("dry") {
+func (p *parser) admit(op params.Operation, origin Origin) {
+	if slices.Contains([]params.Operation{params.Prepare, params.Plan, params.Comment, params.CheckCandidate, params.Status, params.Get, params.Validate}, op) || op == params.Apply && p.boolean("dry") {
 		return
 	}
 	fix := "use plan, or run it when the pull request is merged"

@@ -11,16 +11,16 @@ import (
 // The engine must learn that documents are untrusted wherever it reads them, or it would fetch their templates and charts.
 func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
 	t.Parallel()
-	enforce := func(c Call) error {
+	enforce := func(c any) error {
 		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a fork"}}})
 	}
-	plan, prepare, dry := &planCall{}, &prepareCall{}, &applyCall{Dry: true}
-	for c, r := range map[Call]*engine.ApplyRequest{plan: &plan.ApplyRequest, prepare: &prepare.ApplyRequest, dry: (*engine.ApplyRequest)(dry)} {
+	plan, prepare, dry := &planCall{}, &prepareCall{}, &engine.ApplyRequest{Dry: true}
+	for c, r := range map[any]*engine.ApplyRequest{plan: &plan.ApplyRequest, prepare: &prepare.ApplyRequest, dry: dry} {
 		if err := enforce(c); err != nil || r.Untrusted == nil {
 			t.Errorf("%T: want it restricted, got %+v, %v", c, r, err)
 		}
 	}
-	for _, c := range []Call{&applyCall{}, &convergeCall{}, &promoteCall{Dry: true}, &reconcileCall{Plan: true}, &verifyCall{}} {
+	for _, c := range []any{&engine.ApplyRequest{}, &engine.ConvergeRequest{}, &engine.PromoteRequest{Dry: true}, &engine.ReconcileRequest{Plan: true}, &engine.VerifyRequest{}} {
 		if err := enforce(c); !errors.As(err, new(*InputError)) {
 			t.Errorf("%T: want it refused, got %v", c, err)
 		}

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,7 +39,7 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 		},
 	}
 	if workflow := s.Getenv("GITHUB_WORKFLOW_REF"); workflow != "" {
-		o.Builder = first(s.Getenv("GITHUB_SERVER_URL"), "https://github.com") + "/" + workflow
+		o.Builder = cmp.Or(s.Getenv("GITHUB_SERVER_URL"), "https://github.com") + "/" + workflow
 	}
 	for _, what := range strings.FieldsFunc(s.Getenv(attestVariable), func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }) {
 		switch what {

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -31,7 +32,7 @@ const grace = 60 * time.Second
 
 // OpenEngine builds the concrete parts from the settings of one command.
 func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engine.Engine, done func() error, err error) {
-	parent := first(s.Getenv("RUNNER_TEMP"), os.TempDir())
+	parent := cmp.Or(s.Getenv("RUNNER_TEMP"), os.TempDir())
 	left := sweepTemp(parent)
 	temp, remove, err := makeTemp(parent)
 	if err != nil {
@@ -44,11 +45,11 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	repository := first(settings.Repository, s.Getenv("GITOPSCTR_REPOSITORY"), directory)
+	repository := cmp.Or(settings.Directory, s.Getenv("GITOPSCTR_REPOSITORY"), directory)
 	if !filepath.IsAbs(repository) {
 		repository = filepath.Join(directory, repository)
 	}
-	token := first(settings.Token, s.Getenv("GITOPSCTR_TOKEN"), s.Getenv("GH_TOKEN"), s.Getenv("GITHUB_TOKEN"))
+	token := cmp.Or(settings.Token.Reveal(), s.Getenv("GITOPSCTR_TOKEN"), s.Getenv("GH_TOKEN"), s.Getenv("GITHUB_TOKEN"))
 	policy, err := attestations(s, directory)
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
@@ -57,7 +58,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	templateToken := first(settings.TemplateToken, s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
+	templateToken := cmp.Or(settings.TemplateToken.Reveal(), s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
 	masker := driver.NewMasker(append(driver.SecretsFromEnv(s.Environ), token, templateToken)...)
 	e, err := engine.Open(ctx, engine.Config{
 		Repository: repository,
@@ -68,7 +69,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 			RemoteName:  settings.Remote,
 			Credentials: credentials(s, token),
 			ExternalCredentials: transport.Credentials{
-				Token: templateToken, TokenURLs: []string{first(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
+				Token: templateToken, TokenURLs: []string{cmp.Or(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
 				SSHKeyFile: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY"), SSHKeyPassphrase: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY_PASSPHRASE"),
 			},
 			Identity:   identity(s, settings),
@@ -120,14 +121,14 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 	}), ociimages.New(ociimages.Options{
 		Env:          env,
 		Logins:       registryLogins(s, token),
-		PlanBuild:    settings.PlanBuild,
+		PlanBuild:    settings.BuildImages,
 		Timeouts:     driver.Timeouts{Grace: grace},
 		Mask:         masker,
 		Attestations: policy,
 	}), vitebundle.New(vitebundle.Options{
 		Env:          env,
 		Logins:       registryLogins(s, token),
-		PlanBuild:    settings.PlanBuild,
+		PlanBuild:    settings.BuildImages,
 		Timeouts:     driver.Timeouts{Grace: grace},
 		Mask:         masker,
 		Attestations: policy,
@@ -158,8 +159,8 @@ func program() string {
 // that of a GitHub Enterprise Server, and that of other forges, which is at the server's own address.
 func registryLogins(s *cli.IO, token string) []registry.Login {
 	const public = "https://github.com"
-	server := first(s.Getenv("GITHUB_SERVER_URL"), public)
-	u, err := url.Parse(first(s.Getenv("GITOPSCTR_TOKEN_URL"), server))
+	server := cmp.Or(s.Getenv("GITHUB_SERVER_URL"), public)
+	u, err := url.Parse(cmp.Or(s.Getenv("GITOPSCTR_TOKEN_URL"), server))
 	if token == "" || err != nil || u.Scheme != "https" {
 		return nil
 	}
@@ -173,7 +174,7 @@ func registryLogins(s *cli.IO, token string) []registry.Login {
 	var logins []registry.Login
 	for _, host := range hosts {
 		logins = append(logins, registry.Login{Registry: host, Source: "the job's token",
-			Username: first(s.Getenv("GITHUB_ACTOR"), "gitopsctr"), Password: token})
+			Username: cmp.Or(s.Getenv("GITHUB_ACTOR"), "gitopsctr"), Password: token})
 	}
 	return logins
 }
@@ -208,8 +209,8 @@ func credentials(s *cli.IO, token string) transport.Credentials {
 // identity is the author of commits (chapter F, 6.1): an empty variable counts as unset.
 func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
 	return gitstate.Identity{
-		Name:  first(settings.AuthorName, s.Getenv("GITOPSCTR_GIT_AUTHOR_NAME")),
-		Email: first(settings.AuthorEmail, s.Getenv("GITOPSCTR_GIT_AUTHOR_EMAIL")),
+		Name:  cmp.Or(settings.Author.Name, s.Getenv("GITOPSCTR_GIT_AUTHOR_NAME")),
+		Email: cmp.Or(settings.Author.Email, s.Getenv("GITOPSCTR_GIT_AUTHOR_EMAIL")),
 	}
 }
 
@@ -237,22 +238,12 @@ func stateDir(s *cli.IO) string {
 func controller(s *cli.IO) runner.Controller {
 	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA")}
 	if id := s.Getenv("GITHUB_RUN_ID"); id != "" {
-		c.WorkflowURL = first(s.Getenv("GITHUB_SERVER_URL"),
+		c.WorkflowURL = cmp.Or(s.Getenv("GITHUB_SERVER_URL"),
 			"https://github.com") + "/" + s.Getenv("GITHUB_REPOSITORY") + "/actions/runs/" + id
 	}
-	c.By = first(s.Getenv("GITHUB_ACTOR"), s.Getenv("USER"), s.Getenv("LOGNAME"))
+	c.By = cmp.Or(s.Getenv("GITHUB_ACTOR"), s.Getenv("USER"), s.Getenv("LOGNAME"))
 	if c.By != "" && c.WorkflowURL != "" {
 		c.By += " in " + c.WorkflowURL
 	}
 	return c
-}
-
-// first returns the first value that is not empty.
-func first(values ...string) string {
-	for _, v := range values {
-		if v != "" {
-			return v
-		}
-	}
-	return ""
 }

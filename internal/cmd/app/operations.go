@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -34,22 +35,11 @@ func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*eng
 	return func(ctx context.Context, req action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
 		there := *s
 		there.Getwd = func() (string, error) { return req.Directory, nil }
-		return OpenEngine(ctx, &there, cli.Settings{
-			Repository: req.Directory, Remote: "origin", MaxParallel: req.MaxParallel,
-			Terraform: tool(s, req), TerraformVersion: req.TerraformVersion, OpenTofuVersion: req.OpenTofuVersion,
-			LockTimeout: req.LockTimeout, PlanBuild: req.BuildImages, SkipRefresh: req.SkipRefresh, DriverEnv: req.DriverEnv,
-			Token: req.Token.Reveal(), TemplateToken: req.TemplateToken.Reveal(), AuthorName: req.Author.Name,
-			AuthorEmail: req.Author.Email, SigningKey: req.SigningKey.Reveal(), Sink: sink,
-		})
+		if req.TerraformVersion == "" && req.OpenTofuVersion == "" { // inputs take precedence over the variable
+			req.Terraform = cmp.Or(req.Terraform, s.Getenv("GITOPSCTR_TERRAFORM"))
+		}
+		return OpenEngine(ctx, &there, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink})
 	}
-}
-
-// tool is the path of the tool that a request is to use, "" leaves that to the Unit. An explicit input goes before a variable.
-func tool(s *cli.IO, req action.Request) string {
-	if req.Terraform != "" || req.TerraformVersion != "" || req.OpenTofuVersion != "" {
-		return req.Terraform
-	}
-	return s.Getenv("GITOPSCTR_TERRAFORM")
 }
 
 // openForge opens the repository on the forge of the job, when the token belongs to it.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -22,26 +23,13 @@ The published commit, if any, is printed on standard output.`,
 		Example: `  gitopsctr apply -e dev --authored
   gitopsctr apply -e dev -f deployment/environments/dev/units/app.yaml --dry-run`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
-			if err := documentsGiven(c, r, true); err != nil {
-				return err
-			}
-			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				r.SourceRevision = e.Checkout.DefaultRevision(ctx, r)
-				outcome, err := e.Apply(ctx, r)
-				if err == nil {
-					err = o.printRevision(outcome.Publication.Revision)
-				}
-				return outcome, err
+				return e.Apply(ctx, r)
 			})
 		},
 	}
-	targetFlags(c, &r.Target, true)
-	inputFlags(c, &r)
-	c.Flags().StringVar(&r.GateCovers, "gate-covers", "step", "")
+	o.bind(c, params.Apply, params.ApplyFields(&r))
 	yesFlag(c, &yes)
-	c.Flags().BoolVar(&r.Dry, "dry-run", false, "")
 	return c
 }

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -150,7 +149,7 @@ for each successful deployment.`,
 	root.SetFlagErrorFunc(flagMistake)
 	root.SetHelpCommand(helpCommand())
 	flags := root.PersistentFlags()
-	flags.StringVar(&options.repository, "repository", "",
+	flags.StringVar(&options.settings.Directory, "repository", "",
 		"directory inside the repository (default: $GITOPSCTR_REPOSITORY, else the working directory)")
 	flags.StringVar(&options.remote, "remote", "origin", "Git remote that stores the state branches")
 	flags.BoolVarP(&options.verbose, "verbose", "v", false,
@@ -163,9 +162,9 @@ for each successful deployment.`,
 		newValidate(options), newResolveDesired(options), newGet(options), newDescribe(options), newHistory(options),
 		newDiff(options), newExplain(options), newDependencies(options), newInit(options), newCreate(options),
 		newSchemas(options), newDemo(options), newVersion(options),
-		newDelete(options), newRecover(options), newRecoverEffectLease(options), newConfirmRecovery(options),
-		newRecoverOpaqueUnit(options), newResolveOpaqueUnit(options),
+		newDelete(options),
 	)
+	addRecovery(root, options)
 	if action != nil {
 		root.AddCommand(&cobra.Command{
 			Use:    "action",
@@ -181,8 +180,7 @@ for each successful deployment.`,
 			},
 		})
 	}
-	group(root)
-	useParameters(root)
+	acceptAliases(root)
 	formatHelp(root)
 	options.completeFlags(root)
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
@@ -197,27 +195,6 @@ for each successful deployment.`,
 		}
 	}
 	return root
-}
-
-// mayBeEmpty are the flags for which an empty value means the same as none.
-var mayBeEmpty = []string{"repository", "terraform", "terraform-version", "opentofu-version", "report", "markdown"}
-
-// refuseEmptyFlags refuses flags that select something and are given an empty value, as an unset variable makes them: leaving
-// them out would do more than was asked for.
-func refuseEmptyFlags(c *cobra.Command, _ []string) (err error) {
-	c.Flags().Visit(func(f *pflag.Flag) {
-		empty := false
-		switch value := f.Value.(type) {
-		case pflag.SliceValue:
-			empty = slices.Contains(value.GetSlice(), "")
-		default:
-			empty = f.Value.Type() == "string" && f.Value.String() == ""
-		}
-		if err == nil && empty && !slices.Contains(mayBeEmpty, f.Name) {
-			err = &engine.UsageError{Message: fmt.Sprintf("--%s has an empty value; set a value or omit the flag", f.Name)}
-		}
-	})
-	return err
 }
 
 func noArgs(c *cobra.Command, args []string) error {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
@@ -61,10 +62,7 @@ var (
 	flagsOfBranches  = []string{"desired-ref", "observed-ref", "candidate-ref"}
 	// flagsOfSources take commits of the source.
 	flagsOfSources = []string{"source-revision", "specification-revision"}
-	flagsOfChoices = map[string][]string{
-		"change-gate": {"none", "pullRequest"}, "gate-covers": engine.GateCoverings(),
-		"equal-inputs": {"run", "plan", "carry"}, "write-format": {"yaml", "json"},
-	}
+	flagsOfChoices = map[string][]string{"change-gate": {"none", "pullRequest"}, "write-format": {"yaml", "json"}}
 )
 
 // completeFlags makes the flags that name something complete, on every command that has them.
@@ -97,6 +95,11 @@ func (o *globalOptions) completeFlags(root *cobra.Command) {
 	}
 	for flag, choices := range flagsOfChoices {
 		complete(flag, func(*cobra.Command) []string { return choices })
+	}
+	for _, option := range params.Options {
+		if option.Choices != nil {
+			complete(option.FlagName(), func(*cobra.Command) []string { return option.Choices })
+		}
 	}
 	complete("output", func(c *cobra.Command) []string {
 		switch c.Name() {

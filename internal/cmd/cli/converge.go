@@ -5,13 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 func newConverge(o *globalOptions) *cobra.Command {
 	var r engine.ConvergeRequest
-	var reviews reviewOptions
-	var yes, dependencies, dryRun bool
+	var yes, dryRun bool
 	c := &cobra.Command{
 		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U... | --partition P]",
 		Short: "Deploy all changed Units in dependency order",
@@ -31,22 +31,8 @@ run. Without a terminal, --yes is required.`,
   gitopsctr converge -e dev --unit app --yes
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
-			if err := documentsGiven(c, r.ApplyRequest, false); err != nil {
-				return err
-			}
 			own := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
-			if r.SourceRevision != "" && !own && !r.Authored && len(r.Files) == 0 {
-				return usageError(c, "--source-revision requires --authored or --file")
-			}
-			r.WithoutDependencies = !dependencies
-			r.Units = unitNames(r.Units)
 			return o.run(c, o.consent(yes, errNobody), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-				if err := reviews.enforce(e, r.Environment); err != nil {
-					return engine.Outcome{}, err
-				}
 				if own {
 					r.Authored = e.Checkout.HasDocuments(r.Environment)
 				}
@@ -60,21 +46,9 @@ run. Without a terminal, --yes is required.`,
 			})
 		},
 	}
-	targetFlags(c, &r.Target, true)
-	inputFlags(c, &r.ApplyRequest)
-	f := c.Flags()
-	f.StringArrayVar(&r.Units, "unit", nil, "only this Unit and its producers (repeatable)")
-	f.BoolVar(&dependencies, "with-dependencies", true, "")
-	f.IntVar(&r.MaxSteps, "max-steps", 0, "")
-	f.BoolVar(&r.RepairDrift, "repair-drift", false, "")
-	f.BoolVar(&r.FailOnRepeat, "fail-on-repeat", false, "")
-	f.StringVar((*string)(&r.EqualInputs), "equal-inputs", "run", "")
-	f.StringVar(&r.GateCovers, "gate-covers", "step", "")
+	o.bind(c, params.Converge, params.ConvergeFields(&r))
 	yesFlag(c, &yes)
-	c.MarkFlagsMutuallyExclusive("unit", "partition")
-	reviews.applyFlags(c)
-	f.BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")
-	o.driverFlags(c)
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")
 	for _, name := range []string{"reviewed", "approve", "fail-on-destroy", "repair-drift"} { // a plan would ignore these
 		c.MarkFlagsMutuallyExclusive("dry-run", name)
 	}
@@ -88,18 +62,4 @@ func planConverge(ctx context.Context, c *cobra.Command, e *engine.Engine, r eng
 			"--dry-run needs documents to plan\npass --authored or --file, or preview a desired Unit with gitopsctr reconcile --dry-run")
 	}
 	return e.Plan(ctx, engine.PlanRequest{ApplyRequest: r.ApplyRequest, Units: r.Units, WithoutDependencies: r.WithoutDependencies})
-}
-
-// inputFlags adds the flags that select the documents of an apply.
-func inputFlags(c *cobra.Command, r *engine.ApplyRequest) {
-	f := c.Flags()
-	f.StringArrayVarP(&r.Files, "file", "f", nil, "document, or directory of documents, to apply; - is standard input (repeatable)")
-	f.BoolVar(&r.Authored, "authored", false, "")
-	f.StringVar(&r.SourceRevision, "source-revision", "",
-		"commit to read documents and sources from (default: HEAD, or the working tree if a --file is uncommitted)")
-	f.StringVar(&r.Partition, "partition", "", "")
-	f.BoolVar(&r.AllowOlderSource, "allow-older-source", false, "")
-	f.BoolVar(&r.LiftHold, "lift-hold", false, "")
-	f.BoolVar(&r.AllowEmpty, "allow-empty", false, "")
-	f.BoolVar(&r.AllowUnpushed, "allow-unpushed", false, "")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -37,7 +38,7 @@ func newCreateUnit(o *globalOptions) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	environmentFlag(c, &d.Environment, "environment that the Unit belongs to (required)")
+	addFlags(c, params.Fields{"environment": &d.Environment})
 	f.StringVar(&d.Name, "name", "", "name of the Unit (required)")
 	f.StringVar(&driver, "driver", "", "kind of the Unit: "+strings.Join(resource.UnitKinds(), ", ")+" (required)")
 	f.StringVar(&d.SourcePath, "source-path", ".", "directory of the Unit's files")
@@ -84,7 +85,7 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	environmentFlag(c, &d.Environment, "environment that the Stack belongs to (required)")
+	addFlags(c, params.Fields{"environment": &d.Environment})
 	f.StringVar(&d.Name, "name", "", "name of the Stack (required)")
 	f.StringVar(&d.Template, "template", "", "name of its StackTemplate, which need not exist yet (required)")
 	f.StringVar(&units, "units", "", "comma-separated Units to include from the template (default: all)")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -38,24 +39,15 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 		ValidArgsFunction: o.completeName(use + "s"),
 		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
 	}
-	o.deleteFlags(c, &r, &yes)
+	fields := params.DeleteFields(&r)
+	delete(fields, "keep-resources")
+	delete(fields, "torn-down-by-hand")
+	o.bind(c, params.Delete, fields)
+	yesFlag(c, &yes)
 	return c
 }
 
-func (o *globalOptions) deleteFlags(c *cobra.Command, r *engine.DeleteRequest, yes *bool) {
-	targetFlags(c, &r.Target, true)
-	f := c.Flags()
-	f.StringVar(&r.Name, "name", "", "name of the resource, instead of the argument")
-	f.StringVar(&r.UID, "uid", "", "delete the resource only if it has this UID")
-	f.BoolVar(&r.Cancel, "cancel", false, "cancel a deletion that has not finished")
-	yesFlag(c, yes)
-	f.BoolVar(&r.Dry, "dry-run", false, "")
-}
-
 func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.DeleteRequest, yes *bool) error {
-	if err := require(c, "environment"); err != nil {
-		return err
-	}
 	switch {
 	case len(args) == 1 && r.Name != "" && r.Name != args[0]:
 		return mistake(c, fmt.Sprintf("the argument says %s and --name says %s: give one of them", args[0], r.Name))
@@ -68,12 +60,8 @@ func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.Delete
 	if r.UID == "" && !r.Dry {
 		silence = errNobody // a script says which one it means, or that it does not care
 	}
-	return o.run(c, o.consent(*yes, silence), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-		outcome, err := e.Delete(ctx, *r)
-		if err == nil {
-			err = o.printRevision(outcome.Publication.Revision)
-		}
-		return outcome, err
+	return o.publish(c, o.consent(*yes, silence), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+		return e.Delete(ctx, *r)
 	})
 }
 
@@ -111,11 +99,7 @@ rename a Terraform Unit, delete the old name with this flag, then converge.`,
 		ValidArgsFunction: o.completeName("units"),
 		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
 	}
-	o.deleteFlags(c, &r, &yes)
-	c.Flags().BoolVar(&r.TornDownByHand, "torn-down-by-hand", false,
-		"record that the marked Unit's resources were removed manually")
-	c.Flags().BoolVar(&r.KeepResources, "keep-resources", false,
-		"stop managing the Unit without destroying its resources")
-	c.MarkFlagsMutuallyExclusive("torn-down-by-hand", "keep-resources", "cancel")
+	o.bind(c, params.Delete, params.DeleteFields(&r))
+	yesFlag(c, &yes)
 	return c
 }

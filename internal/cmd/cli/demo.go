@@ -56,7 +56,7 @@ func (o *globalOptions) demo(c *cobra.Command, dir string, installTofu bool) err
 	if err := o.demoGit(ctx, dir, repository); err != nil {
 		return err
 	}
-	o.repository, o.terraform = repository, tool
+	o.settings.Directory, o.settings.Terraform = repository, tool
 	request := engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: engine.Target{Environment: "dev"},
 		Authored: true, SourceRevision: "HEAD"}}
 	if err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome,

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -67,7 +68,7 @@ tree or the desired branch.`,
 		},
 	}
 	f := c.Flags()
-	environmentFlag(c, &r.Environment, "name of the environment (required)")
+	addFlags(c, params.Fields{"environment": &r.Environment})
 	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable, required)")
 	f.StringVar(&from, "from", string(inspect.FromSource), "where to read Units from: "+strings.Join(inspect.DependencySources(), ", "))
 	f.StringVar(&r.SourceRevision, "source-revision", "HEAD", "commit to read with --from source")
@@ -111,9 +112,4 @@ func (o *globalOptions) printDependencies(d inspect.Dependencies, output string)
 	}
 	_, err := io.WriteString(out, text)
 	return err
-}
-
-// usageError is a mistake in the command line, with the line that says how to call the command.
-func usageError(c *cobra.Command, message string) error {
-	return &engine.UsageError{Message: fmt.Sprintf("%s\nusage: %s\nsee %s --help", message, c.UseLine(), c.CommandPath())}
 }

@@ -64,7 +64,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 			})
 		},
 	}
-	targetFlags(c, &t, false)
+	targetFlags(c, &t)
 	o.offlineFlag(c)
 	return c
 }
@@ -116,7 +116,7 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 			})
 		},
 	}
-	targetFlags(c, &t, false)
+	targetFlags(c, &t)
 	c.Flags().IntVar(&limit, "limit", 20, "maximum number of changes to list")
 	c.Flags().BoolVar(&complete, "complete", false,
 		"list only rollback targets: earlier, fully deployed revisions")
@@ -193,7 +193,7 @@ always differ.`,
 			return err
 		},
 	}
-	targetFlags(c, &r.Target, false)
+	targetFlags(c, &r.Target)
 	f := c.Flags()
 	f.StringVar(&r.From, "from-revision", "", "desired commit to compare from")
 	f.StringVar(&r.To, "to-revision", "", "desired commit to compare to (default: the branch head)")

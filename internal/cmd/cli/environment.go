@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,13 +11,6 @@ import (
 
 // environmentVariable names the environment for commands that are given none.
 const environmentVariable = "GITOPSCTR_ENVIRONMENT"
-
-// environmentFlag adds --environment. Where it is not given, the variable stands in, and where a command needs one, the only
-// environment of the project.
-func environmentFlag(c *cobra.Command, p *string, usage string) {
-	usage = strings.ReplaceAll(usage, "(required)", "(default: $"+environmentVariable+", or the only environment)")
-	c.Flags().StringVarP(p, "environment", "e", "", usage)
-}
 
 // environmentOfProcess takes the environment from the process where the command line names none.
 func (o *globalOptions) environmentOfProcess(c *cobra.Command) error {

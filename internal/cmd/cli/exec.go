@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -32,9 +33,6 @@ and destroy are refused: use reconcile and delete.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
 			if o.forPrograms() {
 				return usageError(c, "exec prints the tool's own output; remove --output")
 			}
@@ -57,7 +55,6 @@ and destroy are refused: use reconcile and delete.`,
 			return err
 		},
 	}
-	targetFlags(c, &r.Target, false)
-	o.driverFlags(c)
+	o.bind(c, params.Verify, params.TargetFields(&r.Target)) // it takes the same tool flags
 	return c
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -81,12 +82,9 @@ standard error and exits with 1.`,
 		},
 	}
 	f := c.Flags()
-	environmentFlag(c, &q.Environment, "name of the environment")
+	o.bind(c, params.Get, params.GetFields(&q))
 	f.BoolVarP(&q.AllEnvironments, "all-environments", "A", false, "list resources in all environments")
 	f.StringVar(&q.Producer, "producer", "", "only artifacts of this Unit")
-	f.StringVar(&q.DesiredRef, "desired-ref", "", "")
-	f.StringVar(&q.DesiredRevision, "desired-revision", "", "desired commit to read (default: the branch head)")
-	f.StringVar(&q.ObservedRef, "observed-ref", "", "")
 	f.StringVar(&q.ObservedRevision, "observed-revision", "", "observed commit to read (default: the branch head)")
 	f.StringVarP(&output, "output", "o", "table", "output format: "+strings.Join(inspect.Outputs(), ", "))
 	f.BoolVar(&q.AsList, "as-list", false, "print a ResourceList, with provenance, even for one document")
@@ -217,7 +215,7 @@ func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context
 	if err := o.checkOutput(); err != nil {
 		return err
 	}
-	e, done, err := o.open(c.Context(), o.io, Settings{Repository: o.repository, Remote: o.remote, Offline: o.offline})
+	e, done, err := o.open(c.Context(), o.io, Settings{Settings: params.Settings{Directory: o.settings.Directory}, Remote: o.remote, Offline: o.offline})
 	if err != nil {
 		return err
 	}

@@ -1,16 +1,72 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
 // helpWidth is the column at which help is wrapped.
 const helpWidth = 80
 
-// formatHelp wraps the flag descriptions of all commands.
+// groups are the commands as the help lists them: by what somebody wants to do, the usual first. The rest follows.
+var groups = []struct {
+	title    string
+	commands []string
+}{
+	{"Common commands:", []string{"init", "validate", "plan", "converge", "status"}},
+	{"Inspect:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
+	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "lift-hold", "delete", "exec", "recover"}},
+}
+
+// formatHelp groups the commands and the flags.
 func formatHelp(root *cobra.Command) {
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", fmt.Sprintf(".FlagUsagesWrapped %d ", helpWidth)))
+	for _, g := range groups {
+		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
+		for _, c := range root.Commands() {
+			if slices.Contains(g.commands, c.Name()) {
+				c.GroupID = g.title
+			}
+		}
+	}
+	root.SetUsageTemplate(strings.NewReplacer(
+		"Flags:\n{{.LocalFlags.FlagUsages ", "{{groupedFlags .LocalFlags ",
+		".FlagUsages ", fmt.Sprintf(".FlagUsagesWrapped %d ", helpWidth),
+	).Replace(root.UsageTemplate()))
+}
+
+func init() { cobra.AddTemplateFunc("groupedFlags", groupedFlags) }
+
+// flagGroup annotates a flag with its section of the help. Flags without it are common.
+const flagGroup = "group"
+
+// groupedFlags lists flags by section, in the order of params.Options. A command's own flags end the first section.
+func groupedFlags(flags *pflag.FlagSet) string {
+	titles, sections := []string{params.Common}, map[string]*pflag.FlagSet{params.Common: {}}
+	add := func(f *pflag.Flag) {
+		title := cmp.Or(cmp.Or(f.Annotations[flagGroup]...), params.Common)
+		if sections[title] == nil {
+			titles, sections[title] = append(titles, title), &pflag.FlagSet{}
+		}
+		if sections[title].Lookup(f.Name) == nil {
+			sections[title].AddFlag(f)
+		}
+	}
+	for _, o := range params.Options {
+		if f := flags.Lookup(o.FlagName()); f != nil {
+			add(f)
+		}
+	}
+	flags.VisitAll(add)
+	var b strings.Builder
+	for _, title := range titles {
+		fmt.Fprintf(&b, "%s Flags:\n%s\n", title, sections[title].FlagUsagesWrapped(helpWidth))
+	}
+	return strings.TrimPrefix(b.String(), params.Common+" ")
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -21,12 +22,9 @@ To lift the hold and publish in one run, pass --lift-hold to apply, converge or
 promote.`,
 		Example: `  gitopsctr lift-hold -e prod`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
 			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return e.LiftHold(ctx, r) })
 		},
 	}
-	targetFlags(c, &r.Target, false)
+	o.bind(c, params.LiftHold, params.TargetFields(&r.Target))
 	return c
 }

@@ -45,3 +45,14 @@ func (o *globalOptions) writeOutputs(out engine.Outcome) error {
 	}
 	return stepfile.Step{Getenv: o.io.Getenv}.Outputs(outputs)
 }
+
+// publish runs an operation and prints the revision that it published or proposed.
+func (o *globalOptions) publish(c *cobra.Command, ask *consent, op func(context.Context, *engine.Engine) (engine.Outcome, error)) error {
+	return o.run(c, ask, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+		outcome, err := op(ctx, e)
+		if err == nil {
+			err = o.printRevision(outcome.Publication.Revision)
+		}
+		return outcome, err
+	})
+}

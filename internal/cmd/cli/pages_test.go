@@ -224,7 +224,7 @@ func knownInputs(value any) error {
 		uses, _ := v["uses"].(string)
 		with, _ := v["with"].(map[string]any)
 		for input := range with {
-			if _, ok := params.OfName(input); !ok && strings.HasPrefix(uses, "gitopsctr/") {
+			if params.Named(input).Text == "" && strings.HasPrefix(uses, "gitopsctr/") {
 				return fmt.Errorf("the Action has no input %q", input)
 			}
 		}

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -17,8 +18,7 @@ import (
 func newPlan(o *globalOptions) *cobra.Command {
 	var r engine.PlanRequest
 	var markdown string
-	var reviews reviewOptions
-	var dependencies, exitCode, worktree bool
+	var exitCode, worktree bool
 	c := &cobra.Command{
 		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
 		Short: "Preview the changes that converge would make",
@@ -41,23 +41,12 @@ The plan goes to standard output, and progress to standard error.`,
   gitopsctr plan -e dev --source-revision v1.4.0 --markdown plan.md
   gitopsctr plan -e prod --candidate gitopsctr/candidates/prod/c14473b99fe3`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
-			if err := documentsGiven(c, r.ApplyRequest, false); err != nil {
-				return err
-			}
-			r.WithoutDependencies = !dependencies
-			r.Units = unitNames(r.Units)
 			if len(r.Replace) > 0 && len(r.Units) != 1 {
 				return usageError(c, "--replace needs exactly one --unit")
 			}
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-				if err := reviews.enforce(e, r.Environment); err != nil {
-					return engine.Outcome{}, err
-				}
 				if r.Candidate == "" {
 					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
@@ -66,7 +55,9 @@ The plan goes to standard output, and progress to standard error.`,
 					plan = e.PlanWorktree
 				}
 				outcome, err := plan(ctx, r)
-				err = errors.Join(err, reviews.write(e, r.Environment, outcome))
+				if o.review.Out != "" {
+					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.Environment, outcome.Record))
+				}
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" && outcome.Run.Operation != "" {
 					run, _ := e.Redact(outcome.Run, nil) // also adds the warnings of the log
@@ -80,16 +71,8 @@ The plan goes to standard output, and progress to standard error.`,
 			return err
 		},
 	}
-	targetFlags(c, &r.Target, true)
-	inputFlags(c, &r.ApplyRequest)
+	o.bind(c, params.Plan, params.PlanFields(&r))
 	f := c.Flags()
-	f.StringArrayVar(&r.Units, "unit", nil, "only this Unit and its producers (repeatable)")
-	f.BoolVar(&dependencies, "with-dependencies", true, "")
-	f.BoolVar(&r.Static, "documents-only", false, "")
-	f.StringArrayVar(&r.Replace, "replace", nil, "replace the Terraform resource at this address (repeatable)")
-	f.BoolVar(&o.refresh, "refresh", true, "")
-	f.BoolVar(&o.planBuild, "build", false, "")
-	f.StringVar(&r.ReportDir, "report", "", "directory for each Unit's plan.txt and plan.tfplan, which may contain secrets")
 	f.StringVar(&markdown, "markdown", "", "write the plan to this file as Markdown")
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when something would change, or a Unit waits", ExitDifferent))
 	f.StringVar(&r.Candidate, "candidate", "",
@@ -97,23 +80,17 @@ The plan goes to standard output, and progress to standard error.`,
 	f.BoolVar(&worktree, "worktree", false, "plan the working tree, including uncommitted and untracked files")
 	c.MarkFlagsMutuallyExclusive("worktree", "source-revision")
 	c.MarkFlagsMutuallyExclusive("worktree", "candidate")
-	c.MarkFlagsMutuallyExclusive("unit", "partition")
 	for _, name := range []string{"file", "authored", "source-revision", "partition"} {
 		c.MarkFlagsMutuallyExclusive("candidate", name)
 	}
-	reviews.planFlags(c)
-	o.driverFlags(c)
 	return c
 }
 
 // writeMarkdown writes the plan as a comment into a file.
 func (o *globalOptions) writeMarkdown(name string, run report.Run) error {
-	if !filepath.IsAbs(name) {
-		dir, err := o.io.Getwd()
-		if err != nil {
-			return err
-		}
-		name = filepath.Join(dir, name)
+	name, err := o.absolute(name)
+	if err != nil {
+		return err
 	}
 	text := markdown.Comment(run, markdown.CommentOptions{})
 	if err := outfile.Write(name, []byte(text), 0o600, o.io.Getenv("GITHUB_WORKSPACE")); err != nil {

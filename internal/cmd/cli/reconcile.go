@@ -7,13 +7,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 func newReconcile(o *globalOptions) *cobra.Command {
 	var r engine.ReconcileRequest
-	var reviews reviewOptions
-	var yes, dryRun bool
+	var yes bool
 	c := &cobra.Command{
 		Use:   "reconcile --environment E --unit U",
 		Short: "Deploy one Unit from the desired branch",
@@ -25,46 +25,22 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
   gitopsctr reconcile -e dev --unit images --plan --build
   gitopsctr reconcile -e dev --unit images --rebuild --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit"); err != nil {
-				return err
-			}
-			r.Plan = r.Plan || dryRun
-			if o.planBuild && !r.Plan {
-				return usageError(c, "--build requires --plan")
-			}
-			if !o.refresh && !r.Plan {
-				return usageError(c, "--refresh=false needs --plan: an apply always refreshes")
-			}
-			if r.Rebuild && r.Plan {
-				return usageError(c, "--rebuild builds and publishes, which --plan does not; leave one of them out")
-			}
-			if r.AcceptNewResult && (!r.Reapply || r.Plan) {
-				return usageError(c, "--accept-new-result requires --reapply and cannot be combined with --plan")
-			}
 			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-				if err := reviews.enforce(e, r.Environment); err != nil {
-					return engine.Outcome{}, err
-				}
 				return e.Reconcile(ctx, r)
 			})
 		},
 	}
-	targetFlags(c, &r.Target, false)
-	f := c.Flags()
-	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
-	f.StringVar(&r.DesiredRevision, "desired-revision", "", "")
-	f.BoolVar(&r.Plan, "plan", false, "")
-	f.BoolVar(&dryRun, "dry-run", false, "same as --plan")
-	f.StringArrayVar(&r.Replace, "replace", nil, "replace the Terraform resource at this address (repeatable)")
-	f.BoolVar(&o.refresh, "refresh", true, "")
-	f.BoolVar(&o.planBuild, "build", false, "")
-	f.BoolVar(&r.Reapply, "reapply", false, "")
-	f.BoolVar(&r.AcceptNewResult, "accept-new-result", false, "")
-	f.BoolVar(&r.Rebuild, "rebuild", false, "")
+	o.bind(c, params.Reconcile, params.ReconcileFields(&r))
+	c.Flag("unit").Usage = "qualified name of the Unit (required)"
 	yesFlag(c, &yes)
-	f.StringVar(&r.ReportDir, "report", "", "directory for plan.txt and plan.tfplan, which may contain secrets")
-	reviews.applyFlags(c)
-	o.driverFlags(c)
+	dryRun := c.Flags().Bool("dry-run", false, "same as --plan")
+	validate := c.PreRunE
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if *dryRun {
+			r.Plan, c.Flag("plan").Changed = true, true
+		}
+		return validate(c, args)
+	}
 	return c
 }
 
@@ -83,10 +59,6 @@ The exit code is 1 if a Unit has drifted or cannot be verified. With
 		Example: `  gitopsctr verify -e dev
   gitopsctr verify -e dev --unit network --unit app`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
-			r.Units = unitNames(r.Units)
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return e.Verify(ctx, r) })
 			var drift *engine.DriftError
 			if exitCode && errors.As(err, &drift) {
@@ -96,10 +68,9 @@ The exit code is 1 if a Unit has drifted or cannot be verified. With
 			return err
 		},
 	}
-	targetFlags(c, &r.Target, false)
-	c.Flags().StringArrayVar(&r.Units, "unit", nil, "only this Unit (repeatable; default: all)")
+	o.bind(c, params.Verify, params.VerifyFields(&r))
+	c.Flag("unit").Usage = "only this Unit (repeatable; default: all)"
 	c.Flags().BoolVar(&exitCode, "exit-code", false,
 		fmt.Sprintf("exit with %d when a Unit drifted, and with 1 for failures only", ExitDifferent))
-	o.driverFlags(c)
 	return c
 }

@@ -3,17 +3,72 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
+
+// formerName annotates a recovery command with its top-level name, which is also the operation in its reports.
+const formerName = "former-name"
+
+// addRecovery adds recover and its subcommands. Each subcommand also keeps its top-level name.
+func addRecovery(root *cobra.Command, o *globalOptions) {
+	parent := newRecoverEnded(o)
+	parent.Use, parent.Short = "recover", "Release or restore Units after a failure"
+	parent.Long, parent.Example = `Without a subcommand, recover is the same as "recover ended-runs".`, ""
+	root.AddCommand(parent)
+	for name, build := range map[string]func(*globalOptions) *cobra.Command{
+		"recover": newRecoverEnded, "recover-effect-lease": newRecoverEffectLease, "confirm-recovery": newConfirmRecovery,
+		"recover-opaque-unit": newRecoverOpaqueUnit, "resolve-opaque-unit": newResolveOpaqueUnit,
+	} {
+		c := build(o)
+		c.Args = noArgs
+		c.Long += fmt.Sprintf("\n\nAlso available as \"gitopsctr %s\".", name)
+		annotate(c, formerName, name)
+		parent.AddCommand(c)
+		if name != parent.Name() {
+			alias := build(o)
+			alias.Use, alias.Hidden = strings.Replace(alias.Use, alias.Name(), name, 1), true
+			root.AddCommand(alias)
+		}
+	}
+}
+
+func newRecoverEnded(o *globalOptions) *cobra.Command {
+	var r engine.RecoverLeasesRequest
+	c := &cobra.Command{
+		Use:   "ended-runs --environment E [--unit U]...",
+		Short: "Release Units locked by runs that have ended",
+		Long: `A killed run leaves its Units locked by effect leases. Recover releases a lease
+if the forge reports that its workflow run has ended, or if its process on this
+machine is gone. Converge also releases the leases of ended workflow runs, but
+only after a grace period.
+
+Leases of runs that may be active are kept, and the exit code is 0. If a run's
+status is unknown, release its Units with --unit and --confirm-stopped. A run
+that the forge reports as active always keeps its leases.
+
+For a Unit that needs state recovery, push the state and pass
+--confirm-dealt-with.`,
+		Example: `  gitopsctr recover ended-runs -e dev
+  gitopsctr recover ended-runs -e dev --unit net --confirm-stopped`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) { return e.RecoverLeases(ctx, r) })
+		},
+	}
+	c.Flags().StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // as released, an empty value selects all
+	o.bind(c, params.Recover, params.RecoverFields(&r))
+	return c
+}
 
 func newRecoverEffectLease(o *globalOptions) *cobra.Command {
 	var r engine.RecoverRequest
 	var stopped bool
 	c := &cobra.Command{
-		Use:   "recover-effect-lease --environment E --unit U --uid UID --token TOKEN --confirm-stopped",
+		Use:   "effect-lease --environment E --unit U --uid UID --token TOKEN --confirm-stopped",
 		Short: "Remove the lease of a run that was killed",
 		Long: `An effect lease stops two runs from changing a Unit at once. Leases do not
 expire, so a killed run leaves its Unit locked. Make sure that the run and all
@@ -21,7 +76,7 @@ its processes have stopped, then remove the lease with this command.
 
 Status prints the complete command if the run is known to have ended. "status
 --verbose" prints it for every lease.`,
-		Example: `  gitopsctr recover-effect-lease -e dev --unit app --uid d1-48a879f6a746d722c286255c714e4a62 \
+		Example: `  gitopsctr recover effect-lease -e dev --unit app --uid d1-48a879f6a746d722c286255c714e4a62 \
     --token lease-095844698a905fdd774738d8ca5efb88ee2841c2cd1fb97d17d554d1e230fadd --confirm-stopped`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit", "uid", "token"); err != nil {
@@ -33,11 +88,42 @@ Status prints the complete command if the run is known to have ended. "status
 			return o.runForRevision(c, func(ctx context.Context, e *engine.Engine) (string, error) { return e.RecoverEffectLease(ctx, r) })
 		},
 	}
-	targetFlags(c, &r.Target, false)
+	targetFlags(c, &r.Target)
 	f := c.Flags()
 	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
 	f.StringVar(&r.UID, "uid", "", "UID in the lease (required)")
 	f.StringVar(&r.Token, "token", "", "token of the lease (required)")
 	f.BoolVar(&stopped, "confirm-stopped", false, "confirm that the run and all its processes have stopped (required)")
+	return c
+}
+
+func newConfirmRecovery(o *globalOptions) *cobra.Command {
+	var r engine.ConfirmRecoveryRequest
+	var done bool
+	c := &cobra.Command{
+		Use:   "state --environment E --unit U --confirm-dealt-with",
+		Short: "Release a Unit after recovering its Terraform state",
+		Long: `When Terraform cannot write to its backend, it saves the state as
+errored.tfstate. gitopsctr keeps that file and blocks the Unit, because another
+run would create the resources twice. Push the state with the command from the
+failed run's report, then run this command.
+
+With effect leases, the Unit is blocked on every machine. Without them, it is
+blocked only on the machine that ran it, so run this command there.`,
+		Example: `  gitopsctr recover state -e dev --unit app --confirm-dealt-with`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := require(c, "environment", "unit"); err != nil {
+				return err
+			}
+			if !done {
+				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-dealt-with: store the state that the tool left first, with the command in the report of the run that failed", c.CommandPath())}
+			}
+			return o.runForRevision(c, func(ctx context.Context, e *engine.Engine) (string, error) { return e.ConfirmRecovery(ctx, r) })
+		},
+	}
+	targetFlags(c, &r.Target)
+	f := c.Flags()
+	f.StringVar(&r.Unit, "unit", "", "qualified name of the Unit (required)")
+	f.BoolVar(&done, "confirm-dealt-with", false, "confirm that the state was pushed or is not needed (required)")
 	return c
 }

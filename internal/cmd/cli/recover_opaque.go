@@ -6,29 +6,30 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 func newRecoverOpaqueUnit(o *globalOptions) *cobra.Command {
 	var r engine.RecoverOpaqueRequest
 	c := &cobra.Command{
-		Use:   "recover-opaque-unit --environment E --unit U --uid UID --source-revision REV",
+		Use:   "opaque-unit --environment E --unit U --uid UID --source-revision REV",
 		Short: "Restore a Unit that an earlier version could not read",
 		Long: `A desired Unit that could not be decoded is stored as an opaque cleanup root.
 This command restores the Unit if this version can decode it. The restored Unit
 is marked for deletion if it was marked before, is missing from the source, or
 has a different kind there.`,
-		Example: `  gitopsctr recover-opaque-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --source-revision HEAD`,
+		Example: `  gitopsctr recover opaque-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --source-revision HEAD`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit", "uid", "source-revision"); err != nil {
 				return err
 			}
-			return o.publish(c, true, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				return e.RecoverOpaqueUnit(ctx, r)
 			})
 		},
 	}
-	targetFlags(c, &r.Target, true)
+	addFlags(c, params.TargetFields(&r.Target))
 	f := c.Flags()
 	f.StringVar(&r.Unit, "unit", "", "name of the Unit (required)")
 	f.StringVar(&r.UID, "uid", "", "UID of the Unit (required)")
@@ -40,12 +41,12 @@ func newResolveOpaqueUnit(o *globalOptions) *cobra.Command {
 	var r engine.ResolveOpaqueRequest
 	var cleaned bool
 	c := &cobra.Command{
-		Use:   "resolve-opaque-unit --environment E --unit U --uid UID --deletion-generation N --reason TEXT --confirm-external-cleanup",
+		Use:   "finalize-unit --environment E --unit U --uid UID --deletion-generation N --reason TEXT --confirm-external-cleanup",
 		Short: "Finalize an unreadable Unit after manual cleanup",
 		Long: `An opaque cleanup root that cannot be decoded cannot be torn down automatically.
 Mark it for deletion, remove its resources manually, then run this command. It
 leaves a tombstone and records the reason in the commit.`,
-		Example: `  gitopsctr resolve-opaque-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --deletion-generation 1 \
+		Example: `  gitopsctr recover finalize-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --deletion-generation 1 \
     --reason "bucket removed by hand" --confirm-external-cleanup`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "unit", "uid", "deletion-generation", "reason"); err != nil {
@@ -54,12 +55,12 @@ leaves a tombstone and records the reason in the commit.`,
 			if !cleaned {
 				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-external-cleanup: remove the Unit's resources first", c.CommandPath())}
 			}
-			return o.publish(c, true, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				return e.ResolveOpaqueUnit(ctx, r)
 			})
 		},
 	}
-	targetFlags(c, &r.Target, true)
+	addFlags(c, params.TargetFields(&r.Target))
 	f := c.Flags()
 	f.StringVar(&r.Unit, "unit", "", "name of the Unit (required)")
 	f.StringVar(&r.UID, "uid", "", "UID of the Unit (required)")
@@ -67,15 +68,4 @@ leaves a tombstone and records the reason in the commit.`,
 	f.StringVar(&r.Reason, "reason", "", "reason to record in the commit message (required)")
 	f.BoolVar(&cleaned, "confirm-external-cleanup", false, "confirm that the Unit's resources were removed (required)")
 	return c
-}
-
-// publish runs an operation that publishes, and prints the published revision.
-func (o *globalOptions) publish(c *cobra.Command, yes bool, op func(context.Context, *engine.Engine) (engine.Outcome, error)) error {
-	return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
-		outcome, err := op(ctx, e)
-		if err == nil {
-			err = o.printRevision(outcome.Publication.Revision)
-		}
-		return outcome, err
-	})
 }

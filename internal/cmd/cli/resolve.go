@@ -33,7 +33,7 @@ func newResolveDesired(o *globalOptions) *cobra.Command {
 			})
 		},
 	}
-	targetFlags(c, &t, false)
+	targetFlags(c, &t)
 	c.Flags().StringVar(&revision, "desired-revision", "", "commit in the ref's history (default: its head)")
 	return c
 }

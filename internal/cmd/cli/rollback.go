@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -35,33 +36,17 @@ the rollback record as JSON instead.`,
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			needed := []string{"environment"}
-			if r.ToDesiredRevision != "" { // else the answer is where one can go back to
-				needed = append(needed, "reason")
-			}
-			if err := require(c, needed...); err != nil {
-				return err
-			}
-			r.Units = unitNames(r.Units)
-			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.Rollback(ctx, r)
 				if err == nil && r.Dry && !o.forPrograms() {
 					_, err = o.io.Out.Write(outcome.Provenance)
-				}
-				if err == nil {
-					err = o.printRevision(outcome.Publication.Revision)
 				}
 				return outcome, err
 			})
 		},
 	}
-	targetFlags(c, &r.Target, true)
-	f := c.Flags()
-	f.StringVar(&r.ToDesiredRevision, "to-desired-revision", "", "desired commit to restore (required)")
-	f.StringVar(&r.Reason, "reason", "", "one-line reason to record in the commit (required)")
-	f.StringArrayVar(&r.Units, "unit", nil, "qualified name of a Unit to roll back with its consumers; repeatable (default: everything)")
-	f.StringArrayVar(&r.Stacks, "stack", nil, "name of a Stack to roll back as a whole; repeatable")
+	o.bind(c, params.Rollback, params.RollbackFields(&r))
+	c.Flag("unit").Usage = "Unit to roll back with its consumers (repeatable; default: all)"
 	yesFlag(c, &yes)
-	f.BoolVar(&r.Dry, "dry-run", false, "")
 	return c
 }

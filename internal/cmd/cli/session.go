@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,14 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -23,31 +23,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Settings are what a command knows of how the engine is to be set up; the composition root does it.
+// Settings configure the engine of one command.
 type Settings struct {
-	Repository  string
-	Remote      string
-	MaxParallel int
-	// Terraform is the path of the tool to use; TerraformVersion and OpenTofuVersion ask to fetch exactly that version.
-	Terraform, TerraformVersion, OpenTofuVersion string
-	LockTimeout                                  time.Duration
-	// DriverEnv are names of variables that drivers get although they are withheld from them.
-	DriverEnv []string
-	// PlanBuild makes plans build the images that are not published yet.
-	PlanBuild bool
-	// SkipRefresh makes Terraform plans use the stored state.
-	SkipRefresh bool
-	// Token is for pushes; "" takes it from the environment.
-	Token string
-	// TemplateToken is for the repositories that StackTemplates are taken from; "" takes it from the environment.
-	TemplateToken           string
-	AuthorName, AuthorEmail string
-	// SigningKey is the SSH private key that signs commits, or its path; "" takes it from the environment.
-	SigningKey string
-	Sink       report.Sink
-	// Confirm asks before anything moves; nil is a yes.
+	params.Settings
+	Remote string
+	Sink   report.Sink
+	// Confirm asks before anything changes; nil confirms.
 	Confirm func(ctx context.Context, intent report.Intent) error
-	// Offline reads the refs as the clone last saw them.
+	// Offline reads the branches as the clone last fetched them.
 	Offline bool
 }
 
@@ -56,69 +39,16 @@ type Open func(ctx context.Context, s *IO, settings Settings) (e *engine.Engine,
 
 // globalOptions are the flags that every command takes.
 type globalOptions struct {
-	io         *IO
-	open       Open
-	started    bool // a command has begun: the command line was well formed
-	repository string
-	remote     string
-	verbose    bool
-	quiet      bool
-	output     string
-	offline    bool
-
-	maxParallel                                  int
-	terraform, terraformVersion, opentofuVersion string
-	lockTimeout                                  time.Duration
-	planBuild                                    bool
-	refresh                                      bool
-	driverEnv                                    []string
-}
-
-// driverFlags adds the flags of commands that run drivers.
-func (o *globalOptions) driverFlags(c *cobra.Command) {
-	f := c.Flags()
-	f.IntVar(&o.maxParallel, "max-parallel", 0, "")
-	f.StringVar(&o.terraform, "terraform", o.io.Getenv("GITOPSCTR_TERRAFORM"), "")
-	f.StringVar(&o.terraformVersion, "terraform-version", "", "")
-	f.StringVar(&o.opentofuVersion, "opentofu-version", "", "")
-	f.DurationVar(&o.lockTimeout, "lock-timeout", 5*time.Minute, "")
-	f.StringSliceVar(&o.driverEnv, "driver-env", names(o.io.Getenv("GITOPSCTR_DRIVER_ENV")), "")
-	// The help names the variables, so it does not print their values as a second default.
-	f.Lookup("terraform").DefValue, f.Lookup("driver-env").DefValue = "", "[]"
-	c.MarkFlagsMutuallyExclusive("terraform", "terraform-version", "opentofu-version")
-}
-
-// names are the words of a list with commas or blanks between.
-func names(list string) []string {
-	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
-}
-
-func targetFlags(c *cobra.Command, t *engine.Target, candidate bool) {
-	f := c.Flags()
-	environmentFlag(c, &t.Environment, "name of the environment (required)")
-	f.StringVar(&t.DesiredRef, "desired-ref", "", "")
-	f.StringVar(&t.ObservedRef, "observed-ref", "", "")
-	if candidate {
-		f.StringVar(&t.CandidateRef, "candidate-ref", "", "")
-	}
-}
-
-// require returns a usage error unless every named flag was given a value.
-func require(c *cobra.Command, names ...string) error {
-	for _, name := range names {
-		f := c.Flags().Lookup(name)
-		if name == "environment" { // looked for when the repository is open
-			if c.Annotations == nil {
-				c.Annotations = map[string]string{}
-			}
-			c.Annotations[needsEnvironment] = "yes"
-			continue
-		}
-		if f.Value.String() == "" || f.Value.String() == "[]" {
-			return &engine.UsageError{Message: fmt.Sprintf("%s needs --%s", c.CommandPath(), name)}
-		}
-	}
-	return nil
+	io       *IO
+	open     Open
+	started  bool // a command has begun: the command line was well formed
+	remote   string
+	verbose  bool
+	quiet    bool
+	output   string
+	offline  bool
+	settings params.Settings
+	review   params.Review
 }
 
 func (o *globalOptions) checkOutput() error {
@@ -135,8 +65,8 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	if err := o.checkOutput(); err != nil {
 		return err
 	}
-	if o.maxParallel < 0 {
-		return mistake(c, fmt.Sprintf("--max-parallel must be 1 or more, not %d", o.maxParallel))
+	if o.settings.MaxParallel < 0 {
+		return mistake(c, fmt.Sprintf("--max-parallel must be 1 or more, not %d", o.settings.MaxParallel))
 	}
 	if o.quiet && o.verbose {
 		return mistake(c, "--quiet and --verbose exclude each other")
@@ -147,11 +77,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 		beat = refresh
 	}
 	defer bus.Heartbeat(c.Context(), beat)()
-	settings := Settings{
-		Repository: o.repository, Remote: o.remote, MaxParallel: o.maxParallel, Terraform: o.terraform,
-		TerraformVersion: o.terraformVersion, OpenTofuVersion: o.opentofuVersion, LockTimeout: o.lockTimeout,
-		PlanBuild: o.planBuild, SkipRefresh: c.Flags().Changed("refresh") && !o.refresh, DriverEnv: o.driverEnv, Sink: bus, Offline: o.offline,
-	}
+	settings := Settings{Settings: o.settings, Remote: o.remote, Sink: bus, Offline: o.offline}
 	if consent != nil {
 		settings.Confirm = consent.ask
 	}
@@ -163,7 +89,13 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	if err := onlyEnvironment(c, e); err != nil {
 		return err
 	}
-	outcome, err := op(c.Context(), e)
+	var outcome engine.Outcome
+	if policy, invalid := o.review.Policy(e.Directory, flagValue(c, "environment")); invalid != nil {
+		err = optionError(c, invalid)
+	} else {
+		e.Enforce(policy)
+		outcome, err = op(c.Context(), e)
+	}
 	outcome.Run = named(c, outcome.Run)
 	if o.forPrograms() {
 		e.Complete(c.Context(), &outcome.Run)
@@ -234,29 +166,11 @@ func ignoreClosedPipe(err error) error {
 	return err
 }
 
-// named fills in what an operation that ended early did not come to say.
+// named fills in the operation and environment of a run that ended early.
 func named(c *cobra.Command, run report.Run) report.Run {
-	if run.Operation == "" {
-		run.Operation = c.Name()
-	}
-	for _, name := range []string{"environment", "to-environment"} {
-		if f := c.Flags().Lookup(name); f != nil && run.Environment == "" {
-			run.Environment = singleValue(f.Value)
-		}
-	}
+	run.Operation = cmp.Or(run.Operation, c.Annotations[formerName], c.Name())
+	run.Environment = cmp.Or(run.Environment, flagValue(c, "environment"), flagValue(c, "to-environment"))
 	return run
-}
-
-// singleValue returns the value of a flag, or "" if a repeatable flag was not given exactly once.
-func singleValue(value pflag.Value) string {
-	list, repeatable := value.(pflag.SliceValue)
-	switch {
-	case !repeatable:
-		return value.String()
-	case len(list.GetSlice()) == 1:
-		return list.GetSlice()[0]
-	}
-	return ""
 }
 
 // printRun prints the report for programs, where they ask for it. What failed is among its problems.

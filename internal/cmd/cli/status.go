@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -42,7 +43,6 @@ Unit states affect the exit code only with --exit-code.`,
 					return err
 				}
 			}
-			r.Units = unitNames(r.Units)
 			settled := true
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.Status(ctx, r)
@@ -56,11 +56,10 @@ Unit states affect the exit code only with --exit-code.`,
 			return err
 		},
 	}
-	targetFlags(c, &r.Target, false)
 	f := c.Flags()
-	f.Lookup("environment").Usage = "name of the environment (default: a table of all)"
-	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)")
-	f.StringVar(&r.DesiredRevision, "desired-revision", "", "desired commit to read (default: the branch head)")
+	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // as released, an empty value selects all
+	o.bind(c, params.Status, params.StatusFields(&r))
+	c.Flag("environment").Usage = "name of the environment (default: a table of all)"
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d if a Unit is ready or waiting", ExitDifferent))
 	f.BoolVar(&r.Strict, "strict", false, "also validate both branches against the JSON Schemas")
 	o.offlineFlag(c)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
@@ -146,13 +147,19 @@ func helpCommand() *cobra.Command {
 	}
 }
 
-// documentsGiven refuses to apply nothing, and the same documents twice.
-func documentsGiven(c *cobra.Command, r engine.ApplyRequest, needed bool) error {
-	switch {
-	case r.Authored && len(r.Files) > 0:
-		return mistake(c, "--authored and --file exclude each other: --authored is all documents of the environment")
-	case needed && !r.Authored && len(r.Files) == 0 && r.Partition == "":
-		return mistake(c, c.CommandPath()+" needs documents: give --authored for those of the environment, or --file PATH")
+func missingFlag(c *cobra.Command, name string) error {
+	return &engine.UsageError{Message: fmt.Sprintf("%s needs --%s", c.CommandPath(), name)}
+}
+
+func optionError(c *cobra.Command, err *params.Error) error {
+	name := params.Named(err.Option).FlagName()
+	if err.Kind == params.Missing {
+		return missingFlag(c, name)
 	}
-	return nil
+	return mistake(c, "--"+name+" "+err.Problem)
+}
+
+// usageError is a mistake in the command line, with the line that says how to call the command.
+func usageError(c *cobra.Command, message string) error {
+	return &engine.UsageError{Message: fmt.Sprintf("%s\nusage: %s\nsee %s --help", message, c.UseLine(), c.CommandPath())}
 }

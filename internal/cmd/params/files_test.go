@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -84,44 +83,26 @@ const mark = "<!-- Generated from internal/cmd/params. Do not edit below this li
 func page(old string) string {
 	head, _, _ := strings.Cut(old, mark)
 	b := &strings.Builder{}
-	b.WriteString(head + mark + "\n## Common inputs\n\n")
-	common := func(in params.Input) bool { return in.Name == "environment" || len(in.Users) == len(params.Operations) }
-	inputTable(b, common)
-	b.WriteString("\n## Inputs by operation\n")
-	frequent := []params.Operation{params.Converge, params.Plan, params.Verify, params.Promote, params.Rollback}
-	others := slices.DeleteFunc(slices.Clone(params.Operations), func(op params.Operation) bool { return slices.Contains(frequent, op) })
-	for _, op := range slices.Concat(frequent, others) {
-		fmt.Fprintf(b, "\n### %s\n\n", op)
-		inputTable(b, func(in params.Input) bool { return !common(in) && slices.Contains(in.Users, op) })
+	b.WriteString(head + mark)
+	group := ""
+	for _, in := range params.Inputs {
+		if in.Group != group {
+			group = in.Group
+			fmt.Fprintf(b, "\n## %s inputs\n\n| Input | Operations | Description |\n| --- | --- | --- |\n", group)
+		}
+		if in.Default != "" {
+			in.Text += " Default: `" + in.Default + "`."
+		}
+		if in.Flag != "" {
+			in.Text += " CLI: `--" + in.Flag + "`."
+		}
+		fmt.Fprintf(b, "| `%s` | %s | %s |\n", in.Name, operationsOf(in), in.Text)
 	}
-	b.WriteString("\n## Compatibility inputs\n\n")
-	inputTable(b, func(in params.Input) bool { return len(in.Users) == 0 })
 	b.WriteString("\n## Outputs\n\n| Output | Description |\n| --- | --- |\n")
 	for _, out := range params.Outputs {
 		fmt.Fprintf(b, "| `%s` | %s |\n", out.Name, out.Text)
 	}
 	return b.String()
-}
-
-func inputTable(b *strings.Builder, include func(params.Input) bool) {
-	if !slices.ContainsFunc(params.Inputs, include) {
-		b.WriteString("Takes only the common inputs.\n")
-		return
-	}
-	b.WriteString("| Input | Default | Description |\n| --- | --- | --- |\n")
-	for _, in := range params.Inputs {
-		if !include(in) {
-			continue
-		}
-		value, text := in.Default, in.Text
-		if value != "" {
-			value = "`" + value + "`"
-		}
-		if name := in.FlagName(); name != "" && name != in.Name {
-			text += " CLI: `--" + name + "`."
-		}
-		fmt.Fprintf(b, "| `%s` | %s | %s |\n", in.Name, value, text)
-	}
 }
 
 // TestNamesAreDeclaredOnce: a name is one input, one output.
@@ -140,4 +121,24 @@ func TestNamesAreDeclaredOnce(t *testing.T) {
 		}
 		outputs[out.Name] = true
 	}
+}
+
+func operationsOf(in params.Option) string {
+	var with, without []string
+	for _, op := range params.Operations {
+		if in.InputOf(op) {
+			with = append(with, string(op))
+		} else {
+			without = append(without, string(op))
+		}
+	}
+	switch {
+	case len(with) == 0:
+		return "none"
+	case len(without) == 0:
+		return "all"
+	case len(without) < 5:
+		return "all except " + strings.Join(without, ", ")
+	}
+	return strings.Join(with, ", ")
 }

@@ -1,7 +1,9 @@
 package params
 
-// Outputs are the outputs that action.yml declares, in its order. The keys of chapter F, 8.4, with underscores, are written as
-// well.
+// An Output is an output of the Action.
+type Output struct{ Name, Text string }
+
+// Outputs lists the outputs in the order of action.yml.
 var Outputs = []Output{
 	{"result", "The worst result of the step's operations. One of unchanged, clean, planned, published, proposed, stale, held, waiting, drifted, failed."},
 	{"reconciled", "\"true\" when the step moved a branch, ran a driver that changed something or deleted a Unit, else \"false\". Also set if the step fails."},

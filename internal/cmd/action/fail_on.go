@@ -1,0 +1,102 @@
+package action
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// FailOn selects the outcomes that fail the step although the operation succeeded. The input fail-on describes them.
+type FailOn struct{ Unpublished, Stuck, Waiting, Drift, Destroy, Unplanned bool }
+
+func (in inputs) failOn() (f FailOn) {
+	outcomes := map[string]*bool{"failed": new(bool), "unpublished": &f.Unpublished, "stuck": &f.Stuck, "waiting": &f.Waiting,
+		"drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
+	followsConverge := in.op == params.Verify && in.get("operation") != string(params.Verify)
+	for _, name := range in.names("fail-on", cmp.Or(in.text("fail-on"), params.Named("fail-on").Default)) {
+		problem := fmt.Sprintf("has the element %q", name)
+		unused := fmt.Sprintf("%s, which the operation %s does not use", problem, in.op)
+		switch {
+		case outcomes[name] == nil:
+			in.fail("fail-on", problem, "use failed, unpublished, stuck, waiting, drift, destroy and unplanned, separated by commas")
+		case name == "destroy" && !params.Named("plan-check").InputOf(in.op) && !followsConverge:
+			in.fail("fail-on", unused, "it is for plan and the operations that deploy")
+		case name == "unplanned" && in.op != params.Plan:
+			in.fail("fail-on", unused, "it is for plan")
+		default:
+			*outcomes[name] = true
+		}
+	}
+	return f
+}
+
+// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1).
+func verdict(done Result, failOn FailOn) int {
+	if done.Run.Result == report.RunFailed || len(forbidden(done, failOn)) > 0 {
+		return exitFailed
+	}
+	return exitOK
+}
+
+// forbidden says why a Run that did not fail fails the step nevertheless.
+func forbidden(done Result, failOn FailOn) []report.Problem {
+	run := done.Run
+	var out []report.Problem
+	add := func(format string, values ...any) {
+		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see the input fail-on)"})
+	}
+	if run.Operation == string(params.Plan) {
+		if text := planForbidden(run, failOn); text != "" {
+			add("%s", text)
+		}
+		return out
+	}
+	stuck := unitsThat(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
+	switch waiting := report.Named(run, report.Waiting); {
+	case failOn.Waiting && run.Result == report.RunWaiting:
+		add("units that wait fail this step: %s", strings.Join(waiting, ", "))
+	case failOn.Stuck && len(stuck) > 0:
+		add("units that wait until a person releases them fail this step: %s", strings.Join(stuck, ", "))
+	}
+	if failOn.Drift && run.Result == report.RunDrifted {
+		add("units that have drifted fail this step: %s", strings.Join(report.Named(run, report.Drifted), ", "))
+	}
+	if failOn.Unpublished {
+		switch p := done.Publication; {
+		case run.Result == report.RunHeld:
+			add("documents were not applied, which fails this step")
+		case p.CandidateRef != "" && p.Status == "manual":
+			add("no pull request was opened for %s, which fails this step: open it by hand, or grant the permission named in the log", p.CandidateRef)
+		}
+	}
+	return out
+}
+
+// planForbidden says why a plan fails the step although it succeeded, "" when it does not.
+func planForbidden(run report.Run, failOn FailOn) string {
+	var parts []string
+	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
+		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
+	}
+	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }); failOn.Destroy && len(units) > 0 {
+		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
+	}
+	if units := unitsThat(run, report.UnitResult.Unplanned); failOn.Unplanned && len(units) > 0 {
+		parts = append(parts, "changed units could not be planned: "+strings.Join(units, ", "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// unitsThat are the names of the Units for which it holds.
+func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
+	var names []string
+	for _, u := range run.Units {
+		if holds(u) {
+			names = append(names, u.Unit)
+		}
+	}
+	return names
+}

@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func findCommand(t *testing.T, path string) *cobra.Command {
+	t.Helper()
+	c, rest, err := rootCommand().Find(strings.Fields(path))
+	if err != nil || len(rest) > 0 {
+		t.Fatalf("no command %q: %v", path, err)
+	}
+	return c
+}
+
+// An option that has no entry in its operation's Fields would silently lack its flag.
+func TestCommandsHaveTheirOptions(t *testing.T) {
+	t.Parallel()
+	paths := map[params.Operation]string{params.Prepare: "resolve-desired", params.Delete: "delete unit"}
+	for _, o := range params.Options {
+		want := o.Default
+		if d, err := time.ParseDuration(want); err == nil {
+			want = d.String()
+		}
+		for _, op := range slices.Concat(o.For, o.CLIOnly) {
+			if f := findCommand(t, cmp.Or(paths[op], string(op))).Flag(o.FlagName()); f == nil || want != "" && want != f.DefValue {
+				t.Errorf("%s: want --%s with default %q, got %+v", op, o.FlagName(), want, f)
+			}
+		}
+	}
+}
+
+func TestHelpListsCommonFlagsFirst(t *testing.T) {
+	t.Parallel()
+	c := findCommand(t, "plan")
+	help := c.UsageString()
+	if !regexp.MustCompile(`(?s)\nFlags:\n  -e, --environment .*--unit .*\nDocument Flags:.*\nOverride Flags:.*--allow-empty`).MatchString(help) {
+		t.Errorf("flags are not grouped:\n%s", help)
+	}
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if n := len(regexp.MustCompile(`(?m)^  (-., |    )--`+f.Name+` `).FindAllString(help, -1)); n != 1 {
+			t.Errorf("--%s is listed %d times", f.Name, n)
+		}
+	})
+}
+
+func TestRecoveryCommandsKeepTheirNames(t *testing.T) {
+	t.Parallel()
+	for name, former := range map[string]string{"ended-runs": "recover", "effect-lease": "recover-effect-lease",
+		"state": "confirm-recovery", "opaque-unit": "recover-opaque-unit", "finalize-unit": "resolve-opaque-unit"} {
+		old, current := findCommand(t, former), findCommand(t, "recover "+name)
+		if old.LocalFlags().FlagUsages() != current.LocalFlags().FlagUsages() {
+			t.Errorf("%s and recover %s have different flags", former, name)
+		}
+		for _, c := range []*cobra.Command{old, current} {
+			if got := named(c, report.Run{}).Operation; got != former {
+				t.Errorf("%s: want operation %s in its report, got %s", c.CommandPath(), former, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,161 @@
+package params
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// An Error is a usage error about one option.
+type Error struct {
+	Kind   ErrorKind
+	Option string
+	// Problem continues a sentence that starts with the option. It is empty for a Missing one.
+	Problem string
+}
+
+// An ErrorKind classifies an Error.
+type ErrorKind int
+
+// The kinds of usage errors.
+const (
+	Invalid ErrorKind = iota // a wrong value
+	Missing
+	Conflict // a wrong combination of options
+)
+
+func unusable(option string, err error) *Error {
+	if err == nil {
+		return nil
+	}
+	return &Error{Invalid, option, "cannot be used: " + err.Error()}
+}
+
+// Values returns the text that the user gave for an option, or "".
+type Values func(option string) string
+
+// CheckFlags validates the flags of a command. Its own rules are those that the Action was released without.
+func CheckFlags(op Operation, value Values) *Error {
+	c := &checker{value: value, spell: func(name string) string { return "--" + Named(name).FlagName() }}
+	c.exclusive("terraform", "terraform-version", "opentofu-version")
+	if op != Promote {
+		c.exclusive("authored", "files")
+	}
+	switch op {
+	case Plan:
+		c.exclusive("partition", "unit")
+	case Reconcile:
+		c.needs("build-images", "plan")
+		c.needs("refresh", "plan")
+		c.needs("accept-new-result", "reapply")
+		c.exclusive("accept-new-result", "plan")
+		c.exclusive("rebuild", "plan")
+	}
+	c.common(op)
+	if op == Promote || op == Apply && !c.has("partition") { // a partition can be emptied
+		c.requireDocuments()
+	}
+	return c.err
+}
+
+// CheckInputs validates the inputs of a step. Its own rules are those that the CLI was released without.
+func CheckInputs(op Operation, value Values) *Error {
+	c := &checker{value: value, spell: func(name string) string { return name }}
+	if op.NeedsEnvironment() { // the CLI can infer it
+		c.require("environment")
+	}
+	c.common(op)
+	c.exclusive("authored", "files")
+	c.exclusive("source-revision", "source-desired-revision")
+	switch {
+	case op == Comment:
+		c.require("plan-json")
+	case op == Delete: // the CLI asks for confirmation instead
+		c.require("name", "uid")
+	case op == Apply, op == Promote, op == Plan && value("authored") == "false":
+		c.requireDocuments()
+	case op == Converge && c.has("partition") && !c.has("files") && value("authored") == "":
+		c.fail(Conflict, "authored", `must be set if partition is set without files; use "true" if the environment's documents `+
+			`are the whole partition, or "false" to deploy it from the desired branch`)
+	}
+	return c.err
+}
+
+// A checker applies rules and keeps the first error.
+type checker struct {
+	value Values
+	spell func(option string) string
+	err   *Error
+}
+
+// common applies the rules of both entry points.
+func (c *checker) common(op Operation) {
+	switch op {
+	case Converge:
+		c.exclusive("partition", "unit")
+		if c.value("authored") == "false" || c.has("partition") {
+			c.needs("source-revision", "authored", "files")
+		}
+	case Reconcile:
+		c.require("unit")
+	case Promote:
+		c.require("from-environment", "to-environment")
+	case Rollback:
+		if c.has("rollback-revision") { // without one, the engine lists the possible revisions
+			c.require("reason")
+		}
+	case Delete:
+		c.exclusive("cancel", "keep-resources", "torn-down-by-hand")
+	case Recover:
+		if !c.has("unit") && (c.has("confirm-stopped") || c.has("confirm-dealt-with")) {
+			c.fail(Invalid, "unit", "must name the Units that the confirmation applies to")
+		}
+	}
+	for _, o := range Options {
+		if value := c.value(o.Name); value != "" && o.Choices != nil && !slices.Contains(o.Choices, value) {
+			c.fail(Invalid, o.Name, fmt.Sprintf("is %q; use %s", value, wording.Either(o.Choices)))
+		}
+	}
+}
+
+// has reports whether an option differs from its default. Only authored has a default that depends on the context.
+func (c *checker) has(name string) bool {
+	value := c.value(name)
+	return value != "" && value != Named(name).Default && (name != "authored" || value == "true")
+}
+
+func (c *checker) require(names ...string) {
+	for _, name := range names {
+		if !c.has(name) {
+			c.fail(Missing, name, "")
+		}
+	}
+}
+
+func (c *checker) requireDocuments() {
+	if !c.has("files") && !c.has("authored") {
+		c.fail(Conflict, "files", "is required; set it, or enable "+c.spell("authored")+" to use the environment's own documents")
+	}
+}
+
+// needs refuses an option unless one of the others is set too.
+func (c *checker) needs(name string, others ...string) {
+	if c.has(name) && !slices.ContainsFunc(others, c.has) {
+		for i := range others {
+			others[i] = c.spell(others[i])
+		}
+		c.fail(Conflict, name, "requires "+wording.Either(others))
+	}
+}
+
+func (c *checker) exclusive(names ...string) {
+	if set := slices.DeleteFunc(names, func(name string) bool { return !c.has(name) }); len(set) > 1 {
+		c.fail(Conflict, set[0], "cannot be used together with "+c.spell(set[1])+"; remove one of them")
+	}
+}
+
+func (c *checker) fail(kind ErrorKind, option, problem string) {
+	c.err = cmp.Or(c.err, &Error{kind, option, problem})
+}

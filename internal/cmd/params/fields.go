@@ -1,0 +1,111 @@
+package params
+
+import (
+	"maps"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+)
+
+// Fields maps option names to the variables that they set: a *string, *bool, *int, *time.Duration, *[]string or Not. An entry
+// point sets only the options that the operation has there. An empty input leaves the zero value.
+type Fields map[string]any
+
+// Not is a field that holds the opposite of its option.
+type Not struct{ Field *bool }
+
+// With adds more fields to f and returns it.
+func (f Fields) With(more Fields) Fields {
+	maps.Copy(f, more)
+	return f
+}
+
+// TargetFields binds the environment and its branches.
+func TargetFields(r *engine.Target) Fields {
+	return Fields{
+		"environment": &r.Environment, "desired-ref": &r.DesiredRef, "observed-ref": &r.ObservedRef,
+		"candidate-ref": &r.CandidateRef,
+	}
+}
+
+// ApplyFields binds the options of apply.
+func ApplyFields(r *engine.ApplyRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{
+		"source-revision": &r.SourceRevision, "files": &r.Files, "authored": &r.Authored, "partition": &r.Partition,
+		"dry": &r.Dry, "lift-hold": &r.LiftHold, "gate-covers": &r.GateCovers, "allow-older-source": &r.AllowOlderSource,
+		"allow-empty": &r.AllowEmpty, "allow-unpushed": &r.AllowUnpushed,
+	})
+}
+
+// ConvergeFields binds the options of converge.
+func ConvergeFields(r *engine.ConvergeRequest) Fields {
+	return ApplyFields(&r.ApplyRequest).With(Fields{
+		"unit": &r.Units, "with-dependencies": Not{&r.WithoutDependencies}, "max-steps": &r.MaxSteps,
+		"fail-on-repeat": &r.FailOnRepeat, "equal-inputs": (*string)(&r.EqualInputs), "repair-drift": &r.RepairDrift,
+	})
+}
+
+// PlanFields binds the options of plan.
+func PlanFields(r *engine.PlanRequest) Fields {
+	return ApplyFields(&r.ApplyRequest).With(Fields{
+		"unit": &r.Units, "with-dependencies": Not{&r.WithoutDependencies}, "documents-only": &r.Static, "replace": &r.Replace,
+		"report": &r.ReportDir,
+	})
+}
+
+// PromoteFields binds the options of promote.
+func PromoteFields(r *engine.PromoteRequest) Fields {
+	return Fields{
+		"from-environment": &r.From, "to-environment": &r.To, "source-desired-revision": &r.SourceDesiredRevision,
+		"specification-revision": &r.SpecificationRevision, "require-proven-source": &r.RequireProvenSource,
+		"candidate-ref": &r.CandidateRef, "files": &r.Files, "authored": &r.Authored, "partition": &r.Partition, "dry": &r.Dry,
+		"lift-hold": &r.LiftHold, "gate-covers": &r.GateCovers, "allow-older-source": &r.AllowOlderSource,
+		"allow-empty": &r.AllowEmpty, "allow-unpushed": &r.AllowUnpushed,
+	}
+}
+
+// ReconcileFields binds the options of reconcile.
+func ReconcileFields(r *engine.ReconcileRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{
+		"unit": &r.Unit, "desired-revision": &r.DesiredRevision, "plan": &r.Plan, "reapply": &r.Reapply,
+		"accept-new-result": &r.AcceptNewResult, "rebuild": &r.Rebuild, "replace": &r.Replace, "report": &r.ReportDir,
+	})
+}
+
+// RollbackFields binds the options of rollback.
+func RollbackFields(r *engine.RollbackRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{
+		"rollback-revision": &r.ToDesiredRevision, "reason": &r.Reason, "unit": &r.Units, "stacks": &r.Stacks, "dry": &r.Dry,
+	})
+}
+
+// DeleteFields binds the options of delete.
+func DeleteFields(r *engine.DeleteRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{
+		"name": &r.Name, "uid": &r.UID, "dry": &r.Dry, "cancel": &r.Cancel, "keep-resources": &r.KeepResources,
+		"torn-down-by-hand": &r.TornDownByHand,
+	})
+}
+
+// VerifyFields binds the options of verify.
+func VerifyFields(r *engine.VerifyRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units})
+}
+
+// RecoverFields binds the options of recover.
+func RecoverFields(r *engine.RecoverLeasesRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.DealtWith})
+}
+
+// StatusFields binds the options of status.
+func StatusFields(r *engine.StatusRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "desired-revision": &r.DesiredRevision})
+}
+
+// GetFields binds the options of get.
+func GetFields(r *inspect.Query) Fields {
+	return Fields{
+		"environment": &r.Environment, "name": &r.Name, "desired-revision": &r.DesiredRevision, "desired-ref": &r.DesiredRef,
+		"observed-ref": &r.ObservedRef,
+	}
+}

@@ -1,0 +1,129 @@
+// Package params defines the options of every operation once: names, defaults and descriptions (Options), the request fields
+// that they set (Fields), and validation (check.go). The CLI binds them to flags and the Action to inputs. Where the two were
+// released with different behaviour, the difference is stated here.
+package params
+
+import (
+	"cmp"
+	"slices"
+)
+
+// An Operation is a value of the Action's operation input. Most are also CLI commands.
+type Operation string
+
+// The operations.
+const (
+	Prepare        Operation = "prepare"
+	Apply          Operation = "apply"
+	Converge       Operation = "converge"
+	Reconcile      Operation = "reconcile"
+	Promote        Operation = "promote"
+	Rollback       Operation = "rollback"
+	Plan           Operation = "plan"
+	Verify         Operation = "verify"
+	Comment        Operation = "comment"
+	CheckCandidate Operation = "check-candidate"
+	LiftHold       Operation = "lift-hold"
+	Delete         Operation = "delete"
+	Recover        Operation = "recover"
+	Status         Operation = "status"
+	Get            Operation = "get"
+	Validate       Operation = "validate"
+)
+
+// Operations lists all operations.
+var Operations = ops{Prepare, Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Comment, CheckCandidate,
+	LiftHold, Delete, Recover, Status, Get, Validate}
+
+// NeedsEnvironment reports whether the operation cannot run without the environment option.
+func (op Operation) NeedsEnvironment() bool {
+	return !slices.Contains(ops{Promote, CheckCandidate, Status, Get, Validate}, op)
+}
+
+type ops = []Operation
+
+// Operations that share options.
+var (
+	authoring  = ops{Apply, Converge, Promote, Plan}
+	driving    = ops{Converge, Reconcile, Plan, Verify}
+	reviewing  = ops{Converge, Reconcile, Rollback, Plan, Delete}
+	selecting  = ops{Converge, Reconcile, Rollback, Plan, Verify, Recover, Status}
+	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, LiftHold, Delete, Recover, Status, Get}
+	ending     = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
+	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
+	// thenConverging are followed by a converge in the Action, but not in the CLI.
+	thenConverging = ops{Rollback, Delete}
+)
+
+// An Option is an Action input, a CLI flag, or both.
+type Option struct {
+	// Name is the input's name. Flag is the flag's name if it differs, and Short its one-letter form.
+	Name, Flag, Short string
+	// Group is its section in the help and the manual.
+	Group   string
+	Default string
+	// Choices are the valid values; nil allows any.
+	Choices []string
+	List    List
+	// For lists the operations that take the option in both entry points. ActionOnly and CLIOnly are the exceptions.
+	For, ActionOnly, CLIOnly []Operation
+	// Strict marks an input that selects or forbids something. Ignoring it would be unsafe, so other operations refuse it.
+	Strict bool
+	// IgnoredBy lists operations that only warn about a Strict input, because released workflows pass it to them.
+	IgnoredBy []Operation
+	// Text describes the input, and Help the flag.
+	Text, Help string
+}
+
+// A List is the syntax of an option with several values. Its flag can always be repeated.
+type List int
+
+// The list syntaxes.
+const (
+	Lines List = iota // one value per line; values may contain commas
+	Names             // separated by commas; an empty name is an error
+	Words             // separated by commas or, in an input, by white space
+)
+
+// Common is the group that is shown first.
+const Common = "Common"
+
+func group(name string, options []Option) []Option {
+	for i := range options {
+		options[i].Group = name
+	}
+	return options
+}
+
+// Inputs are the options that action.yml declares.
+var Inputs = slices.DeleteFunc(slices.Clone(Options), func(o Option) bool { return o.Text == "" })
+
+// Named returns the option with a name, or the zero Option.
+func Named(name string) Option {
+	if i := slices.IndexFunc(Options, func(o Option) bool { return o.Name == name }); i >= 0 {
+		return Options[i]
+	}
+	return Option{}
+}
+
+// FlagName returns the option's name in the CLI.
+func (o Option) FlagName() string { return cmp.Or(o.Flag, o.Name) }
+
+// FlagOf reports whether the operation's command has the option.
+func (o Option) FlagOf(op Operation) bool {
+	return slices.Contains(o.For, op) || slices.Contains(o.CLIOnly, op)
+}
+
+// InputOf reports whether one of the operations uses the option in the Action.
+func (o Option) InputOf(operations ...Operation) bool {
+	return overlap(o.For, operations) || overlap(o.ActionOnly, operations)
+}
+
+// RefusedBy reports whether setting the input is an error in a step with these operations.
+func (o Option) RefusedBy(operations ...Operation) bool {
+	return o.Strict && !o.InputOf(operations...) && !overlap(o.IgnoredBy, operations)
+}
+
+func overlap(a, b []Operation) bool {
+	return slices.ContainsFunc(a, func(op Operation) bool { return slices.Contains(b, op) })
+}
