@@ -115,7 +115,7 @@ func unstableFields(request chart.Request, first []byte) (fields []string) {
 	}
 	deployed := func(text []byte) manifest.Objects {
 		all, _ := manifest.Read(map[string][]byte{manifestFile: text}) // the parent reports invalid manifests
-		regular, hooks := all.SplitHooks()
+		regular, hooks, _ := all.SplitHooks()
 		return append(regular, hooks...)
 	}
 	for _, change := range diff.Manifests(deployed(first), deployed(second)) {

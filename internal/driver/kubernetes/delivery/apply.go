@@ -66,15 +66,16 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 	if err := d.applyAll(ctx, afterHooks); err != nil {
 		return err
 	}
-	for _, c := range d.settings.waits {
-		if err := d.awaitCondition(ctx, c); err != nil {
-			return err
-		}
+	if err := d.awaitConditions(ctx, set, false); err != nil {
+		return err
 	}
 	if err := d.removeAll(ctx, set.removals); err != nil {
 		return err
 	}
-	return d.runHooks(ctx, set.postHooks)
+	if err := d.runHooks(ctx, set.postHooks); err != nil {
+		return err
+	}
+	return d.awaitConditions(ctx, set, true)
 }
 
 func (d *Delivery) applyAll(ctx context.Context, writes []*write) error {

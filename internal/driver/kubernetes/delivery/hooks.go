@@ -140,7 +140,12 @@ func (d *Delivery) deleteHook(ctx context.Context, hook manifest.Object, policy 
 	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(d.peers.declaring(ctx, hook.Key())) > 0) {
 		return nil
 	}
-	if err := d.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); err != nil {
+	switch err := d.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
+	case cluster.IsDenied(err):
+		d.warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
+			"grant the delete permission", hook.ID, policy)
+		return nil
+	case err != nil:
 		return err
 	}
 	return d.awaitGone(ctx, live, d.settings.timeout)

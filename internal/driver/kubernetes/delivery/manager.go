@@ -44,11 +44,22 @@ func appliers(o metav1.Object) []string {
 	return names
 }
 
-// appliedFields returns the fields that a manager owns.
-func appliedFields(o metav1.Object, manager string) *fieldpath.Set {
+// appliedFields returns the fields that the named managers own.
+func appliedFields(o metav1.Object, names ...string) *fieldpath.Set {
 	fields := fieldpath.NewSet()
 	for _, entry := range managers(o) {
-		if entry.Manager == manager {
+		if slices.Contains(names, entry.Manager) {
+			fields = fields.Union(fieldsOf(entry))
+		}
+	}
+	return fields
+}
+
+// fieldsOfOthers returns the fields of subresources and of all managers but the named ones.
+func fieldsOfOthers(o metav1.Object, names []string) *fieldpath.Set {
+	fields := fieldpath.NewSet()
+	for _, entry := range o.GetManagedFields() {
+		if entry.Subresource != "" || !slices.Contains(names, entry.Manager) {
 			fields = fields.Union(fieldsOf(entry))
 		}
 	}
@@ -83,7 +94,9 @@ func withFields(entry metav1.ManagedFieldsEntry, fields *fieldpath.Set) (metav1.
 // removeFields deletes the fields in drop from a JSON value, except those that lead to a field in keep. It modifies maps in place.
 func removeFields(node any, drop, keep *fieldpath.Set) any {
 	removed := func(e fieldpath.PathElement) bool {
-		return drop.Members.Has(e) && !keep.Members.Has(e) && keep.WithPrefix(e).Empty()
+		// An apply records only the fields of a struct, but the server removes the struct with the last of them.
+		implied := e.FieldName != nil && *e.FieldName != "metadata" && !drop.WithPrefix(e).Empty()
+		return (implied || drop.Members.Has(e)) && !keep.Members.Has(e) && keep.WithPrefix(e).Empty()
 	}
 	if drop.Empty() {
 		return node

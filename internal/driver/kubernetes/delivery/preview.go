@@ -102,7 +102,7 @@ func (d *Delivery) dryRunUpdate(ctx context.Context, w *write) (*unstructured.Un
 	if w.takeover.needed() {
 		after, err = d.previewTakeover(ctx, w, after)
 	}
-	return after, slices.DeleteFunc(conflicts, func(c cluster.Conflict) bool { return slices.Contains(w.takeover.managers, c.Manager) }), err
+	return after, slices.DeleteFunc(conflicts, w.takeover.resolves), err
 }
 
 // previewReplace plans to delete and create an object, provided that this is safe and its replacement is valid.

@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,8 +70,18 @@ func timeoutOf(parent *document.Node) time.Duration {
 
 // split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too.
 func (s settings) split(all manifest.Objects) (regular, hooks manifest.Objects) {
-	if s.helm {
-		return all.SplitHooks()
+	if !s.helm {
+		return all, nil
 	}
-	return all, nil
+	regular, hooks, tests := all.SplitHooks()
+	for _, test := range tests {
+		if slices.ContainsFunc(s.waits, func(c condition) bool { return c.names(test.ID) }) {
+			regular = append(regular, test)
+		}
+	}
+	// An awaited test may need the ServiceAccounts and ConfigMaps among the test hooks.
+	if slices.ContainsFunc(regular, manifest.Object.IsHook) {
+		regular = append(regular, slices.DeleteFunc(tests, func(o manifest.Object) bool { return runsToCompletion(o.ID) })...)
+	}
+	return regular, hooks
 }

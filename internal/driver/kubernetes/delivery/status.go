@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
@@ -17,6 +19,29 @@ type condition struct {
 	name, value         string
 	timeout             time.Duration
 	pointer             string
+}
+
+func (c condition) String() string { return c.resource + " in " + c.namespace + " to be " + c.name }
+
+// lookup returns the object that the condition is about.
+func (c condition) lookup(in *cluster.Cluster) (manifest.ID, error) {
+	typeName, name, _ := strings.Cut(c.resource, "/")
+	if typeName == "" || name == "" {
+		return manifest.ID{}, &driver.Error{Op: "wait for " + c.String(), Pointer: c.pointer + "/resource",
+			Detail: fmt.Sprintf("%q is not TYPE/NAME", c.resource), Fix: "write for example deployment/web"}
+	}
+	id, err := in.Lookup(typeName, c.namespace, name)
+	if err != nil {
+		return id, cluster.Error("wait for "+c.String(), err)
+	}
+	return id, nil
+}
+
+// names reports whether the condition is about a Job or Pod. Unlike lookup it needs no cluster.
+func (c condition) names(id manifest.ID) bool {
+	typeName, name, _ := strings.Cut(strings.ToLower(c.resource), "/")
+	typeName, _, _ = strings.Cut(typeName, ".")
+	return name == id.Name && runsToCompletion(id) && strings.HasPrefix(strings.ToLower(id.Kind)+"s", typeName)
 }
 
 // met reports whether the object has the condition. "Current" works for every kind and follows kstatus.
@@ -31,7 +56,8 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 	case current:
 		return has || hasStatus(live, status.CurrentStatus)
 	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(c.value, "True"):
-		return has && hasStatus(live, status.CurrentStatus) // the old pods alone make a Deployment Available
+		paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
+		return has && (paused || hasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
 	}
 	return has
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
@@ -21,13 +22,13 @@ import (
 type takeover struct {
 	// managers are the previous deployers, whose fields all pass to the Unit.
 	managers []string
-	// derived are fields that the server filled in and that the apply must be able to remove.
-	derived []fieldpath.Path
+	// fields are further fields that the apply must be able to change or remove, such as those that the server filled in.
+	fields []fieldpath.Path
 	// strategy is the field below spec that switches away from RollingUpdate, or "".
 	strategy string
 }
 
-func (t takeover) needed() bool { return len(t.managers)+len(t.derived) > 0 }
+func (t takeover) needed() bool { return len(t.managers)+len(t.fields) > 0 }
 
 // adoptable are the field managers of kubectl apply and Helm.
 var adoptable = []string{"kubectl-client-side-apply", "kubectl", "helm"}
@@ -35,22 +36,36 @@ var adoptable = []string{"kubectl-client-side-apply", "kubectl", "helm"}
 const rollingUpdate = "RollingUpdate"
 
 func (d *Delivery) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) (t takeover) {
+	var tools []string
+	delivered := fieldpath.NewSet() // by this Unit or its predecessors
 	for _, entry := range managers(live) {
-		if entry.Manager != d.manager {
-			if !d.adopts(ctx, live, entry.Manager) {
-				continue
-			}
-			if !slices.Contains(t.managers, entry.Manager) {
-				t.managers = append(t.managers, entry.Manager)
-			}
+		switch name := entry.Manager; {
+		case slices.Contains(adoptable, name):
+			tools = append(tools, name)
+		case name != d.manager && d.peers.gaveUp(ctx, name, o.Key()):
+			t.managers = append(t.managers, name)
+			fallthrough
+		case name == d.manager:
+			delivered = delivered.Union(fieldsOf(entry))
 		}
-		if o.IsSecret() { // keys applied as stringData have no owner in data
-			fieldsOf(entry).WithPrefix(fieldpath.MakePathOrDie("stringData")[0]).Members.Iterate(func(key fieldpath.PathElement) {
-				if manifest.String(o.Content, "stringData", *key.FieldName) == "" {
-					t.derived = append(t.derived, fieldpath.MakePathOrDie("data", key))
-				}
-			})
-		}
+	}
+	own := d.history.owned[o.Key()]
+	first := !own.delivered && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
+	if first {
+		t.managers = append(t.managers, tools...)
+	}
+	t.managers = slices.Compact(slices.Sorted(slices.Values(t.managers)))
+	if o.IsSecret() { // keys applied as stringData have no owner in data
+		keys := delivered.Union(appliedFields(live, t.managers...)).WithPrefix(fieldpath.MakePathOrDie("stringData")[0])
+		keys.Members.Iterate(func(key fieldpath.PathElement) {
+			delivered.Insert(fieldpath.MakePathOrDie("data", key))
+			if manifest.String(o.Content, "stringData", *key.FieldName) == "" {
+				t.fields = append(t.fields, fieldpath.MakePathOrDie("data", key))
+			}
+		})
+	}
+	if !first && own.uid == "" && len(tools) > 0 { // releases that stored no UIDs delivered without a takeover
+		d.redundantFields(ctx, live, delivered, t.managers).Iterate(func(p fieldpath.Path) { t.fields = append(t.fields, p.Copy()) })
 	}
 	if !o.Is("apps", "Deployment", "StatefulSet") {
 		return t
@@ -60,25 +75,32 @@ func (d *Delivery) planTakeover(ctx context.Context, o manifest.Object, live *un
 		defaults, found, _ := unstructured.NestedMap(live.Object, "spec", field, "rollingUpdate")
 		if next := manifest.String(o.Content, "spec", field, "type"); found && next != "" && next != rollingUpdate {
 			t.strategy = field
-			t.derived = append(t.derived, fieldpath.MakePathOrDie("spec", field, "rollingUpdate"))
+			t.fields = append(t.fields, fieldpath.MakePathOrDie("spec", field, "rollingUpdate"))
 			for name := range defaults {
-				t.derived = append(t.derived, fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
+				t.fields = append(t.fields, fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
 			}
 		}
 	}
 	return t
 }
 
-// adopts reports whether the Unit succeeds a manager as the object's deployer. After the first delivery, a change by
-// kubectl or Helm is a manual edit instead.
-func (d *Delivery) adopts(ctx context.Context, live *unstructured.Unstructured, manager string) bool {
-	key := manifest.IDOf(live).Key()
-	if !slices.Contains(adoptable, manager) {
-		return d.peers.gaveUp(ctx, manager, key)
+// redundantFields returns the fields of kubectl and Helm that can pass to the Unit without changing the object: those that
+// were delivered too, and defaults. The rest, such as replicas that the manifest omits, must stay.
+func (d *Delivery) redundantFields(ctx context.Context, live *unstructured.Unstructured, delivered *fieldpath.Set, predecessors []string) *fieldpath.Set {
+	theirs := appliedFields(live, adoptable...)
+	others := fieldsOfOthers(live, slices.Concat(adoptable, predecessors, []string{d.manager}))
+	stripped := live.DeepCopy()
+	removeFields(stripped.Object, theirs, delivered.Union(others))
+	// A manager loses the fields that an update changes, so it keeps those that the server restores as defaults.
+	if defaulted, err := d.dryRunReplace(ctx, stripped); err == nil {
+		return appliedFields(defaulted, adoptable...).Difference(others)
 	}
-	own := d.history.owned[key]
-	// Releases that stored no UIDs also adopted objects without a takeover.
-	return !own.delivered || own.uid == "" && shareFields(live, manager, d.manager)
+	return theirs.Intersection(delivered).Difference(others) // the object is not valid without their fields
+}
+
+// resolves reports whether the takeover ends a conflict.
+func (t takeover) resolves(c cluster.Conflict) bool {
+	return slices.Contains(t.managers, c.Manager) || slices.ContainsFunc(t.fields, func(p fieldpath.Path) bool { return p.String() == c.Field })
 }
 
 // dryRunBody returns a manifest that is valid before the takeover.
@@ -104,27 +126,25 @@ type patchOperation[T any] struct {
 // previewTakeover completes the dry run of an apply, which cannot include the takeover. It removes the fields that the real
 // apply will remove, and lets the server restore their defaults in a second dry run.
 func (d *Delivery) previewTakeover(ctx context.Context, w *write, after *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	derived := fieldpath.NewSet(w.takeover.derived...)
-	drop, keep := derived, appliedFields(after, d.manager)
-	for _, entry := range after.GetManagedFields() {
-		if entry.Subresource == "" && slices.Contains(w.takeover.managers, entry.Manager) {
-			drop = drop.Union(fieldsOf(entry))
-		} else {
-			keep = keep.Union(fieldsOf(entry).Difference(derived))
-		}
-	}
-	removeFields(after.Object, drop, keep)
+	taken := fieldpath.NewSet(w.takeover.fields...)
+	removeFields(after.Object, taken.Union(appliedFields(after, w.takeover.managers...)),
+		appliedFields(after, d.manager).Union(fieldsOfOthers(after, w.takeover.managers).Difference(taken)))
 	w.takeover.setStrategy(after, manifest.String(w.object.Content, "spec", w.takeover.strategy, "type"))
-	after.SetResourceVersion("")
-	patch, err := json.Marshal([]patchOperation[*unstructured.Unstructured]{{Op: "replace", Value: after}})
+	return d.dryRunReplace(ctx, after)
+}
+
+// dryRunReplace previews an update of the whole object. It uses a patch, which needs no further permission.
+func (d *Delivery) dryRunReplace(ctx context.Context, o *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	o.SetResourceVersion("")
+	patch, err := json.Marshal([]patchOperation[*unstructured.Unstructured]{{Op: "replace", Value: o}})
 	if err != nil {
 		return nil, err
 	}
-	resource, err := d.cluster.Resource(w.ID)
+	resource, err := d.cluster.Resource(manifest.IDOf(o))
 	if err != nil {
 		return nil, err
 	}
-	return resource.Patch(ctx, w.Name, types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
+	return resource.Patch(ctx, o.GetName(), types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
 }
 
 // concurrentWrites retries a read-modify-write that lost against a controller or another Unit.
@@ -160,15 +180,15 @@ func (d *Delivery) takeOver(ctx context.Context, id manifest.ID, t takeover) err
 // transfer returns the managed fields after the takeover.
 func (t takeover) transfer(live *unstructured.Unstructured, manager string) ([]metav1.ManagedFieldsEntry, error) {
 	var entries []metav1.ManagedFieldsEntry
-	derived := fieldpath.NewSet(t.derived...)
-	fields := derived
+	taken := fieldpath.NewSet(t.fields...)
+	fields := taken
 	own := metav1.ManagedFieldsEntry{Manager: manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion()}
 	for _, entry := range live.GetManagedFields() {
 		if entry.Subresource == "" && (entry.Manager == manager || slices.Contains(t.managers, entry.Manager)) {
 			fields, own.Time = fields.Union(fieldsOf(entry)), entry.Time
 			continue
 		}
-		entry, err := withFields(entry, fieldsOf(entry).Difference(derived))
+		entry, err := withFields(entry, fieldsOf(entry).Difference(taken))
 		if err != nil {
 			return nil, err
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -112,24 +111,27 @@ func (d *Delivery) deletedWhileRunning(ctx context.Context, g goal, state *strin
 	return errFailed
 }
 
-// awaitCondition handles one entry of delivery.wait.
-func (d *Delivery) awaitCondition(ctx context.Context, c condition) error {
-	name := c.resource + " in " + c.namespace + " to be " + c.name
-	typeName, objectName, _ := strings.Cut(c.resource, "/")
-	if typeName == "" || objectName == "" {
-		return &driver.Error{Op: "wait for " + name, Pointer: c.pointer + "/resource",
-			Detail: fmt.Sprintf("%q is not TYPE/NAME", c.resource), Fix: "write for example deployment/web"}
+// awaitConditions handles the entries of delivery.wait that name post hooks, or all others.
+func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHooks bool) error {
+	for _, c := range d.settings.waits {
+		id, err := c.lookup(d.cluster)
+		if err == nil && postHooks == slices.ContainsFunc(set.postHooks, func(h hookRun) bool { return h.Key() == id.Key() }) {
+			err = d.awaitCondition(ctx, c, id)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	id, err := d.cluster.Lookup(typeName, c.namespace, objectName)
-	if err != nil {
-		return cluster.Error("wait for "+name, err)
-	}
+	return nil
+}
+
+func (d *Delivery) awaitCondition(ctx context.Context, c condition, id manifest.ID) error {
 	known := d.applied[id.Key()]
 	if _, declared := d.declared[id.Key()]; declared && known == nil && id.IsJob() {
 		return nil // it ran in an earlier release and was deleted, or is a hook of another phase
 	}
-	err = d.await(ctx, goal{id: id, name: name, known: known, reached: c.met, failed: failed, timeout: c.timeout, pointer: c.pointer,
-		fix: "fix the cause or raise timeoutSeconds; the manifests are applied, and nothing was pruned"})
+	err := d.await(ctx, goal{id: id, name: c.String(), known: known, reached: c.met, failed: failed, timeout: c.timeout, pointer: c.pointer,
+		fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
 	if err == nil {
 		d.log("%s is %s", c.resource, c.name)
 	}

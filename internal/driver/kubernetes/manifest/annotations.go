@@ -37,21 +37,23 @@ const (
 
 const hookAnnotation = "helm.sh/hook"
 
-// SplitHooks separates the output of a chart into regular objects and hooks in execution order. It drops hooks that never
-// run, such as tests.
-func (o Objects) SplitHooks() (regular, hooks Objects) {
+// SplitHooks separates the output of a chart into regular objects, hooks in execution order, and hooks that belong to no
+// Phase, such as tests.
+func (o Objects) SplitHooks() (regular, hooks, tests Objects) {
 	for _, object := range o {
 		switch {
 		case !object.IsHook():
 			regular = append(regular, object)
 		case object.RunsIn(PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreRollback, PostRollback, PreDelete, PostDelete):
 			hooks = append(hooks, object)
+		default:
+			tests = append(tests, object)
 		}
 	}
 	slices.SortStableFunc(hooks, func(a, b Object) int {
 		return cmp.Or(cmp.Compare(a.weight(), b.weight()), cmp.Compare(a.Name, b.Name))
 	})
-	return regular, hooks
+	return regular, hooks, tests
 }
 
 // IsHook reports whether Helm treats the object as a hook.

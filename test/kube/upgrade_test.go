@@ -1,0 +1,95 @@
+package kube
+
+import (
+	"fmt"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// deliverWithoutTakeover delivers as release 3f76089 did: a plain server-side apply, and a Receipt without an inventory file.
+func (c *cluster) deliverWithoutTakeover(manifests string) driver.Result {
+	c.t.Helper()
+	u := c.unit(manifests, direct, nil)
+	objects, err := manifest.Read(u.Payload)
+	check(c.t, err)
+	for _, o := range objects { // kubectl --server-side would take over the fields of a client-side apply
+		kind, _ := meta.UnsafeGuessKindToResource(o.GVK())
+		check(c.t, second(c.resource(kind).Apply(c.t.Context(), o.Name, o.Content, metav1.ApplyOptions{FieldManager: c.fill("gitopsctr-NS-web")})))
+	}
+	payload := u.Spec.Get("materialization")
+	return driver.Result{Result: document.NewMap(document.NewField("applied", document.NewMap(
+		document.NewField("manifestDigest", payload.Get("digest")), document.NewField("inventory", payload.Path("metadata", "inventory")))))}
+}
+
+func TestDeliveredObjectsAreNotAdoptedAgain(t *testing.T) {
+	t.Parallel()
+	const container = debug + ", ports: [{containerPort: 8080}], livenessProbe: {tcpSocket: {port: 8080}}"
+	secret := func(value string) string {
+		return bare("Secret", "name: s, namespace: NS") + "stringData: {a: " + value + "}\n"
+	}
+	for name, flag := range map[string]string{"client": "--server-side=false", "server": "--server-side=true", "no Receipt": "--server-side=false"} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			c.kubectlApply(web("one", "replicas: 5", container), flag)
+			c.kubectlApply(secret("first"))
+			manifests := web("one", "", container) + secret("first")
+			last := c.deliverWithoutTakeover(manifests)
+			if name == "no Receipt" {
+				last = driver.Result{}
+			}
+			c.contains(c.plan(c.next(last, manifests, direct)), "[no changes]")
+
+			// The fields that kubectl set too can still be changed and removed.
+			u := c.next(last, web("two", "", "")+secret("second"), direct)
+			c.contains(c.plan(u), "-        - containerPort: 8080", "-        livenessProbe:")
+			last = c.deliver(u)
+			c.deliver(c.next(last, web("three", "", "")+secret("second"), direct))
+			c.contains(spec(c.get(deployments, "web"))+fmt.Sprint(c.get(secrets, "s")), "replicas:5", "web:three", "c2Vjb25k")
+			c.lacks(spec(c.get(deployments, "web")), "DEBUG", "8080", "livenessProbe")
+		})
+	}
+}
+
+func TestHooksWithoutDeletePermission(t *testing.T) {
+	r := newRepository(t)
+	r.runNode()
+	r.tool("kubectl", "", "create", "role", "apply", "--namespace", r.namespace, "--verb=get,create,patch", "--resource=configmaps,jobs")
+	r.tool("kubectl", "", "create", "rolebinding", "apply", "--namespace", r.namespace, "--role=apply", "--user=reader")
+	r.chart("shop", job("migrate", "{{ .Values.job }}", hook("pre-install,pre-upgrade", 1, "before-hook-creation,hook-succeeded"), "")+
+		bare("ConfigMap", "name: settings, annotations: {"+hook("pre-install,pre-upgrade", 0, "")+"}")+"data: {x: '"+tag+"'}\n", "")
+	release := func(exit int, values string) string {
+		r.declare("shop", "{type: helm, releaseName: shop, namespace: NS, values: {"+values+"}}", "{mode: direct, kubeContext: reader, namespace: NS}")
+		return r.converge(exit)
+	}
+	release(0, "tag: one, job: one")
+	r.contains(release(0, "tag: two, job: one"), "may not delete the hook Job NS/migrate")
+	r.contains(r.value("settings", "x"), "two")
+	r.contains(release(1, "tag: two, job: two"), "immutable", "may not delete the hook Job NS/migrate")
+}
+
+func TestWaitForHooks(t *testing.T) {
+	r := newRepository(t)
+	r.runNode()
+	r.chart("shop", job("smoke", "one", hook("test", 0, ""), "")+job("late", "one", hook("test", 0, ""), "")+
+		bare("ConfigMap", "name: late, annotations: {"+hook("post-install", 0, "")+"}"), "")
+	r.declare("shop", "{type: helm, releaseName: shop, namespace: NS, values: {}}", delivery("wait: ["+
+		"{resource: cm/late, namespace: NS, condition: Current, timeoutSeconds: 1}, "+
+		"{resource: jobs.batch/smoke, namespace: NS, condition: Complete, timeoutSeconds: 600}]"))
+	r.converge(0)
+	r.wantOnly(configMaps, "late")
+	r.wantOnly(jobs, "smoke")
+}
+
+func TestPausedDeploymentIsAvailable(t *testing.T) {
+	c := newCluster(t)
+	c.runNode()
+	first := c.deliver(c.unit(web("one", "", ""), waitFor("deploy/web", "Available", 600), nil))
+	c.deliver(c.next(first, web("two", "paused: true", ""), waitFor("deploy/web", "Available", 60)))
+	c.contains(spec(c.get(deployments, "web")), "web:two")
+}
