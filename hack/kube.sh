@@ -11,7 +11,8 @@ need openssl openssl
 need curl curl
 need_kubernetes
 
-go test -run '^$' ./test/kube >/dev/null # compile before the servers compete for the processors
+read -ra packages <<<"${PACKAGES:-./test/kube ./test/releases}"
+go test -run '^$' "${packages[@]}" >/dev/null # compile before the servers compete for the processors
 
 work=$(mktemp -d)
 stop() {
@@ -77,5 +78,6 @@ kube-controller-manager --kubeconfig "$work/kubeconfig" --secure-port 0 --leader
     --controllers deployment,replicaset,job,ttl-after-finished,namespace,garbagecollector >"$work/controllers.log" 2>&1 &
 
 # The tests mostly wait for controllers, so more of them run at once than there are processors.
+# The skipped tests need no cluster, and hack/test.sh runs them.
 GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt \
-    go test -count=1 -parallel 6 -timeout 20m "$@" ./test/kube
+    go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip '^TestReleases|^TestRollbackWithoutHold$' "$@"

@@ -36,11 +36,13 @@ func newLab(t *testing.T) *lab {
 	return l
 }
 
-// snapshot records the remote's branches and the live values. A fast-export stream keeps the commit IDs and is readable in a diff.
+// snapshot records the remote's branches, the live values and the plan record. A fast-export stream keeps the commit IDs and
+// is readable in a diff.
 func (l *lab) snapshot() *txtar.Archive {
 	return &txtar.Archive{Files: []txtar.File{
 		{Name: "branches", Data: []byte(l.shell("git -C ../remote fast-export --all"))},
 		{Name: "live", Data: []byte(l.shell("cd ../live && grep -H . *"))},
+		{Name: "plan.json", Data: []byte(l.shell("[ ! -f ../plan.json ] || cat ../plan.json"))},
 	}}
 }
 
@@ -49,6 +51,7 @@ func restore(t *testing.T, snapshot *txtar.Archive) *lab {
 	t.Helper()
 	l := newLab(t)
 	writeFile(t, l.path("branches"), section(snapshot, "branches"))
+	writeFile(t, l.path("plan.json"), section(snapshot, "plan.json"))
 	l.shell("git -C ../remote fast-import --quiet <../branches && git fetch --quiet && git reset --quiet --hard origin/main")
 	for _, line := range lines(section(snapshot, "live")) {
 		state, value, _ := strings.Cut(line, ":")

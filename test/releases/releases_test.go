@@ -4,7 +4,8 @@
 // that it produced for a list of calls. The current program must produce at least the same facts, except those in
 // testdata/differences.txtar. To record a release from its binary and its Git revision:
 //
-//	go test ./test/releases -run TestReleases -record REVISION -binary /path/to/gitopsctr
+//	go test ./test/releases -run 'TestReleases$' -record REVISION -binary /path/to/gitopsctr
+//	PACKAGES=./test/releases bash hack/kube.sh -run TestCluster -record REVISION -binary /path/to/gitopsctr
 package releases
 
 import (
@@ -41,12 +42,8 @@ func TestReleases(t *testing.T) {
 		recordRelease(t, *record, *binary)
 		return
 	}
-	recordings, err := filepath.Glob("testdata/*/*.txtar")
-	if err != nil || len(recordings) == 0 {
-		t.Fatalf("no recordings: %v", err)
-	}
 	differences := readArchive(t, "testdata/differences.txtar")
-	for _, file := range recordings {
+	for _, file := range recordings(t, "testdata/*/*.txtar") {
 		name := strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(file), "testdata/"), ".txtar")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -88,7 +85,7 @@ func recordRelease(t *testing.T, release, program string) {
 	}})
 	for _, state := range readArchive(t, "testdata/calls.txtar").Files {
 		name, unsupported, _ := strings.Cut(state.Name, " not in ")
-		if unsupported == release {
+		if slices.Contains(strings.Fields(unsupported), release) {
 			continue
 		}
 		l := newLab(t)

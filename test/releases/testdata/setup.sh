@@ -41,6 +41,19 @@ ready)
 	push
 	"$RELEASE" apply --environment dev --authored --source-revision HEAD
 	;;
+planned)
+	unit dev b two
+	push
+	"$RELEASE" plan --environment dev --source-revision HEAD --out ../plan.json
+	;;
+failed | recovered)
+	unit dev a two
+	touch "$LAB/fail"
+	if deploy; then exit 1; fi
+	rm "$LAB/fail"
+	unit dev a one
+	if [ "$1" = failed ]; then push; else deploy; fi
+	;;
 waiting)
 	unit dev c '{fromReceipt: {unit: later, pointer: /outputs/v}}'
 	deploy
@@ -72,6 +85,32 @@ gatedrollback)
 	merge=$(git commit-tree -m 'Merge pull request' -p origin/gitopsctr/desired/dev -p origin/rollback 'origin/rollback^{tree}')
 	git push --quiet origin "$merge:refs/heads/gitopsctr/desired/dev" :rollback
 	reconcile dev
+	;;
+cluster) # in the namespace $NS: web was first deployed by kubectl, and shop, which reads from Unit a, by Helm
+	object() { printf 'apiVersion: %s\nkind: %s\nmetadata: {namespace: %s, name: %s}\n%s\n' "$1" "$2" "$NS" "$3" "$4"; }
+	deployment() { # NAME FIELDS
+		object apps/v1 Deployment "$1" "spec: {selector: {matchLabels: {app: $1}},
+  template: {metadata: {labels: {app: $1}}, spec: {containers: [{name: app, image: 'example.test/app:1'}]}}, $2}"
+	}
+	manifests() { # NAME MATERIALIZE
+		document "$environments/dev/units/$1.yaml" unit.gitopsctr.io/v1 KubernetesManifests "$1" \
+			"{source: {path: $1}, materialize: {$2}, delivery: {mode: direct, kubeContext: admin, prune: true}}"
+	}
+	mkdir -p web shop/templates
+	deployment web '' >web/web.yaml
+	object v1 ConfigMap obsolete 'data: {a: b}' >web/obsolete.yaml
+	object v1 Secret example 'stringData: {a: placeholder}' >web/secret.yaml
+	printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml
+	deployment shop '' >shop/templates/shop.yaml
+	object v1 ConfigMap settings 'data: {v: "{{ .Values.v }}"}' >shop/templates/settings.yaml
+	object v1 ConfigMap 'hook, annotations: {helm.sh/hook: post-install}' 'data: {a: b}' >shop/templates/hook.yaml
+	kubectl create namespace "$NS"
+	deployment web 'replicas: 5' | kubectl apply --filename -
+	helm install shop ./shop --namespace "$NS" --set v=one --server-side=false
+	manifests web 'type: plain, allowSecrets: true'
+	manifests shop "type: helm, releaseName: shop, namespace: $NS, values: {v: {fromReceipt: {unit: a, pointer: /outputs/v}}}"
+	deploy
+	"$RELEASE" verify --environment dev
 	;;
 stack)
 	sibling='unit: db, pointer: /outputs/v' kind='apiVersion: unit.gitopsctr.io/v1, kind: Terraform'

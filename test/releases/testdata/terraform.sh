@@ -1,11 +1,13 @@
 #!/bin/sh
 # A stand-in for terraform with one variable, v, which it also outputs. $LAB/live/STATE holds the applied value, and each apply or
 # destroy is appended to $LAB/effects. The file $LAB/drift makes plans find a change, and $LAB/fail makes applies fail.
+# $LAB/commands lists all invocations.
 command=$1 data=${TF_DATA_DIR:-.terraform} changed=0
 if [ "$command" = version ]; then
 	echo '{"terraform_version":"1.11.0"}'
 	exit
 fi
+echo "$command" >>"$LAB/commands"
 mkdir -p "$data"
 for argument; do
 	case $argument in

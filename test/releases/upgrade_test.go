@@ -1,0 +1,46 @@
+package releases
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An upgrade alone runs no driver, moves no branch and reports no drift. In each state of dev, Unit b consumes an output of a.
+func TestReleasesNeedNoDeployment(t *testing.T) {
+	t.Parallel()
+	for state, environment := range map[string]string{
+		"converged": "dev", "json": "dev", "stack": "dev", "rolledback": "dev", "gatedrollback": "dev", "recovered": "dev", "promoted": "prod",
+	} {
+		for _, file := range recordings(t, "testdata/*/"+state+".txtar") {
+			t.Run(filepath.Base(filepath.Dir(file))+"/"+state, func(t *testing.T) {
+				t.Parallel()
+				restore(t, readArchive(t, file)).wantSettled(environment)
+			})
+		}
+	}
+}
+
+// wantSettled checks that the current program finds nothing to do.
+func (l *lab) wantSettled(environment string) {
+	l.t.Helper()
+	writeFile(l.t, l.path("commands"), "")
+	for _, command := range []string{"status --exit-code", "converge --yes", "verify"} {
+		facts := l.facts(current, command+" --output json --environment "+environment)
+		ran := command != "verify" && (readFile(l.t, l.path("commands")) != "" ||
+			slices.ContainsFunc(facts, func(fact string) bool { return strings.HasPrefix(fact, "json .driversRan[]") }))
+		if ran || !slices.Contains(facts, "exit 0") || !slices.Contains(facts, "moved []") {
+			l.t.Errorf("%s: want exit 0, no driver run and no moved branch, got %s", command, strings.Join(facts, " | "))
+		}
+	}
+}
+
+func recordings(t *testing.T, pattern string) []string {
+	t.Helper()
+	files, err := filepath.Glob(pattern)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no recordings match %s: %v", pattern, err)
+	}
+	return files
+}
