@@ -14,15 +14,15 @@ type Ownership struct {
 	Peers []Peer
 	// Deleted reports whether the environment has a tombstone for a Unit of this kind and qualified name.
 	Deleted func(name string) bool
-	// PendingProducers are, in a plan, the dependencies that will be deployed before this Unit.
-	PendingProducers []string
+	// Pending are Units of any kind whose effects are still to come: new ones that wait and, in a plan, this Unit's producers.
+	Pending []string
 }
 
 // A Peer is another Unit of the environment.
 type Peer struct {
 	// Name is the qualified name.
 	Name string
-	// Spec is the desired spec, or nil for a new Unit that is Waiting.
+	// Spec is the desired spec, or for a new Unit that is Waiting the authored one; nil if that is unknown.
 	Spec *document.Node
 	// Payload reads the rendered files that belong to Spec.
 	Payload func() (map[string][]byte, error)

@@ -32,6 +32,8 @@ type UnitResult struct {
 	Stuck bool
 	// Restamped tells of an unchanged Unit that its last result was recorded for a new document which says the same.
 	Restamped bool
+	// Deferred reports that the driver succeeded but postponed part of its work, so the Unit stays ready.
+	Deferred bool
 	// Reason says why it ran, waits or failed; one line.
 	Reason   string
 	Action   Action // "" when no driver ran

@@ -66,6 +66,9 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 			}
 		} else {
 			result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.path, rec.revision
+			if evidence.Deferred != "" {
+				result.State, result.Deferred, result.Reason = report.Ready, true, e.Masker.String(evidence.Deferred)
+			}
 			if rec.moved {
 				result.State = report.Ready
 				result.Reason += "; its desired document changed while the driver ran, so it will run again"

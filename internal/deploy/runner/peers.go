@@ -5,10 +5,11 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -108,16 +109,41 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(state.Blocks)) {
-		if state.Unit(name) == nil {
-			o.Peers = append(o.Peers, driver.Peer{Name: name, Waiting: true, Payload: func() (map[string][]byte, error) { return nil, nil }})
-		}
-	}
 	if t.Candidate != nil {
-		o.PendingProducers = slices.DeleteFunc(slices.Clone(self.Producers()), func(name string) bool {
+		o.Pending = slices.DeleteFunc(self.Producers(), func(name string) bool {
 			status, err := state.Status(name)
 			return err == nil && status.Condition == observed.Clean
 		})
 	}
+	for _, name := range state.Blocks.Units() {
+		if state.Unit(name) != nil {
+			continue
+		}
+		o.Pending = append(o.Pending, name)
+		if kind, spec := w.declared(t, state, name); kind == "" || kind == self.Kind {
+			o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: spec, Waiting: true, Payload: func() (map[string][]byte, error) { return nil, nil }})
+		}
+	}
 	return o, nil
+}
+
+// declared returns the kind and unresolved spec of a new Unit that waits, of which the desired branch may hold only the name.
+// The kind is "" if its document is not found.
+func (w *Session) declared(t Task, state *observed.State, name string) (kind string, spec *document.Node) {
+	if stack := resource.StackOf(name); stack != "" {
+		if roots, err := state.Roots(); err == nil && roots["Stack "+stack] != nil {
+			unit := roots["Stack "+stack].Spec.Path("structuralProjection", "units", path.Base(name))
+			return unit.Get("kind").Str(), unit.Get("spec")
+		}
+		return "", nil
+	}
+	for _, d := range t.Declarations {
+		if d.Name() == name && d.Unit != nil {
+			return d.Unit.Kind, d.Unit.Spec
+		}
+	}
+	if u := w.authoredUnits()[name]; u != nil {
+		return u.Kind, u.Spec
+	}
+	return "", nil
 }

@@ -1,10 +1,14 @@
 package runner
 
 import (
+	"cmp"
 	"context"
+	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -18,6 +22,8 @@ type Session struct {
 	claims      ClaimChecker
 	reviewer    *review.Reviewer
 	inventories inventories
+	// authoredUnits reads the environment's Unit documents once.
+	authoredUnits func() map[string]*resource.AuthoredUnit
 }
 
 // A ClaimChecker refuses what a driver says that its Unit manages, when that is another Unit's. present is the source of the Unit in dir.
@@ -32,6 +38,9 @@ func (e *Executor) NewSession(s *environment.Scope, claims ClaimChecker) (*Sessi
 		return nil, err
 	}
 	w := &Session{executor: e, scope: s, claims: claims, reviewer: review.New(e.Review, s, e.store, e.Masker.String)}
+	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
+		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
+	})
 	w.checkouts = source.NewCheckouts(dir, func(ctx context.Context, revision string) (*source.Index, error) {
 		snapshot, err := e.store.SourceSnapshot(ctx, revision)
 		if err != nil {

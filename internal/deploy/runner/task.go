@@ -4,6 +4,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -40,6 +41,8 @@ type Task struct {
 	RolledBack bool
 	// Candidate is the state that a plan previews; nil means the published state.
 	Candidate *Candidate
+	// Declarations are the Units of the documents that the run applies, if any.
+	Declarations []desired.Declaration
 	// Earlier are the artifacts that the last Receipt describes, whatever document it is about.
 	Earlier map[string]*document.Node
 	// Images are those that the document pins.

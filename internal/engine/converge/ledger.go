@@ -33,7 +33,9 @@ type ledger struct {
 
 // A record describes the last task of a Unit.
 type record struct {
-	blob              string // of the desired document
+	blob              string             // of the desired document
+	desired           string             // the desired commit when the task started
+	resumes           *report.UnitResult // the result whose deferred work the task continues
 	times             int
 	waitingUnits      int // in the environment, when the task started
 	running, destroys bool
@@ -46,15 +48,20 @@ func newLedger(view *environment.View) *ledger {
 
 // begin records the start of a task.
 func (l *ledger) begin(u *observed.Unit) {
-	r := &record{blob: u.Blob, times: 1, waitingUnits: len(l.view.State.Blocks), running: true, destroys: u.Metadata.Deletion != nil}
+	r := &record{blob: u.Blob, desired: l.view.Desired.Revision(), times: 1, waitingUnits: len(l.view.State.Blocks),
+		running: true, destroys: u.Metadata.Deletion != nil}
 	if r.destroys {
 		l.destroying++
 	} else if last := l.records[u.Name]; last != nil {
 		r.times += last.times
 	}
+	if last := l.records[u.Name]; l.deferred(u.Name) { // both tasks count as one step
+		r.times, r.resumes = last.times, &last.result
+	} else {
+		l.steps++
+		l.driversRan = append(l.driversRan, u.Name)
+	}
 	l.records[u.Name] = r
-	l.steps++
-	l.driversRan = append(l.driversRan, u.Name)
 	l.tracker.Touch(u.Name)
 }
 
@@ -68,6 +75,8 @@ func (l *ledger) settle(finished []completion) {
 			l.destroying--
 		}
 		switch {
+		case r.resumes != nil:
+			r.result = combine(*r.resumes, result)
 		case result.Restamped:
 			l.restamped = append(l.restamped, name)
 			l.noDriverRan(name)
@@ -106,6 +115,7 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	case err != nil:
 	case r != nil && r.running, l.failed(name, status), l.locked(name, status):
 		return schedule.Busy, nil
+	case l.deferred(name): // its consumers may be the cause, so it must not block them
 	case status.Condition == observed.Ready, r == nil && l.repairs.reapplies(name, status):
 		return schedule.Ready, nil
 	}

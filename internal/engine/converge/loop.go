@@ -35,7 +35,13 @@ func (l *loop) run(ctx context.Context) error {
 		}
 		switch {
 		case l.workers.idle() && !l.confirm.postponed:
-			return l.source.propose(ctx)
+			name := l.ledger.resumable()
+			if name == "" {
+				return l.source.propose(ctx)
+			}
+			if err := l.startApply(ctx, name, "resuming deferred work"); err != nil {
+				return err
+			}
 		case l.workers.idle() || l.refreshDue():
 			if err := l.refresh(ctx); err != nil {
 				return err

@@ -37,7 +37,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 		r := &units[i]
 		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit])
 		delete(gone, r.Unit)
-		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting
+		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting || r.Deferred && r.State == report.Ready
 		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
 	}
 	run.Units = slices.AppendSeq(units, maps.Values(gone))

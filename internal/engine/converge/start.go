@@ -93,13 +93,15 @@ func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 
 // newTask returns the part of a task that applies and deletions share. It fails at the limit of driver runs.
 func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, error) {
-	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit {
+	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
 	l.svc.Drivers.Runner.HideRecorded(ctx, l.view.State, name)
+	documents := l.source.units(l.view.State).Documents
 	receipt, err := l.view.State.Receipt(name)
 	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Observed: l.view.Observed,
-		Receipt: receipt, Preserve: l.request.RepairDrift, Reason: reason, RolledBack: l.view.RolledBack(name), SourceRevision: l.source.units(l.view.State).Documents.Revision}, err
+		Receipt: receipt, Preserve: l.request.RepairDrift, Reason: reason, RolledBack: l.view.RolledBack(name),
+		SourceRevision: documents.Revision, Declarations: documents.Declarations}, err
 }
 
 func (l *loop) startApply(ctx context.Context, name, reason string) error {

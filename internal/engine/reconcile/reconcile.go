@@ -102,7 +102,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		run.Result = report.RunPlanned
 	case report.Applied, report.Destroyed:
 		run.Result = report.RunClean
-		if result.State == report.Wait && result.Outcome == report.Applied {
+		if result.Deferred || result.State == report.Wait && result.Outcome == report.Applied {
 			run.Result = report.RunWaiting
 		}
 	default:

@@ -104,7 +104,7 @@ func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, erro
 	if err := d.judgeDryRuns(ctx, set, p); err != nil || p == forVerify {
 		return set, err
 	}
-	if set.removals, err = d.planRemovals(ctx); err != nil {
+	if set.removals, err = d.planRemovals(ctx, p == forApply); err != nil {
 		return nil, err
 	}
 	return set, nil

@@ -77,7 +77,8 @@ func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 		return driver.Result{Warnings: d.warnings}, err
 	}
 	done := diff.Plan(set.changes())
-	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.warnings, Inventory: d.inventory(set)}, nil
+	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.warnings, Inventory: d.inventory(set),
+		Deferred: deferredWork(set.removals)}, nil
 }
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.

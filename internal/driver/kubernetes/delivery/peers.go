@@ -120,7 +120,7 @@ func (ps *peers) unrendered(ctx context.Context) []*peer {
 
 // unpredictable reports whether the same change includes Units whose effect on the cluster is unknown.
 func (ps *peers) unpredictable() bool {
-	return len(ps.ownership.PendingProducers) > 0 || slices.ContainsFunc(ps.all, func(p *peer) bool { return p.Waiting })
+	return len(ps.ownership.Pending) > 0 || slices.ContainsFunc(ps.all, func(p *peer) bool { return p.Waiting })
 }
 
 // gaveUp reports whether a field manager is a Unit of this environment that no longer delivers an object.

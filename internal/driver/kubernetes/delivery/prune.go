@@ -22,6 +22,7 @@ type removal struct {
 	// protection is a reason to keep the object that only its manifest shows.
 	protection string
 	verdict    verdict
+	postponed  bool
 }
 
 func (r *removal) decide(v verdict) {
@@ -36,8 +37,31 @@ func (r *removal) decide(v verdict) {
 	}
 }
 
-// planRemovals judges every owned object that is not declared, in deletion order.
-func (d *Delivery) planRemovals(ctx context.Context) ([]*removal, error) {
+// postpone defers a deletion while there are waiting Units that may take the object over.
+func (r *removal) postpone(waiting []*peer) {
+	if deletes(r) && len(waiting) > 0 && !terminating(r.Before) {
+		r.postponed = true
+		r.decide(keep("Unit %s is not rendered yet and may declare it; it is pruned afterwards", abridge(namesOf(waiting))).deferTo(waiting))
+	}
+}
+
+// deferredWork describes the postponed deletions, or returns "". Objects that stay because a Unit needs them are not work.
+func deferredWork(removals []*removal) string {
+	var objects, units []string
+	for _, r := range removals {
+		if r.postponed {
+			objects, units = append(objects, r.String()), r.verdict.heirs
+		}
+	}
+	if len(objects) == 0 {
+		return ""
+	}
+	return "pruning of " + abridge(objects) + " is deferred until Unit " + abridge(units) + " is rendered"
+}
+
+// planRemovals judges every owned object that is not declared, in deletion order. With postpone, deferred deletions stay deferred
+// while Units wait, so that repeated runs record no attempt.
+func (d *Delivery) planRemovals(ctx context.Context, postpone bool) ([]*removal, error) {
 	protections := d.manifestProtections()
 	var removals []*removal
 	for key, own := range d.history.owned {
@@ -61,7 +85,9 @@ func (d *Delivery) planRemovals(ctx context.Context) ([]*removal, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.decide(v)
+		if r.decide(v); postpone && r.record.deferred {
+			r.postpone(d.peers.unrendered(ctx))
+		}
 	}
 	return removals, nil
 }
@@ -108,11 +134,10 @@ func (d *Delivery) remove(ctx context.Context, r *removal, others []*removal) er
 		if err != nil {
 			return err
 		}
-		teardown := len(d.declared) == 0 // it has no later run, and was postponed as a whole instead
-		if waiting := d.peers.unrendered(ctx); v.action == diff.Destroy && len(waiting) > 0 && !teardown {
-			v = keep("Unit %s is not rendered yet and may declare it; it is pruned afterwards", abridge(namesOf(waiting))).deferTo(waiting)
-		}
 		r.decide(v)
+		if len(d.declared) > 0 { // a teardown has no later run, and was postponed as a whole instead
+			r.postpone(d.peers.unrendered(ctx))
+		}
 	}
 	switch {
 	case deletes(r):

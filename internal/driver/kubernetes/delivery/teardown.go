@@ -79,7 +79,7 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 		d.remember(record{id: o.ID})
 	}
 	d.settings.prune = true
-	removals, err := d.planRemovals(ctx)
+	removals, err := d.planRemovals(ctx, false)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,51 @@
+package converge
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// deferred reports whether this run applied a Unit's current document and its driver postponed part of the work.
+func (l *ledger) deferred(name string) bool {
+	r := l.records[name]
+	return r != nil && r.result.Deferred && r.blob == l.blob(name)
+}
+
+// resumable returns a Unit whose deferred work may be possible now, or "". Work is deferred for documents that wait, so each
+// further try needs a new desired commit.
+func (l *ledger) resumable() string {
+	for _, name := range l.driversRan {
+		if !l.deferred(name) || l.records[name].desired == l.view.Desired.Revision() {
+			continue
+		}
+		if status, err := l.view.State.Status(name); err == nil && status.Condition == observed.Ready && !l.locked(name, status) {
+			return name
+		}
+	}
+	return ""
+}
+
+// combine adds the changes of a task to the result of the task that resumed it. For a resource in both, the later action counts.
+func combine(first, resumed report.UnitResult) report.UnitResult {
+	c := &resumed.Changes
+	counters := map[string]*int{"create": &c.Create, "update": &c.Update, "replace": &c.Replace, "destroy": &c.Destroy,
+		"forget": &c.Forget, "move": &c.Move, "import": &c.Import}
+	listed := map[string]bool{}
+	for _, r := range c.Resources {
+		listed[r.Address] = true
+	}
+	for _, r := range first.Changes.Resources {
+		if counter := counters[r.Action]; counter != nil && !listed[r.Address] {
+			*counter++
+			c.Resources = append(c.Resources, r)
+		}
+	}
+	resumed.Action, resumed.Approval = first.Action, cmp.Or(resumed.Approval, first.Approval)
+	resumed.Duration += first.Duration
+	resumed.PlanText = first.PlanText + resumed.PlanText
+	resumed.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, resumed.Warnings))))
+	return resumed
+}
