@@ -1,6 +1,10 @@
 package report
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
 
 // A Lineage says where an environment's desired state was promoted from, and how the source stands to it now.
 type Lineage struct {
@@ -28,12 +32,9 @@ func (l Lineage) String() string {
 	case l.Behind == 0:
 		return s + ", which is what " + l.Source + " has now"
 	}
-	more, s2 := "", "s"
+	ahead := wording.Count(l.Behind, "commit")
 	if l.AtLeast {
-		more = "at least "
+		ahead = "at least " + ahead
 	}
-	if l.Behind == 1 {
-		s2 = ""
-	}
-	return s + fmt.Sprintf("; %s is %s%d commit%s ahead of that", l.Source, more, l.Behind, s2)
+	return s + fmt.Sprintf("; %s is %s ahead of that", l.Source, ahead)
 }

@@ -58,27 +58,20 @@ func MaskedRun(run Run, hide func(string) string) Run {
 	return run
 }
 
-// masked is a list with every element masked: the list itself where that changes nothing, as for ten thousand Units with nothing to hide.
+// masked returns a copy of a list with every element redacted.
 func masked[E any](list []E, hide func(string) string, mask func(E, func(string) string) E) []E {
-	hidden := false
-	noting := func(text string) string {
-		out := hide(text)
-		hidden = hidden || out != text
-		return out
-	}
-	out, copied := list, false
+	list = slices.Clone(list)
 	for i := range list {
-		hidden = false
-		e := mask(list[i], noting)
-		if !hidden {
-			continue
-		}
-		if !copied {
-			out, copied = slices.Clone(list), true
-		}
-		out[i] = e
+		list[i] = mask(list[i], hide)
 	}
-	return out
+	return list
+}
+
+func maskedText(text string, hide func(string) string) string { return hide(text) }
+
+func maskedChange(r driver.ResourceChange, hide func(string) string) driver.ResourceChange {
+	r.Address, r.ForcedBy = hide(r.Address), hide(r.ForcedBy)
+	return r
 }
 
 // MaskedResult returns a Unit's result with every text passed through hide: the addresses of resources too, which hold the
@@ -88,22 +81,10 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Details, u.CheckOutput = maskedNotes(u.Details, hide), hide(u.CheckOutput)
 	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
 	u.Approval = hide(u.Approval)
-	u.Changes.OutputNames = slices.Clone(u.Changes.OutputNames)
-	for i, name := range u.Changes.OutputNames {
-		u.Changes.OutputNames[i] = hide(name)
-	}
-	u.Changes.Resources = slices.Clone(u.Changes.Resources)
-	for i, r := range u.Changes.Resources {
-		u.Changes.Resources[i] = driver.ResourceChange{Address: hide(r.Address), Action: r.Action, ForcedBy: hide(r.ForcedBy)}
-	}
-	u.Changes.External = slices.Clone(u.Changes.External)
-	for i, r := range u.Changes.External {
-		u.Changes.External[i].Address, u.Changes.External[i].ForcedBy = hide(r.Address), hide(r.ForcedBy)
-	}
-	u.Warnings = slices.Clone(u.Warnings)
-	for i, w := range u.Warnings {
-		u.Warnings[i] = hide(w)
-	}
+	u.Changes.OutputNames = masked(u.Changes.OutputNames, hide, maskedText)
+	u.Changes.Resources = masked(u.Changes.Resources, hide, maskedChange)
+	u.Changes.External = masked(u.Changes.External, hide, maskedChange)
+	u.Warnings = masked(u.Warnings, hide, maskedText)
 	if u.Forecast != nil {
 		f := *u.Forecast
 		f.Diff = hide(f.Diff)

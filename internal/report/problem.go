@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,28 +9,13 @@ import (
 
 // String returns "unit: file:line:column: /pointer: message; fix", leaving out what is unknown.
 func (p Problem) String() string {
-	var b strings.Builder
+	at := p.Position
+	text := (&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
+		Message: p.Message, Fix: p.Fix}).Error()
 	if p.Unit != "" {
-		b.WriteString(p.Unit + ": ")
+		return p.Unit + ": " + text
 	}
-	if p.Position.File != "" {
-		b.WriteString(p.Position.File)
-		if p.Position.Line > 0 {
-			fmt.Fprintf(&b, ":%d", p.Position.Line)
-			if p.Position.Column > 0 {
-				fmt.Fprintf(&b, ":%d", p.Position.Column)
-			}
-		}
-		b.WriteString(": ")
-	}
-	if p.Position.Pointer != "" {
-		b.WriteString(p.Position.Pointer + ": ")
-	}
-	b.WriteString(p.Message)
-	if p.Fix != "" {
-		b.WriteString("; " + p.Fix)
-	}
-	return b.String()
+	return text
 }
 
 // AllProblems are the run's Problems and, as warnings, what the tools of its Units warned of.

@@ -38,16 +38,9 @@ type anchors struct {
 	written map[*Node]bool
 }
 
-// findAnchors returns nil when nothing below n is shared.
 func findAnchors(n *Node) *anchors {
-	if !n.Shares() {
-		return nil
-	}
 	a := &anchors{ids: map[*Node]int{}, written: map[*Node]bool{}}
 	a.visit(n)
-	if a.next == 0 {
-		return nil
-	}
 	return a
 }
 
@@ -96,7 +89,7 @@ func (a *anchors) visit(n *Node) {
 
 // of returns what to write for a node: the anchor that comes before it, or the alias in its place; "" when it has neither.
 func (a *anchors) of(n *Node) (anchor, alias string) {
-	if a == nil || n == nil || n.object() == nil || a.ids[n.object()] == 0 {
+	if n == nil || n.object() == nil || a.ids[n.object()] == 0 {
 		return "", ""
 	}
 	name := fmt.Sprintf("id%03d", a.ids[n.object()])

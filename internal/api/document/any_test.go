@@ -2,7 +2,6 @@ package document
 
 import (
 	"encoding/json"
-	"math"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -20,29 +19,6 @@ func TestAnyKeepsIntegersAndFloatsApart(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, n.Any()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
-	}
-	back, err := FromAny(n.Any())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(`{"a":{"x":null,"y":true,"z":"s"},"b":[1,2.0,1e+16,12345678901234567890]}`, string(compactJSON(back))); diff != "" {
-		t.Errorf("FromAny sorts keys (-want +got):\n%s", diff)
-	}
-}
-
-func TestFromAnyTakesGoValues(t *testing.T) {
-	t.Parallel()
-	n, err := FromAny(map[string]any{"f": 2.0, "i": 3, "l": int64(4), "s": []string{"x"}, "n": NewBool(true)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(`{"f":2.0,"i":3,"l":4,"n":true,"s":["x"]}`, string(compactJSON(n))); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-	for _, bad := range []any{math.NaN(), math.Inf(1), json.Number("1x"), json.Number(""), json.Number("-"), struct{}{}, []any{[]any{map[string]any{"a": make(chan int)}}}} {
-		if n, err := FromAny(bad); err == nil {
-			t.Errorf("%v: want an error, got %v", bad, n)
-		}
 	}
 }
 

@@ -103,44 +103,19 @@ func (t trail) pointer() string {
 // fieldBuilder collects the members of a mapping in document order.
 type fieldBuilder struct {
 	fields []Field
-	// index is made when the mapping gets large.
-	index map[string]int
+	index  map[string]int
 }
 
-// indexFrom is the number of members from which on an index is faster than looking through them.
-const indexFrom = 16
-
-// find returns the place of key, or -1.
-func (b *fieldBuilder) find(key string) int {
-	if b.index != nil {
-		if i, ok := b.index[key]; ok {
-			return i
-		}
-		return -1
-	}
-	for i := range b.fields {
-		if b.fields[i].Key == key {
-			return i
-		}
-	}
-	return -1
-}
-
-// put adds a member; one with the same key is replaced in its place, and put reports that.
+// put adds a field, or replaces the field with the same key in its place.
 func (b *fieldBuilder) put(f Field) (replaced bool) {
-	if i := b.find(f.Key); i >= 0 {
+	if i, ok := b.index[f.Key]; ok {
 		b.fields[i] = f
 		return true
 	}
-	b.fields = append(b.fields, f)
-	switch {
-	case b.index != nil:
-		b.index[f.Key] = len(b.fields) - 1
-	case len(b.fields) >= indexFrom:
-		b.index = make(map[string]int, 2*indexFrom)
-		for i := range b.fields {
-			b.index[b.fields[i].Key] = i
-		}
+	if b.index == nil {
+		b.index = map[string]int{}
 	}
+	b.index[f.Key] = len(b.fields)
+	b.fields = append(b.fields, f)
 	return false
 }

@@ -170,7 +170,7 @@ func (d *jsonDecoder) object(n *Node) error {
 			return err
 		}
 		d.trail.pushKey(f.Key)
-		if !d.lenient && b.find(f.Key) >= 0 {
+		if _, duplicate := b.index[f.Key]; duplicate && !d.lenient {
 			return d.failAt(f.Line, f.Column, fmt.Sprintf("duplicate key %q", f.Key), "keep one of the two")
 		}
 		d.space()

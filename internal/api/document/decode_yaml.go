@@ -39,25 +39,23 @@ func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, error) {
 	if n.Kind != Map {
 		return nil, d.fail(root, fmt.Sprintf("a document must be a mapping, not %s", withArticle(n.Kind)), "")
 	}
-	if d.aliased > 0 && height(n) > maxDepth {
+	if d.aliased > 0 && height(n, 0) > maxDepth {
 		return nil, d.fail(root, fmt.Sprintf("values nest deeper than %d levels through aliases", maxDepth), "")
 	}
 	return n, nil
 }
 
-// height returns how deep n nests; it stops counting beyond maxDepth.
-func height(n *Node) int { return heightBelow(n, 0) }
-
-func heightBelow(n *Node, depth int) int {
+// height returns the nesting depth of n. It stops counting beyond maxDepth.
+func height(n *Node, depth int) int {
 	deepest := depth
 	if depth > maxDepth {
 		return depth
 	}
 	for _, item := range n.Items() {
-		deepest = max(deepest, heightBelow(item, depth+1))
+		deepest = max(deepest, height(item, depth+1))
 	}
 	for _, f := range n.Fields() {
-		deepest = max(deepest, heightBelow(f.Value, depth+1))
+		deepest = max(deepest, height(f.Value, depth+1))
 	}
 	return deepest
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"strconv"
-	"sync"
 )
 
 // SHA256Hex returns the SHA-256 of data as 64 lower-case hexadecimal digits.
@@ -15,24 +14,7 @@ func SHA256Hex(data []byte) string {
 }
 
 // Digest returns "sha256:" and the hexadecimal SHA-256 of n's canonical JSON (chapter A 8).
-func Digest(n *Node) string { return "sha256:" + CanonicalHash(n) }
-
-// CanonicalHash returns SHA256Hex of n's canonical JSON, which it writes into memory that serves the next one.
-func CanonicalHash(n *Node) string {
-	e, _ := canonicalEncoders.Get().(*jsonEncoder) // it holds nothing else
-	e.out = e.out[:0]
-	e.value(n, 0)
-	hash := SHA256Hex(e.out)
-	if cap(e.out) <= maxKeptJSON {
-		canonicalEncoders.Put(e)
-	}
-	return hash
-}
-
-// maxKeptJSON is the size in bytes up to which written JSON stays in memory for the next document.
-const maxKeptJSON = 1 << 20
-
-var canonicalEncoders = sync.Pool{New: func() any { return &jsonEncoder{sort: true} }}
+func Digest(n *Node) string { return "sha256:" + SHA256Hex(CanonicalJSON(n)) }
 
 // BlobID returns the Git object id (40 hexadecimal digits) that a file with these bytes has.
 func BlobID(data []byte) string {

@@ -1,8 +1,11 @@
 package document
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode/utf16"
 )
 
 // EncodeJSON writes n in the JSON form of chapter A 3: indented by two, keys sorted by code point, ASCII, one trailing
@@ -32,8 +35,6 @@ func CanonicalJSON(n *Node) []byte {
 type jsonEncoder struct {
 	out          []byte
 	indent, sort bool
-	// sorted holds the members of the mappings that are being written, the innermost last.
-	sorted []Field
 }
 
 func (e *jsonEncoder) value(n *Node, depth int) {
@@ -45,7 +46,7 @@ func (e *jsonEncoder) value(n *Node, depth int) {
 	case Null:
 		e.out = append(e.out, "null"...)
 	case Bool:
-		e.out = appendBool(e.out, n.Bool)
+		e.out = strconv.AppendBool(e.out, n.Bool)
 	case Int:
 		e.out = append(e.out, n.Text...)
 	case Float:
@@ -61,7 +62,6 @@ func (e *jsonEncoder) value(n *Node, depth int) {
 		e.end(len(n.Items()), depth, ']')
 	case Map:
 		e.out = append(e.out, '{')
-		held := len(e.sorted)
 		for i, f := range e.order(n.Fields()) {
 			e.separate(i, depth+1)
 			e.out = append(appendJSONString(e.out, f.Key), ':')
@@ -70,22 +70,16 @@ func (e *jsonEncoder) value(n *Node, depth int) {
 			}
 			e.value(f.Value, depth+1)
 		}
-		clear(e.sorted[held:])
-		e.sorted = e.sorted[:held]
 		e.end(len(n.Fields()), depth, '}')
 	}
 }
 
 // order returns the fields in the order in which they are written. Byte order of UTF-8 is code point order.
 func (e *jsonEncoder) order(fields []Field) []Field {
-	byKey := func(a, b Field) int { return strings.Compare(a.Key, b.Key) }
-	if !e.sort || slices.IsSortedFunc(fields, byKey) {
+	if !e.sort {
 		return fields
 	}
-	held := len(e.sorted)
-	e.sorted = append(e.sorted, fields...)
-	slices.SortFunc(e.sorted[held:], byKey)
-	return e.sorted[held:]
+	return slices.SortedFunc(slices.Values(fields), func(a, b Field) int { return strings.Compare(a.Key, b.Key) })
 }
 
 func (e *jsonEncoder) separate(index, depth int) {
@@ -110,15 +104,6 @@ func (e *jsonEncoder) newline(depth int) {
 		e.out = append(e.out, "  "...)
 	}
 }
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, "true"...)
-	}
-	return append(b, "false"...)
-}
-
-const lowerHex = "0123456789abcdef"
 
 // appendJSONString appends s quoted and in ASCII: what lies outside U+0020 to U+007E is escaped, beyond U+FFFF as a
 // surrogate pair. "/", "<", ">" and "&" stay raw.
@@ -157,12 +142,8 @@ func appendJSONEscape(b []byte, r rune) []byte {
 		return append(b, `\f`...)
 	}
 	if r > 0xffff {
-		r -= 0x10000
-		return appendUTF16(appendUTF16(b, 0xd800+r>>10), 0xdc00+r&0x3ff)
+		high, low := utf16.EncodeRune(r)
+		return fmt.Appendf(b, `\u%04x\u%04x`, high, low)
 	}
-	return appendUTF16(b, r)
-}
-
-func appendUTF16(b []byte, unit rune) []byte {
-	return append(b, '\\', 'u', lowerHex[unit>>12&15], lowerHex[unit>>8&15], lowerHex[unit>>4&15], lowerHex[unit&15])
+	return fmt.Appendf(b, `\u%04x`, r)
 }

@@ -1,5 +1,10 @@
 package document
 
+import (
+	"strconv"
+	"strings"
+)
+
 // schemaKey is the member that the YAML form turns into a comment for editors.
 const schemaKey = "$schema"
 
@@ -10,14 +15,11 @@ const schemaDirective = "# yaml-language-server: $schema="
 // that is a string becomes the directive comment of the first line, raw: use Encode for documents that are to be stored,
 // which refuses a $schema that would break out of the comment.
 func EncodeYAML(n *Node) []byte {
-	if n == nil || n.Kind != Map {
-		return InspectionYAML(n)
-	}
 	schema := n.Get(schemaKey)
 	if schema == nil || schema.Kind != String {
 		return InspectionYAML(n)
 	}
-	e := yamlEncoder{out: make([]byte, 0, 1024)}
+	var e yamlEncoder
 	e.write(schemaDirective)
 	e.write(schema.Text)
 	e.write("\n")
@@ -27,7 +29,7 @@ func EncodeYAML(n *Node) []byte {
 
 // InspectionYAML writes n for people (chapter H 5.1): as EncodeYAML, but $schema is an ordinary key.
 func InspectionYAML(n *Node) []byte {
-	e := yamlEncoder{out: make([]byte, 0, 1024)}
+	var e yamlEncoder
 	e.root(n)
 	return e.out
 }
@@ -38,8 +40,7 @@ type yamlEncoder struct {
 	out []byte
 	// lineStart is the index in out of the current line's first byte.
 	lineStart int
-	// anchors are those of the document, nil when it has none.
-	anchors *anchors
+	anchors   *anchors
 }
 
 func (e *yamlEncoder) write(s string) { e.out = append(e.out, s...) }
@@ -158,7 +159,7 @@ func (e *yamlEncoder) leaf(n *Node, indent int) {
 	case Null:
 		e.write("null")
 	case Bool:
-		e.out = appendBool(e.out, n.Bool)
+		e.out = strconv.AppendBool(e.out, n.Bool)
 	case Int:
 		e.write(n.Text)
 	case Float:
@@ -176,17 +177,5 @@ func (e *yamlEncoder) leaf(n *Node, indent int) {
 const maxSimpleKey = 122
 
 func isSimpleKey(key string) bool {
-	if key == "" {
-		return false
-	}
-	count := 0
-	for i := 0; i < len(key); {
-		r, size := decodeChar(key[i:])
-		i += size
-		count++
-		if count > maxSimpleKey || r == '\n' || r == '\u0085' || r == '\u2028' || r == '\u2029' {
-			return false
-		}
-	}
-	return true
+	return key != "" && countChars(key) <= maxSimpleKey && !strings.ContainsAny(key, "\n\u0085\u2028\u2029")
 }

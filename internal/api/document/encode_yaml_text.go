@@ -1,6 +1,7 @@
 package document
 
 import (
+	"fmt"
 	"strings"
 )
 
@@ -140,56 +141,20 @@ func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 	e.write(`"`)
 }
 
-const upperHex = "0123456789ABCDEF"
-
-func appendYAMLEscape(b []byte, r rune) []byte {
-	if short := yamlShortEscape(r); short != 0 {
-		return append(b, '\\', short)
-	}
-	switch {
-	case r <= 0xff:
-		return append(b, '\\', 'x', upperHex[r>>4], upperHex[r&15])
-	case r <= 0xffff:
-		return append(b, '\\', 'u', upperHex[r>>12], upperHex[r>>8&15], upperHex[r>>4&15], upperHex[r&15])
-	}
-	b = append(b, '\\', 'U')
-	for shift := 28; shift >= 0; shift -= 4 {
-		b = append(b, upperHex[r>>shift&15])
-	}
-	return b
+// yamlShortEscapes are the characters that have a one-letter escape.
+var yamlShortEscapes = map[rune]byte{
+	0: '0', '\a': 'a', '\b': 'b', '\t': 't', '\n': 'n', '\v': 'v', '\f': 'f', '\r': 'r', 0x1b: 'e',
+	'"': '"', '\\': '\\', 0x85: 'N', 0xa0: '_', 0x2028: 'L', 0x2029: 'P',
 }
 
-// yamlShortEscape returns the letter of a one-letter escape, 0 when r has none.
-func yamlShortEscape(r rune) byte {
-	switch r {
-	case 0:
-		return '0'
-	case '\a':
-		return 'a'
-	case '\b':
-		return 'b'
-	case '\t':
-		return 't'
-	case '\n':
-		return 'n'
-	case '\v':
-		return 'v'
-	case '\f':
-		return 'f'
-	case '\r':
-		return 'r'
-	case 0x1b:
-		return 'e'
-	case '"', '\\':
-		return byte(r)
-	case 0x85:
-		return 'N'
-	case 0xa0:
-		return '_'
-	case 0x2028:
-		return 'L'
-	case 0x2029:
-		return 'P'
+func appendYAMLEscape(b []byte, r rune) []byte {
+	switch letter, short := yamlShortEscapes[r]; {
+	case short:
+		return append(b, '\\', letter)
+	case r <= 0xff:
+		return fmt.Appendf(b, `\x%02X`, r)
+	case r <= 0xffff:
+		return fmt.Appendf(b, `\u%04X`, r)
 	}
-	return 0
+	return fmt.Appendf(b, `\U%08X`, r)
 }

@@ -47,9 +47,14 @@ func Encode(f Format, n *Node) ([]byte, error) {
 			}
 		}
 	}
-	var t trail
-	if !t.finite(n) {
-		return nil, &Error{Pointer: t.pointer(), Message: "a number must be finite"}
+	var invalid *Error
+	new(trail).walk(n, func(at trail, n *Node) {
+		if invalid == nil && !isFinite(n.Float()) {
+			invalid = &Error{Pointer: at.pointer(), Message: "a number must be finite"}
+		}
+	})
+	if invalid != nil {
+		return nil, invalid
 	}
 	switch f {
 	case JSON:
@@ -58,28 +63,6 @@ func Encode(f Format, n *Node) ([]byte, error) {
 		return encodeWithinLimits(f, n, EncodeYAML)
 	}
 	return nil, fmt.Errorf("unknown document format %q", string(f))
-}
-
-// finite tells whether all numbers of n are finite; if not, t leads to one that is not.
-func (t *trail) finite(n *Node) bool {
-	if n == nil {
-		return true
-	}
-	for i, item := range n.Items() {
-		t.pushIndex(i)
-		if !t.finite(item) {
-			return false
-		}
-		t.pop()
-	}
-	for _, f := range n.Fields() {
-		t.pushKey(f.Key)
-		if !t.finite(f.Value) {
-			return false
-		}
-		t.pop()
-	}
-	return n.Kind != Float || isFinite(n.Float())
 }
 
 // isControl tells whether r may not stand in the schema comment: C0, DEL, C1 and the Unicode line separators.

@@ -27,10 +27,6 @@ func checkIdentity(t *testing.T, n *Node) {
 	if diff := cmp.Diff(string(CanonicalJSON(n)), string(CanonicalJSON(sorted))); diff != "" {
 		t.Fatalf("canonical form (-want +got):\n%s", diff)
 	}
-	same, err := FromAny(n.Any())
-	if err != nil || !Equal(n, same) {
-		t.Fatalf("FromAny(Any()) changes the value or fails: %v", err)
-	}
 }
 
 // checkError checks that a refusal is one that users can be shown.

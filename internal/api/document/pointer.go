@@ -47,9 +47,6 @@ func ParsePointer(pointer string) ([]string, error) {
 }
 
 func unescapeToken(t string) (string, bool) {
-	if !strings.Contains(t, "~") {
-		return t, true
-	}
 	for i := 0; i < len(t); i++ {
 		if t[i] == '~' && (i+1 == len(t) || t[i+1] != '0' && t[i+1] != '1') {
 			return "", false
@@ -104,18 +101,10 @@ func (n *Node) step(token string) (*Node, string) {
 
 // arrayIndex reads 0|[1-9][0-9]*; an index beyond any list reads as the largest int.
 func arrayIndex(token string) (int, bool) {
-	if token == "" || token[0] == '0' && len(token) > 1 {
+	if token == "" || token[0] == '0' && len(token) > 1 || span(token, isDigit) < len(token) {
 		return 0, false
 	}
-	for i := 0; i < len(token); i++ {
-		if token[i] < '0' || token[i] > '9' {
-			return 0, false
-		}
-	}
-	i, err := strconv.Atoi(token)
-	if err != nil {
-		return int(^uint(0) >> 1), true
-	}
+	i, _ := strconv.Atoi(token) // saturates
 	return i, true
 }
 
@@ -158,4 +147,9 @@ func (n *Node) WithAt(pointer string, value *Node) *Node {
 		return child, nil
 	})
 	return out
+}
+
+// PointerToken escapes one reference token of a JSON Pointer (RFC 6901).
+func PointerToken(key string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(key, "~", "~0"), "/", "~1")
 }

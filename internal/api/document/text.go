@@ -26,17 +26,10 @@ func checkYAMLText(file string, data []byte) error {
 	if err := checkUTF8(file, data); err != nil {
 		return err
 	}
-	for i := 0; i < len(data); {
-		if c := data[i]; c >= 0x20 && c < 0x7f || c == '\n' || c == '\r' || c == '\t' {
-			i++
-			continue
-		}
-		r, size := utf8.DecodeRune(data[i:])
-		if isYAMLControl(r) {
-			return textError(file, data, i, fmt.Sprintf("character %U is not allowed in YAML", r),
-				`remove it, or write it as an escape in a string in double quotes`)
-		}
-		i += size
+	if i := bytes.IndexFunc(data, isYAMLControl); i >= 0 {
+		r, _ := utf8.DecodeRune(data[i:])
+		return textError(file, data, i, fmt.Sprintf("character %U is not allowed in YAML", r),
+			`remove it, or write it as an escape in a string in double quotes`)
 	}
 	return nil
 }

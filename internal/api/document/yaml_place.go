@@ -2,13 +2,9 @@ package document
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // placeLimit is the size of a document up to which the line of a fault is looked for.
@@ -97,11 +93,6 @@ func failsWith(text []byte, message string) (fails bool) {
 			fails = false
 		}
 	}()
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	for {
-		var document yaml.Node
-		if err := decoder.Decode(&document); err != nil {
-			return !errors.Is(err, io.EOF) && strings.HasSuffix(err.Error(), message)
-		}
-	}
+	_, err := runEngine(text)
+	return err != nil && strings.HasSuffix(err.Error(), message)
 }

@@ -20,7 +20,7 @@ func yamlBool(s string) (value, ok bool) {
 
 // yamlInt returns the decimal digits of an integer scalar; it fails for text that is none, or has no digits ("0x_").
 func yamlInt(s string) (string, bool) {
-	if !isYAMLInt(s) {
+	if !intPattern.MatchString(s) {
 		return "", false
 	}
 	s = strings.ReplaceAll(s, "_", "")
@@ -135,24 +135,12 @@ func yamlSurprise(s string, tag scalarTag) string {
 			return "plain " + s + " is read as the number " + string(appendFloat(nil, value))
 		}
 	case tagString:
-		if isUnsignedExponent(s) {
+		if yaml12Float.MatchString(s) {
 			return "plain " + s + " is read as a string, since the exponent of a number needs a sign and the number a point"
 		}
 	}
 	return ""
 }
 
-// isUnsignedExponent matches numbers such as 1e5 and 1.5e3, which only YAML 1.2 reads as numbers.
-func isUnsignedExponent(s string) bool {
-	digits := trimSign(s)
-	if digits == "" || !isDigit(digits[0]) || !strings.ContainsAny(digits, "eE") {
-		return false
-	}
-	mantissa, exponent, found := strings.Cut(strings.ToLower(digits), "e")
-	if !found {
-		return false
-	}
-	exponent = trimSign(exponent)
-	return exponent != "" && span(exponent, isDigit) == len(exponent) && strings.Trim(mantissa, "0123456789.") == "" &&
-		strings.Count(mantissa, ".") <= 1
-}
+// yaml12Float matches scalars such as 1e5 and 1.5e3, which only YAML 1.2 reads as numbers.
+var yaml12Float = anyOf(`[-+]?\d+\.?\d*[eE][-+]?\d+`)

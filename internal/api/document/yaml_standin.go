@@ -55,13 +55,8 @@ func replaceRefused(data []byte) ([]byte, *standIns) {
 func (s *standIns) choose(data []byte) rune {
 	if s.used == nil {
 		s.used = map[rune]bool{}
-		for i := bytes.IndexByte(data, 0xee); i >= 0 && i < len(data); i++ {
-			if r, _ := utf8.DecodeRune(data[i:]); r >= firstPrivate && r <= lastPrivate {
-				s.used[r] = true
-			}
-		}
-		for i := bytes.IndexByte(data, 0xef); i >= 0 && i < len(data); i++ {
-			if r, _ := utf8.DecodeRune(data[i:]); r >= firstPrivate && r <= lastPrivate {
+		for _, r := range string(data) {
+			if r >= firstPrivate && r <= lastPrivate {
 				s.used[r] = true
 			}
 		}

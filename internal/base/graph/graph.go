@@ -65,19 +65,6 @@ func (g *Graph) Producers(node string) []string {
 	return known
 }
 
-// Consumers lists the nodes that depend on a node directly, sorted. The node need not have been added: the consumers of a
-// missing producer are found too. It looks at the whole graph: for many questions, ask ConsumersOfAll.
-func (g *Graph) Consumers(node string) []string {
-	var consumers []string
-	for c := range g.producers {
-		if g.reads(c, node) {
-			consumers = append(consumers, c)
-		}
-	}
-	slices.Sort(consumers)
-	return consumers
-}
-
 // ConsumersOfAll lists the direct consumers of every producer, sorted.
 func (g *Graph) ConsumersOfAll() map[string][]string {
 	consumers := map[string][]string{}

@@ -34,23 +34,19 @@ func TestQuestions(t *testing.T) {
 		"nodes":                 {[]string{"alone", "app", "db", "img", "net", "shop/web"}, g.Nodes()},
 		"producers":             {[]string{"db", "img", "net"}, g.Producers("app")},
 		"producers but missing": {[]string{"app"}, g.Producers("shop/web")},
-		"consumers":             {[]string{"app", "db"}, g.Consumers("net")},
-		"consumers of missing":  {[]string{"shop/web"}, g.Consumers("typo")},
+		"consumers":             {[]string{"app", "db"}, g.ConsumersOfAll()["net"]},
+		"consumers of missing":  {[]string{"shop/web"}, g.ConsumersOfAll()["typo"]},
 		"missing":               {[]Edge{{"shop/web", "typo"}}, g.Missing()},
 		"missing of others":     {[]Edge(nil), g.Missing("app", "net")},
 		"missing of one":        {[]Edge{{"shop/web", "typo"}}, g.Missing("shop/web", "app", "shop/web")},
 		"edges": {[]Edge{{"app", "db"}, {"app", "img"}, {"app", "net"}, {"db", "net"}, {"shop/web", "app"}},
 			g.Edges()},
 		"order":            {[]string{"alone", "net", "db", "img", "app", "shop/web"}, g.Order()},
-		"levels":           {[][]string{{"alone", "img", "net"}, {"db"}, {"app"}, {"shop/web"}}, g.Levels()},
 		"cycles":           {[][]string(nil), g.Cycles()},
 		"closure":          {[]string{"app", "db", "img", "net"}, closure(All, "app", "app")},
 		"closure depth 0":  {[]string{"shop/web"}, closure(0, "shop/web")},
 		"closure depth 1":  {[]string{"app", "shop/web"}, closure(1, "shop/web")},
 		"closure depth 2":  {[]string{"app", "db", "img", "net", "shop/web"}, closure(2, "shop/web")},
-		"dependents":       {[]string{"app", "db", "shop/web"}, g.Dependents("net")},
-		"dependents of it": {[]string{"app", "shop/web"}, g.Dependents("img", "db")},
-		"no dependents":    {[]string(nil), g.Dependents("alone")},
 		"restricted edges": {[]Edge{{"app", "db"}}, g.Restrict([]string{"app", "db", "typo"}).Edges()},
 		"restricted nodes": {[]string{"app", "db"}, g.Restrict([]string{"app", "db", "typo"}).Nodes()},
 		"empty":            {[]string{}, new(Graph).Order()},
@@ -65,14 +61,8 @@ func TestCycles(t *testing.T) {
 	t.Parallel()
 	g := New(circles)
 	for name, tc := range map[string]struct{ want, got any }{
-		"cycles":             {[][]string{{"a", "b", "c", "a"}, {"self", "self"}, {"x", "y", "x"}}, g.Cycles()},
-		"order cuts them":    {[]string{"d", "c", "b", "a", "in", "out", "self", "y", "x"}, g.Order()},
-		"levels cut them":    {[][]string{{"d", "out", "self"}, {"c", "y"}, {"b", "x"}, {"a"}, {"in"}}, g.Levels()},
-		"acyclic":            {[][]string(nil), g.Acyclic().Cycles()},
-		"acyclic, same work": {g.Order(), g.Acyclic().Order()},
-		"acyclic edges": {[]Edge{{"a", "b"}, {"b", "c"}, {"c", "d"}, {"in", "a"}, {"x", "y"}, {"y", "out"}},
-			g.Acyclic().Edges()},
-		"dependents in a circle": {[]string{"a", "b", "c", "d", "in"}, g.Dependents("a")},
+		"cycles":          {[][]string{{"a", "b", "c", "a"}, {"self", "self"}, {"x", "y", "x"}}, g.Cycles()},
+		"order cuts them": {[]string{"d", "c", "b", "a", "in", "out", "self", "y", "x"}, g.Order()},
 	} {
 		if diff := cmp.Diff(tc.want, tc.got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -124,15 +114,18 @@ func TestOrderProperties(t *testing.T) {
 		if diff := cmp.Diff(g.Nodes(), slices.Sorted(slices.Values(order))); diff != "" {
 			t.Fatalf("order is not every node once (-want +got):\n%s", diff)
 		}
-		acyclic := g.Acyclic()
-		for _, e := range acyclic.Edges() {
-			if slices.Index(order, e.Producer) > slices.Index(order, e.Consumer) {
+		needs := func(consumer, producer string) bool {
+			all, _ := g.Closure(g.Producers(consumer), All)
+			return slices.Contains(all, producer)
+		}
+		for _, e := range g.Edges() {
+			if slices.Index(order, e.Producer) > slices.Index(order, e.Consumer) && !needs(e.Producer, e.Consumer) {
 				t.Fatalf("%v comes in the wrong order in %v", e, order)
 			}
 		}
 		cyclic := map[string]bool{}
 		for _, node := range g.Nodes() {
-			cyclic[node] = slices.Contains(g.Dependents(node), node)
+			cyclic[node] = needs(node, node)
 		}
 		for _, cycle := range g.Cycles() {
 			for i := range len(cycle) - 1 {
@@ -141,7 +134,7 @@ func TestOrderProperties(t *testing.T) {
 				}
 			}
 			for node := range cyclic {
-				if slices.Contains(g.Dependents(cycle[0]), node) && slices.Contains(g.Dependents(node), cycle[0]) {
+				if needs(node, cycle[0]) && needs(cycle[0], node) {
 					cyclic[node] = false
 				}
 			}
@@ -150,9 +143,6 @@ func TestOrderProperties(t *testing.T) {
 			if left {
 				t.Fatalf("no cycle tells of %s in %v", node, g.Edges())
 			}
-		}
-		if len(g.Cycles()) == 0 && len(acyclic.Edges()) != len(g.Edges()) {
-			t.Fatalf("edges cut without a cycle: %v", g.Edges())
 		}
 	}
 }
@@ -170,8 +160,5 @@ func TestLongChain(t *testing.T) {
 	}
 	if cycles := g.Cycles(); len(cycles) != 1 || len(cycles[0]) != n+1 {
 		t.Errorf("want the one cycle of %d nodes", n)
-	}
-	if got := len(g.Levels()); got != n {
-		t.Errorf("want %d levels, got %d", n, got)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 )
 
 // A LinkError refuses to write through a symbolic link below a checkout, or over what is no regular file there.
@@ -212,52 +211,31 @@ func checkoutOf(path string, trees []string) string {
 	return nearest
 }
 
-// withoutLinks is an error when a path below a root has a link, or something else that is no directory, in it.
+// withoutLinks checks that every component of a path is a directory.
 func withoutLinks(root *os.Root, rel string) error {
-	at := ""
-	for _, part := range strings.Split(filepath.ToSlash(rel), "/") {
-		if at = filepath.Join(at, part); at == "." {
-			return nil
-		}
-		info, err := root.Lstat(at)
-		if err != nil {
-			return err
-		}
-		if what := notDirectory(info); what != "" {
-			return &LinkError{At: at, What: what}
-		}
+	if rel == "." {
+		return nil
 	}
-	return nil
+	if err := withoutLinks(root, filepath.Dir(rel)); err != nil {
+		return err
+	}
+	switch info, err := root.Lstat(rel); {
+	case err != nil, info.IsDir():
+		return err
+	case info.Mode()&fs.ModeSymlink != 0:
+		return &LinkError{At: rel, What: "a symbolic link"}
+	}
+	return &LinkError{At: rel, What: "no directory"}
 }
 
 func makeDirectories(root *os.Root, rel string, mode fs.FileMode) error {
-	at := ""
-	for _, part := range strings.Split(filepath.ToSlash(rel), "/") {
-		if at = filepath.Join(at, part); at == "." {
-			return nil
-		}
-		if err := root.Mkdir(at, mode); err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-		info, err := root.Lstat(at)
-		if err != nil {
-			return err
-		}
-		if what := notDirectory(info); what != "" {
-			return &LinkError{At: at, What: what}
-		}
+	if err := withoutLinks(root, rel); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
-	return nil
-}
-
-func notDirectory(info fs.FileInfo) string {
-	switch {
-	case info.IsDir():
-		return ""
-	case info.Mode()&fs.ModeSymlink != 0:
-		return "a symbolic link"
+	if err := root.MkdirAll(rel, mode); err != nil {
+		return err
 	}
-	return "no directory"
+	return withoutLinks(root, rel)
 }
 
 // replaceable is an error when something else than a regular file stands where one is to be written.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
@@ -32,63 +33,75 @@ func (h *History) IsAncestor(ctx context.Context, ancestor, descendant string) (
 	return found, nil
 }
 
-// reaches follows parents from a commit until it meets target. It does not go beyond stop.
+// reaches reports whether target is in the history of from, without going beyond stop. An incomplete history is an error.
 func (h *History) reaches(ctx context.Context, from, target, stop plumbing.Hash) (bool, error) {
-	for _, depth := range deepening {
-		found, missing, err := h.objects.walkHistory(ctx, from, target, stop)
-		if err != nil || found || len(missing) == 0 {
-			return found, err
-		}
-		if err := h.deepen(ctx, missing, depth); err != nil {
-			return false, err
-		}
-	}
-	found, missing, err := h.objects.walkHistory(ctx, from, target, stop)
-	if err == nil && !found && len(missing) > 0 {
+	found, missing, err := h.searchRemote(ctx, target, stop, from)
+	if len(missing) > 0 {
 		err = fmt.Errorf("the remote does not have the whole history; commit %s is missing", missing[0])
 	}
 	return found, err
 }
 
-// walkHistory searches the stored ancestors of from. If it does not find target, it returns the commits that the store
-// lacks.
-func (o *objects) walkHistory(
-	ctx context.Context, from, target, stop plumbing.Hash,
-) (found bool, missing []plumbing.Hash, err error) {
-	seen := map[plumbing.Hash]bool{from: true}
-	for queue := []plumbing.Hash{from}; len(queue) > 0; queue = queue[1:] {
-		id := queue[0]
-		if id == target {
-			return true, nil, nil
+// searchRemote is search that fetches the missing commits in growing steps.
+func (h *History) searchRemote(ctx context.Context, target, stop plumbing.Hash, from ...plumbing.Hash) (bool, []plumbing.Hash, error) {
+	for _, depth := range deepening {
+		found, missing, err := h.search(ctx, target, stop, from...)
+		if len(missing) == 0 {
+			return found, nil, err
 		}
-		if id == stop {
+		if err := h.deepen(ctx, missing, depth); err != nil {
+			return false, nil, err
+		}
+	}
+	return h.search(ctx, target, stop, from...)
+}
+
+// search looks for target among the stored ancestors of from. If it is not there, missing are the commits that the store
+// lacks.
+func (h *History) search(ctx context.Context, target, stop plumbing.Hash, from ...plumbing.Hash) (found bool, missing []plumbing.Hash, err error) {
+	missing, err = h.breadthFirst(ctx, from, func(id plumbing.Hash) bool {
+		found = found || id == target
+		return !found && id != stop
+	})
+	if found {
+		return true, nil, nil
+	}
+	return false, missing, err
+}
+
+// breadthFirst visits commits once each, and follows the parents of those for which visit returns true. It returns the
+// commits that it could not follow because the store lacks them.
+func (h *History) breadthFirst(ctx context.Context, from []plumbing.Hash, visit func(plumbing.Hash) bool) (missing []plumbing.Hash, err error) {
+	seen := map[plumbing.Hash]bool{}
+	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
+		id := queue[0]
+		if seen[id] {
+			continue
+		}
+		seen[id] = true
+		if !visit(id) {
 			continue
 		}
 		if err := ctx.Err(); err != nil {
-			return false, nil, err
+			return nil, err
 		}
-		c, err := o.commit(id)
-		if errors.Is(err, plumbing.ErrObjectNotFound) {
+		switch c, err := h.objects.commit(id); {
+		case errors.Is(err, plumbing.ErrObjectNotFound):
 			missing = append(missing, id)
-			continue
-		} else if err != nil {
-			return false, nil, fmt.Errorf("commit %s: %w", id, err)
-		}
-		for _, p := range c.ParentHashes {
-			if !seen[p] {
-				seen[p] = true
-				queue = append(queue, p)
-			}
+		case err != nil:
+			return nil, fmt.Errorf("commit %s: %w", id, err)
+		default:
+			queue = append(queue, c.ParentHashes...)
 		}
 	}
-	return false, missing, nil
+	return missing, nil
 }
 
 // deepen fetches the history of the missing commits, without files if the server supports filters.
 func (h *History) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
 	return h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		return transport.Request{Wants: a.WantsFor(missing), Depth: depth, CommitsOnly: true}
-	}, h.objects.receiveToDisk)
+	}, h.objects.disk.receive)
 }
 
 // Ancestors visits a commit and its ancestors, newest first, until visit returns false. Missing commits are fetched

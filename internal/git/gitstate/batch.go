@@ -125,30 +125,7 @@ const separateFiles = 4096
 
 // sharing reports whether the changes of a round share commits where they may.
 func sharing(head *Snapshot, changes int) bool {
-	return changes > 1 && !head.root.fewerThan(separateFiles/changes)
-}
-
-// fewerThan reports whether the tree has fewer than n files.
-func (t *tree) fewerThan(n int) bool {
-	var count func(t *tree) int
-	count = func(t *tree) int {
-		files := 0
-		for _, chunk := range t.chunks {
-			if files += len(chunk); files >= n {
-				return files
-			}
-		}
-		for e := range t.all() {
-			if files >= n {
-				break
-			}
-			if e.dir != nil {
-				files += count(e.dir) - 1
-			}
-		}
-		return files
-	}
-	return count(t) < n
+	return changes > 1 && head.root.count() >= separateFiles/changes
 }
 
 // A round is the commits that one attempt makes of the updates, one on top of the other.

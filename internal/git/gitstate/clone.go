@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5/config"
@@ -23,15 +24,6 @@ type Clone struct {
 	// us: no credential helper, no filter, no hook.
 	untrusted bool
 	partial   bool // objects may be missing because the clone was made with a filter
-}
-
-// Root finds the top level of the worktree that dir lies in.
-func Root(dir string) (string, error) {
-	c, err := openClone(dir)
-	if err != nil {
-		return "", err
-	}
-	return c.root, nil
 }
 
 // Root is the top level of the clone's worktree; "" when the Store was opened without a clone.
@@ -103,10 +95,8 @@ func (c *Clone) addObjectDir(dir string, depth int) error {
 	case err != nil || !info.IsDir() || depth > maxAlternateDepth || filepath.Base(dir) != "objects":
 		return nil // what is missing there is fetched from the remote
 	}
-	for _, known := range c.objectDirs {
-		if known == dir {
-			return nil
-		}
+	if slices.Contains(c.objectDirs, dir) {
+		return nil
 	}
 	c.objectDirs = append(c.objectDirs, dir)
 	if promisors, err := filepath.Glob(filepath.Join(dir, "pack", "*.promisor")); err == nil && len(promisors) > 0 {

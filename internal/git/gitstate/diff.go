@@ -1,6 +1,9 @@
 package gitstate
 
-import "io/fs"
+import (
+	"cmp"
+	"io/fs"
+)
 
 // A Difference is a path at which two snapshots differ.
 type Difference struct {
@@ -18,10 +21,7 @@ func (s *Snapshot) Since(before *Snapshot) []Difference {
 	var walk func(base string, a, b *tree)
 	walk = func(base string, a, b *tree) {
 		differences(a, b, func(old, now entry) {
-			name := old.name + now.name
-			if old.name != "" && now.name != "" {
-				name = now.name
-			}
+			name := cmp.Or(old.name, now.name)
 			if old.dir == nil && now.dir == nil {
 				d := Difference{Path: base + name, Before: blobID(old), After: blobID(now)}
 				if now.name != "" {
@@ -30,14 +30,7 @@ func (s *Snapshot) Since(before *Snapshot) []Difference {
 				out = append(out, d)
 				return
 			}
-			a, b := old.dir, now.dir
-			if a == nil {
-				a = &tree{}
-			}
-			if b == nil {
-				b = &tree{}
-			}
-			walk(base+name+"/", a, b)
+			walk(base+name+"/", cmp.Or(old.dir, &tree{}), cmp.Or(now.dir, &tree{}))
 		})
 	}
 	walk("", before.root, s.root)

@@ -37,13 +37,13 @@ func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 	if base != nil {
 		root = base.root
 	}
-	root, err := c.objects.plainTree(root, "")
+	root, err := c.plainTree(root, "")
 	if err != nil {
 		return Tree{}, err
 	}
 	d := newDraft(root)
 	for _, e := range edits {
-		if err := c.objects.apply(d, e); err != nil {
+		if err := c.apply(d, e); err != nil {
 			return Tree{}, fmt.Errorf("file %q: %w", e.Path, err)
 		}
 	}
@@ -58,7 +58,7 @@ func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 }
 
 // plainTree returns t with all files regular and not executable.
-func (o *objects) plainTree(t *tree, base string) (*tree, error) {
+func (c *Committer) plainTree(t *tree, base string) (*tree, error) {
 	if t.plain {
 		return t, nil
 	}
@@ -66,7 +66,7 @@ func (o *objects) plainTree(t *tree, base string) (*tree, error) {
 	for i, e := range entries {
 		switch e.mode {
 		case filemode.Dir:
-			dir, err := o.plainTree(e.dir, base+e.name+"/")
+			dir, err := c.plainTree(e.dir, base+e.name+"/")
 			if err != nil {
 				return nil, err
 			}
@@ -79,11 +79,11 @@ func (o *objects) plainTree(t *tree, base string) (*tree, error) {
 			entries[i].mode = filemode.Regular
 		}
 	}
-	return o.withChunks(newChunks(entries)), nil
+	return c.objects.withChunks(newChunks(entries)), nil
 }
 
 // apply carries out one edit in a draft.
-func (o *objects) apply(d *draft, e Edit) error {
+func (c *Committer) apply(d *draft, e Edit) error {
 	if e.Path == "" || path.Clean(e.Path) != e.Path {
 		return fmt.Errorf("%w: the path is not in its shortest form", errUnsafeName)
 	}
@@ -103,12 +103,12 @@ func (o *objects) apply(d *draft, e Edit) error {
 	var id plumbing.Hash
 	switch {
 	case e.Blob == "":
-		id = o.createBlob(e.Content)
+		id = c.objects.createBlob(e.Content)
 	case e.Content != nil || !plumbing.IsHash(e.Blob):
 		return fmt.Errorf("an edit needs either content or a blob id, not %q", e.Blob)
 	default:
 		id = plumbing.NewHash(e.Blob)
-		if _, err := o.EncodedObject(plumbing.BlobObject, id); err != nil {
+		if _, err := c.objects.EncodedObject(plumbing.BlobObject, id); err != nil {
 			return fmt.Errorf("blob %s: %w", id, err)
 		}
 	}

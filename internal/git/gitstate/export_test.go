@@ -38,3 +38,9 @@ func Waiting(s *Store, ref string) int {
 	defer q.mu.Unlock()
 	return len(q.waiting)
 }
+
+// Root returns the top level of the worktree that contains dir.
+func Root(dir string) (string, error) {
+	c, err := openClone(dir)
+	return c.Root(), err
+}

@@ -8,7 +8,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing/filemode"
@@ -37,19 +36,14 @@ type content interface {
 type files struct {
 	root    *tree
 	content content
-	// listed are all files, nil before anybody asked for all.
-	listed atomic.Pointer[[]File]
 }
 
 var errNotRegular = errors.New("not a regular file")
 
 // Files lists the files at or below a directory in the byte order of their paths; "" or "." means all.
-// A prefix that names a file gives that file, one that does not exist gives none. The list is shared: nobody changes it.
+// A prefix that names a file gives that file, one that does not exist gives none.
 func (f *files) Files(prefix string) []File {
 	prefix = path.Clean("./" + prefix)
-	if all := f.listed.Load(); all != nil {
-		return filesBelow(*all, prefix)
-	}
 	e, ok := f.root.find(prefix)
 	if !ok {
 		return nil
@@ -63,26 +57,7 @@ func (f *files) Files(prefix string) []File {
 	}
 	out := make([]File, 0, e.dir.count())
 	e.dir.walk(base, func(p string, e entry) { out = append(out, File{Path: p, Mode: fileMode(e), Blob: blobID(e)}) })
-	if prefix == "." {
-		f.listed.Store(&out)
-	}
 	return out
-}
-
-// filesBelow are the files at or below a path, of a list in the byte order of paths.
-func filesBelow(all []File, prefix string) []File {
-	if prefix == "." {
-		return all
-	}
-	from := func(path string) int {
-		at, _ := slices.BinarySearchFunc(all, path, func(f File, path string) int { return strings.Compare(f.Path, path) })
-		return at
-	}
-	if at := from(prefix); at < len(all) && all[at].Path == prefix {
-		return all[at : at+1 : at+1]
-	}
-	first, end := from(prefix+"/"), from(prefix+"0") // "0" comes after "/"
-	return all[first:end:end]
 }
 
 // Blob is the Git id of the file at a path; false when there is no file. In a [Worktree] there are not ids.
@@ -158,25 +133,8 @@ func (f *files) Stat(name string) (fs.FileInfo, error) {
 	return info, nil
 }
 
-// Lstat is like Stat, but determines the size lazily. An unreadable file has size 0.
-func (f *files) Lstat(name string) (fs.FileInfo, error) {
-	e, err := f.lookup("lstat", name)
-	if err != nil {
-		return nil, err
-	}
-	return lazyInfo{fileInfo{name: path.Base(name), mode: fileMode(e)}, func() int64 {
-		info, _ := f.info(name, e)
-		return info.size
-	}}, nil
-}
-
-// lazyInfo is a fileInfo without its size.
-type lazyInfo struct {
-	fileInfo
-	size func() int64
-}
-
-func (i lazyInfo) Size() int64 { return i.size() }
+// Lstat is the same as Stat.
+func (f *files) Lstat(name string) (fs.FileInfo, error) { return f.Stat(name) }
 
 // ReadLink returns the text of a symbolic link.
 func (f *files) ReadLink(name string) (string, error) {

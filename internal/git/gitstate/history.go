@@ -61,9 +61,8 @@ func newestFirst(
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		next := newest(open)
-		c := open[next]
-		open = slices.Delete(open, next, next+1)
+		c := slices.MaxFunc(open, func(a, b *object.Commit) int { return a.Committer.When.Compare(b.Committer.When) })
+		open = slices.DeleteFunc(open, func(other *object.Commit) bool { return other == c })
 		if more, err := visit(c); err != nil || !more {
 			return err
 		}
@@ -82,17 +81,6 @@ func newestFirst(
 	return nil
 }
 
-// newest is the index of the commit with the latest date; among equals the first.
-func newest(commits []*object.Commit) int {
-	best := 0
-	for i, c := range commits {
-		if c.Committer.When.After(commits[best].Committer.When) {
-			best = i
-		}
-	}
-	return best
-}
-
 // fetchHistory downloads depth commits with their files, starting at id. If the server only serves the tips of refs, the
 // download starts at head instead, which is at most distance commits above id.
 func (h *History) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
@@ -104,28 +92,28 @@ func (h *History) fetchHistory(ctx context.Context, head, id plumbing.Hash, dist
 			return transport.Request{Wants: []plumbing.Hash{head}, Depth: distance + depth}
 		}
 		return transport.Request{Wants: a.Tips()}
-	}, h.objects.receiveToDisk)
+	}, h.objects.disk.receive)
 	if err != nil {
 		return err
 	}
-	if !h.objects.hasFetched(id) {
+	if !h.objects.hasTree(id) {
 		return fmt.Errorf("the remote does not have commit %s", id)
 	}
-	h.objects.markComplete(id, depth)
+	h.markComplete(id, depth)
 	return nil
 }
 
 // markComplete records that a commit and its ancestors were fetched with their files, depth commits deep.
-func (o *objects) markComplete(id plumbing.Hash, depth int) {
+func (h *History) markComplete(id plumbing.Hash, depth int) {
 	seen := map[plumbing.Hash]bool{id: true}
 	for generation := []plumbing.Hash{id}; depth > 0 && len(generation) > 0; depth-- {
 		var parents []plumbing.Hash
 		for _, at := range generation {
-			c, err := o.commit(at)
+			c, err := h.objects.commit(at)
 			if err != nil {
 				continue
 			}
-			o.mark(o.complete, at, true)
+			h.objects.mark(h.objects.complete, at, true)
 			for _, p := range c.ParentHashes {
 				if !seen[p] {
 					seen[p] = true
@@ -135,20 +123,6 @@ func (o *objects) markComplete(id plumbing.Hash, depth int) {
 		}
 		generation = parents
 	}
-}
-
-// hasFetched reports whether a commit and its trees are stored, and marks it complete. Do not use it for commits of a
-// partial clone, whose blobs may be missing.
-func (o *objects) hasFetched(id plumbing.Hash) bool {
-	c, err := o.commit(id)
-	if err != nil {
-		return false
-	}
-	if _, err := o.tree(c.TreeHash); err != nil {
-		return false
-	}
-	o.mark(o.complete, id, true)
-	return true
 }
 
 // Messages visits up to limit commit messages, newest first, until visit returns false. Missing commits are fetched

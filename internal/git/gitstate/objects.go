@@ -4,21 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"sync"
 	"weak"
 
-	"github.com/go-git/go-billy/v5/osfs"
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/cache"
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/storer"
-	"github.com/go-git/go-git/v5/storage/filesystem"
-	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
 )
 
-// objects is the layered object store: memory, then the private repository, then the clone's object directories. go-git's
-// own alternates are not used because it reopens and reindexes them on every lookup.
+// objects is the object store: memory on top of the disk.
 type objects struct {
 	mu     sync.RWMutex
 	memory map[plumbing.Hash]plumbing.EncodedObject
@@ -35,66 +29,30 @@ type objects struct {
 	// partial reports that the clone may lack blobs of commits that it has.
 	partial bool
 
-	diskMu  sync.Mutex // go-git's storage is not safe for concurrent use
-	private *filesystem.Storage
-	packed  bool                        // private has packs; while it has none it need not be searched
-	clone   []*filesystem.ObjectStorage // the clone's own objects, and its alternates'
-	git     *catFile                    // nil without a clone
+	disk *diskObjects
 }
 
 var _ storer.EncodedObjectStorer = (*objects)(nil)
 
-// openObjects makes the private repository in dir and layers it over the clone's objects.
 func openObjects(dir string, c *Clone) (*objects, error) {
-	dir, err := filepath.Abs(dir)
+	disk, err := openDisk(dir, c)
 	if err != nil {
 		return nil, fmt.Errorf("private Git repository: %w", err)
 	}
-	o := &objects{
+	return &objects{
 		memory:   map[plumbing.Hash]plumbing.EncodedObject{},
 		built:    map[plumbing.Hash]*tree{},
 		parsed:   map[plumbing.Hash]weak.Pointer[tree]{},
 		created:  map[plumbing.Hash]bool{},
 		imported: map[plumbing.Hash]bool{},
 		complete: map[plumbing.Hash]bool{},
-	}
-	shared := cache.NewObjectLRU(32 * cache.MiByte)
-	o.private = filesystem.NewStorageWithOptions(osfs.New(dir), shared, filesystem.Options{KeepDescriptors: true})
-	if err := o.private.Init(); err != nil {
-		return nil, fmt.Errorf("private Git repository: %w", err)
-	}
-	head := plumbing.NewSymbolicReference(plumbing.HEAD, plumbing.Main)
-	if err := o.private.SetReference(head); err != nil {
-		return nil, fmt.Errorf("private Git repository: %w", err)
-	}
-	if c == nil {
-		return o, nil
-	}
-	o.partial = c.partial
-	o.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
-	for _, d := range c.objectDirs {
-		git := dotgit.New(osfs.New(filepath.Dir(d)))
-		layer := filesystem.NewObjectStorageWithOptions(git, shared, filesystem.Options{KeepDescriptors: true})
-		o.clone = append(o.clone, layer)
-	}
-	return o, nil
-}
-
-func (o *objects) close() error {
-	o.diskMu.Lock()
-	defer o.diskMu.Unlock()
-	if o.git != nil {
-		o.git.close()
-	}
-	err := o.private.Close()
-	for _, l := range o.clone {
-		err = errors.Join(err, l.Close())
-	}
-	return err
+		disk:     disk,
+		partial:  c != nil && c.partial,
+	}, nil
 }
 
 // create stores an object made by this run.
-func (o *objects) create(obj *plumbing.MemoryObject) plumbing.Hash {
+func (o *objects) create(obj plumbing.EncodedObject) plumbing.Hash {
 	id := obj.Hash() // computed here, so that concurrent readers do not race on it
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -130,15 +88,7 @@ func (o *objects) content(t plumbing.ObjectType, id plumbing.Hash) ([]byte, erro
 	if _, inMemory := obj.(*plumbing.MemoryObject); inMemory {
 		return readObject(obj)
 	}
-	o.diskMu.Lock() // go-git reads large objects lazily, from a pack that may be gone by now
-	defer o.diskMu.Unlock()
-	data, err := readObject(obj)
-	if err != nil {
-		if obj, err = o.readWithGit(id, err); err == nil {
-			return readObject(obj)
-		}
-	}
-	return data, err
+	return o.disk.read(obj)
 }
 
 func readObject(obj plumbing.EncodedObject) ([]byte, error) {
@@ -200,7 +150,7 @@ func (o *objects) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbi
 	}
 	if !ok {
 		var err error
-		if obj, err = o.onDisk(id); err != nil {
+		if obj, err = o.disk.lookup(id); err != nil {
 			return nil, err
 		}
 	}
@@ -218,46 +168,9 @@ func treeObject(t *tree) plumbing.EncodedObject {
 	return obj
 }
 
-func (o *objects) onDisk(id plumbing.Hash) (plumbing.EncodedObject, error) {
-	o.diskMu.Lock()
-	defer o.diskMu.Unlock()
-	for _, l := range o.diskLayers() {
-		obj, err := l.EncodedObject(plumbing.AnyObject, id)
-		if err == nil {
-			_ = obj.Hash() // see create
-			return obj, nil
-		}
-		if !errors.Is(err, plumbing.ErrObjectNotFound) {
-			return o.readWithGit(id, err)
-		}
-	}
-	return o.readWithGit(id, plumbing.ErrObjectNotFound)
-}
-
-// readWithGit asks Git for an object that go-git could not read. If Git cannot answer, go-git's error stands.
-func (o *objects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
-	if o.git != nil {
-		if obj, err := o.git.read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
-			return obj, err
-		}
-	}
-	return nil, goGitErr
-}
-
-func (o *objects) diskLayers() []*filesystem.ObjectStorage {
-	if !o.packed {
-		return o.clone
-	}
-	return append([]*filesystem.ObjectStorage{&o.private.ObjectStorage}, o.clone...)
-}
-
 // SetEncodedObject stores an object in memory; the pack parser calls it.
 func (o *objects) SetEncodedObject(obj plumbing.EncodedObject) (plumbing.Hash, error) {
-	id := obj.Hash()
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.memory[id] = obj
-	return id, nil
+	return o.create(obj), nil
 }
 
 // NewEncodedObject returns an empty object.
@@ -285,27 +198,3 @@ func (o *objects) IterEncodedObjects(plumbing.ObjectType) (storer.EncodedObjectI
 
 // AddAlternate is not supported: the layers are fixed when the store is opened.
 func (o *objects) AddAlternate(string) error { return errors.New("alternates are fixed") }
-
-// HashesWithPrefix returns the objects on disk whose ID starts with prefix. As in Git, the minimum is two bytes.
-func (o *objects) HashesWithPrefix(prefix []byte) ([]plumbing.Hash, error) {
-	if len(prefix) < 2 {
-		return nil, nil
-	}
-	o.diskMu.Lock()
-	defer o.diskMu.Unlock()
-	seen := map[plumbing.Hash]bool{}
-	var out []plumbing.Hash
-	for _, l := range o.diskLayers() {
-		found, err := l.HashesWithPrefix(prefix)
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range found {
-			if !seen[id] {
-				seen[id] = true
-				out = append(out, id)
-			}
-		}
-	}
-	return out, nil
-}

@@ -11,15 +11,15 @@ import (
 
 // pack encodes the objects that the remote needs for new heads: the commits that this store created and the remote does
 // not have, and those of their trees and files that their parents' trees do not contain.
-func (o *objects) pack(heads []plumbing.Hash) ([]byte, error) {
-	c := collector{objects: o, known: map[plumbing.Hash]bool{}}
+func (p *Publisher) pack(heads []plumbing.Hash) ([]byte, error) {
+	c := collector{objects: p.objects, known: map[plumbing.Hash]bool{}}
 	for _, head := range heads {
 		if err := c.history(head); err != nil {
 			return nil, err
 		}
 	}
 	var out bytes.Buffer
-	if _, err := packfile.NewEncoder(&out, o, false).Encode(c.send, 0); err != nil {
+	if _, err := packfile.NewEncoder(&out, p.objects, false).Encode(c.send, 0); err != nil {
 		return nil, fmt.Errorf("encode pack: %w", err)
 	}
 	return out.Bytes(), nil

@@ -1,6 +1,7 @@
 package gitstate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,7 +43,7 @@ func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (re
 func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, pins, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
 		from, to := plumbing.NewHash(head), plumbing.NewHash(expected)
-		if forward, _, err := p.objects.walkHistory(ctx, from, to, to); err != nil {
+		if forward, _, err := p.history.search(ctx, to, to, from); err != nil {
 			return "", fmt.Errorf("publish %s: %w", ref, err)
 		} else if !forward {
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
@@ -87,7 +88,7 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 	}
 	var pack []byte
 	if !deletes {
-		if pack, err = p.objects.pack(heads); err != nil {
+		if pack, err = p.pack(heads); err != nil {
 			return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 		}
 	}
@@ -172,10 +173,7 @@ func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unclear boo
 	}
 	all := true
 	for i, u := range updates {
-		at := ""
-		if h := heads[u.Ref]; h != nil {
-			at = h.Revision()
-		}
+		at := heads[u.Ref].revisionOrNone()
 		moved = moved || at != u.Expected && at != u.New
 		if at == u.New {
 			continue
@@ -191,10 +189,7 @@ func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unclear boo
 	if !all {
 		return "", moved, nil
 	}
-	if revision == "" {
-		revision = updates[0].New
-	}
-	return revision, moved, nil
+	return cmp.Or(revision, updates[0].New), moved, nil
 }
 
 // publishedAs returns the revision under which a branch contains the update's content, or "".

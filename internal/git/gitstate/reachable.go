@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -50,52 +49,9 @@ func (h *History) isOn(ctx context.Context, id plumbing.Hash, refs map[string]pl
 			tips = append(tips, tip)
 		}
 	}
-	slices.SortFunc(tips, func(a, b plumbing.Hash) int { return strings.Compare(a.String(), b.String()) })
-	tips = slices.Compact(tips)
-	for _, depth := range append([]int{-1}, deepening[:]...) {
-		if depth >= 0 {
-			_, missing, err := h.objects.reachedFrom(ctx, tips, id)
-			if err != nil || len(missing) == 0 {
-				return false, err
-			}
-			if err := h.deepen(ctx, missing, depth); err != nil {
-				return false, err
-			}
-		}
-		if found, _, err := h.objects.reachedFrom(ctx, tips, id); found || err != nil {
-			return found, err
-		}
-	}
-	return false, nil
-}
-
-// reachedFrom searches the stored ancestors of tips breadth-first. If it does not find wanted, it returns the commits that
-// the store lacks.
-func (o *objects) reachedFrom(ctx context.Context, tips []plumbing.Hash,
-	wanted plumbing.Hash) (found bool, missing []plumbing.Hash, err error) {
-	seen := map[plumbing.Hash]bool{}
-	for queue := slices.Clone(tips); len(queue) > 0; queue = queue[1:] {
-		id := queue[0]
-		if id == wanted {
-			return true, nil, nil
-		}
-		if seen[id] {
-			continue
-		}
-		seen[id] = true
-		if err := ctx.Err(); err != nil {
-			return false, nil, err
-		}
-		c, err := o.commit(id)
-		if errors.Is(err, plumbing.ErrObjectNotFound) {
-			missing = append(missing, id)
-			continue
-		} else if err != nil {
-			continue // a tag of something else
-		}
-		queue = append(queue, c.ParentHashes...)
-	}
-	return false, missing, nil
+	plumbing.HashesSort(tips)
+	found, _, err := h.searchRemote(ctx, id, plumbing.ZeroHash, tips...)
+	return found, err
 }
 
 // Serves reports whether a new clone could fetch a commit from the remote: it is on a branch or tag, or the server still
@@ -110,7 +66,7 @@ func (h *History) Serves(ctx context.Context, revision string) (bool, error) {
 			return transport.Request{}
 		}
 		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
-	}, h.objects.receiveToDisk)
+	}, h.objects.disk.receive)
 	if refused := (*transport.FetchError)(nil); errors.As(err, &refused) && refused.Kind == transport.NotFound {
 		return false, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
@@ -21,7 +22,7 @@ func (o *objects) receive(pack io.Reader) error {
 	var start bytes.Buffer
 	switch _, err := io.CopyN(&start, pack, memoryPackLimit); {
 	case err == nil:
-		return o.receiveToDisk(io.MultiReader(&start, pack))
+		return o.disk.receive(io.MultiReader(&start, pack))
 	case !errors.Is(err, io.EOF):
 		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
@@ -33,19 +34,9 @@ func (o *objects) receive(pack io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
-	staged.keep()
-	return nil
-}
-
-// receiveToDisk keeps a pack compressed in the private repository. Use it for history: a few megabytes of deltas can
-// expand to gigabytes.
-func (o *objects) receiveToDisk(pack io.Reader) error {
-	o.diskMu.Lock()
-	defer o.diskMu.Unlock()
-	o.packed = true
-	if err := packfile.WritePackfileToObjectStorage(o.private, pack); err != nil {
-		return fmt.Errorf("%w: %w", errTruncatedPack, err)
-	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	maps.Copy(o.memory, staged.received)
 	return nil
 }
 
@@ -72,13 +63,4 @@ func (s *staging) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbi
 		return nil, plumbing.ErrObjectNotFound
 	}
 	return obj, nil
-}
-
-// keep moves the received objects to the store.
-func (s *staging) keep() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for id, obj := range s.received {
-		s.memory[id] = obj
-	}
 }

@@ -50,7 +50,7 @@ func (r *Remote) Fetch(ctx context.Context, refs ...string) (map[string]*Snapsho
 			}
 		}
 		if len(request.Wants) > 0 {
-			request.Haves = r.objects.completeCommits()
+			request.Haves = r.completeCommits()
 		}
 		return request
 	}, r.objects.receive)
@@ -194,7 +194,7 @@ func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 			return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
 		}
 		return transport.Request{Wants: a.Tips()}
-	}, r.objects.receiveToDisk)
+	}, r.objects.disk.receive)
 	if err == nil {
 		if _, err = r.objects.commit(id); err == nil {
 			r.objects.mark(r.objects.complete, id, true)
@@ -206,4 +206,17 @@ func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, r.conn.String())
 	}
 	return fmt.Errorf("fetch commit %s: %w", id, err)
+}
+
+// completeCommits are commits that the remote should know and that need not be downloaded again.
+func (r *Remote) completeCommits() []plumbing.Hash {
+	r.objects.mu.RLock()
+	defer r.objects.mu.RUnlock()
+	var out []plumbing.Hash
+	for id := range r.objects.complete {
+		if len(out) < transport.MaxHaves && !r.objects.created[id] && !r.objects.imported[id] {
+			out = append(out, id)
+		}
+	}
+	return out
 }

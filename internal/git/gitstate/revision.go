@@ -57,7 +57,7 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 		if _, err := s.History.reaches(ctx, from, plumbing.ZeroHash, plumbing.ZeroHash); err != nil {
 			return "", fmt.Errorf("revision %q: %w", revision, err)
 		}
-		id, err := s.objects.expandIn(from, revision)
+		id, err := s.History.expand(ctx, from, revision)
 		if err == nil {
 			return id.String(), nil
 		}
@@ -145,7 +145,11 @@ func (c *Clone) resolveName(o *objects, name string) (plumbing.Hash, error) {
 		}
 	}
 	if abbreviation.MatchString(name) {
-		return o.expand(name)
+		candidates, err := o.disk.withPrefix(name)
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		return o.uniqueCommit(candidates, name)
 	}
 	return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
 }
@@ -159,16 +163,11 @@ func (o *objects) peel(id plumbing.Hash) (plumbing.Hash, error) {
 	return id, err
 }
 
-// expand finds the one commit whose id begins with some digits.
-func (o *objects) expand(digits string) (plumbing.Hash, error) {
-	whole := plumbing.NewHash(digits) // reads pairs of digits
-	candidates, err := o.HashesWithPrefix(whole[:len(digits)/2])
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
+// uniqueCommit returns the only commit among the candidates whose ID begins with digits.
+func (o *objects) uniqueCommit(candidates []plumbing.Hash, digits string) (plumbing.Hash, error) {
 	var found plumbing.Hash
 	for _, id := range candidates {
-		if !strings.HasPrefix(id.String(), strings.ToLower(digits)) {
+		if id == found || !strings.HasPrefix(id.String(), strings.ToLower(digits)) {
 			continue
 		}
 		if _, err := o.commit(id); err != nil {
@@ -185,31 +184,15 @@ func (o *objects) expand(digits string) (plumbing.Hash, error) {
 	return found, nil
 }
 
-// expandIn finds the one commit in a history whose id begins with some digits.
-func (o *objects) expandIn(from plumbing.Hash, digits string) (plumbing.Hash, error) {
-	digits = strings.ToLower(digits)
-	var found plumbing.Hash
-	seen := map[plumbing.Hash]bool{from: true}
-	for queue := []plumbing.Hash{from}; len(queue) > 0; queue = queue[1:] {
-		if strings.HasPrefix(queue[0].String(), digits) {
-			if !found.IsZero() {
-				return plumbing.ZeroHash, errAmbiguous
-			}
-			found = queue[0]
-		}
-		c, err := o.commit(queue[0])
-		if err != nil {
-			return plumbing.ZeroHash, err
-		}
-		for _, p := range c.ParentHashes {
-			if !seen[p] {
-				seen[p] = true
-				queue = append(queue, p)
-			}
-		}
+// expand returns the only commit in the stored history of from whose ID begins with digits.
+func (h *History) expand(ctx context.Context, from plumbing.Hash, digits string) (plumbing.Hash, error) {
+	var commits []plumbing.Hash
+	_, err := h.breadthFirst(ctx, []plumbing.Hash{from}, func(id plumbing.Hash) bool {
+		commits = append(commits, id)
+		return true
+	})
+	if err != nil {
+		return plumbing.ZeroHash, err
 	}
-	if found.IsZero() {
-		return plumbing.ZeroHash, plumbing.ErrObjectNotFound
-	}
-	return found, nil
+	return h.objects.uniqueCommit(commits, digits)
 }

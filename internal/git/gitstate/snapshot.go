@@ -8,8 +8,6 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
-
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A Snapshot is the immutable tree of one commit. It is an [fs.FS] whose files are read on demand.
@@ -74,23 +72,10 @@ func (s *Snapshot) ReadBlob(id string) ([]byte, error) {
 
 // hasSnapshot reports whether a commit and its whole tree can be read without the remote.
 func (o *objects) hasSnapshot(id plumbing.Hash) bool {
-	if o.marked(o.complete, id) {
-		return true
+	if !o.partial && !o.marked(o.complete, id) && o.hasTree(id) {
+		o.mark(o.complete, id, true)
 	}
-	return !o.partial && o.hasFetched(id)
-}
-
-// completeCommits are commits that the remote should know and that need not be downloaded again.
-func (o *objects) completeCommits() []plumbing.Hash {
-	o.mu.RLock()
-	defer o.mu.RUnlock()
-	var out []plumbing.Hash
-	for id := range o.complete {
-		if len(out) < transport.MaxHaves && !o.created[id] && !o.imported[id] {
-			out = append(out, id)
-		}
-	}
-	return out
+	return o.marked(o.complete, id)
 }
 
 func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
@@ -132,4 +117,13 @@ func parseRevision(revision string) (plumbing.Hash, error) {
 		return plumbing.ZeroHash, fmt.Errorf("%q is not a full commit id", revision)
 	}
 	return plumbing.NewHash(revision), nil
+}
+
+// hasTree reports whether a commit and its trees are stored. In a partial clone its blobs may still be missing.
+func (o *objects) hasTree(id plumbing.Hash) bool {
+	c, err := o.commit(id)
+	if err == nil {
+		_, err = o.tree(c.TreeHash)
+	}
+	return err == nil
 }

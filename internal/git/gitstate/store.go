@@ -139,7 +139,7 @@ func (o *Options) setDefaults() {
 // Close releases files and connections; with Options.Dir unset it removes the private repository.
 func (s *Store) Close() error {
 	s.Remote.conn.Close()
-	return errors.Join(s.objects.close(), os.RemoveAll(s.tempDir))
+	return errors.Join(s.objects.disk.close(), os.RemoveAll(s.tempDir))
 }
 
 // SourceSnapshot reads the tree of any commit by its full id: from the clone, or else from the remote.

@@ -3,6 +3,7 @@ package gitstate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 )
@@ -186,13 +187,9 @@ func (q *queue) drain() []*update {
 func (q *queue) withdraw(u *update) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for i, w := range q.waiting {
-		if w == u {
-			q.waiting = append(q.waiting[:i:i], q.waiting[i+1:]...)
-			return true
-		}
-	}
-	return false
+	before := len(q.waiting)
+	q.waiting = slices.DeleteFunc(q.waiting, func(w *update) bool { return w == u })
+	return len(q.waiting) < before
 }
 
 func (u *update) finished() bool {
@@ -229,22 +226,14 @@ func (p *Publisher) publishBatch(ref string, updates []*update) {
 // joinContexts returns a context that ends when all the updates' contexts have ended.
 func joinContexts(updates []*update) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(updates[0].ctx))
-	var mu sync.Mutex
-	running := len(updates)
-	stops := make([]func() bool, len(updates))
-	for i, u := range updates {
-		stops[i] = context.AfterFunc(u.ctx, func() {
-			mu.Lock()
-			defer mu.Unlock()
-			if running--; running == 0 {
-				cancel()
+	go func() {
+		defer cancel()
+		for _, u := range updates {
+			select {
+			case <-u.ctx.Done():
+			case <-ctx.Done():
 			}
-		})
-	}
-	return ctx, func() {
-		for _, stop := range stops {
-			stop()
 		}
-		cancel()
-	}
+	}()
+	return ctx, cancel
 }

@@ -48,7 +48,7 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 		f.Blob = s.objects.createBlob(data).String()
 		files[f.Path] = f
 	}
-	root := s.objects.treeOfFiles(files)
+	root := s.Committer.treeOfFiles(files)
 	if root.id == head.root.id {
 		return head, nil
 	}
@@ -64,7 +64,7 @@ func (w *Worktree) blobContent(f File) ([]byte, error) {
 }
 
 // treeOfFiles builds a tree from files by their relative paths. Unlike BuildTree, it keeps their modes.
-func (o *objects) treeOfFiles(files map[string]File) *tree {
+func (c *Committer) treeOfFiles(files map[string]File) *tree {
 	var entries []entry
 	dirs := map[string]map[string]File{}
 	for path, f := range files {
@@ -79,9 +79,9 @@ func (o *objects) treeOfFiles(files map[string]File) *tree {
 		dirs[name][rest] = f
 	}
 	for name, below := range dirs {
-		dir := o.treeOfFiles(below)
+		dir := c.treeOfFiles(below)
 		entries = append(entries, entry{name: name, mode: filemode.Dir, id: dir.id, dir: dir})
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return compareEntries(a.name, a.dir != nil, b.name, b.dir != nil) })
-	return o.withChunks(newChunks(entries))
+	return c.objects.withChunks(newChunks(entries))
 }

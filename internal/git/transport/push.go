@@ -30,18 +30,7 @@ func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte
 	ref := shortName(updates[0])
 	pushCtx, done := r.uninterrupted(ctx)
 	defer done()
-	err := r.session(pushCtx, func(
-		ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod,
-	) error {
-		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = session.Close() }()
-		server, err := session.AdvertisedReferencesContext(ctx)
-		if err != nil {
-			return err
-		}
+	err := r.pushSession(pushCtx, func(ctx context.Context, session transport.ReceivePackSession, server *packp.AdvRefs) error {
 		for name, want := range expect {
 			if at := server.References[string(name)]; at != want {
 				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, name.Short(), refState(at), refState(want))
@@ -67,6 +56,22 @@ func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte
 	}
 	refusal.Unconfirmed = errors.Is(err, errNoReport)
 	return refusal
+}
+
+// pushSession opens a receive-pack session and reads its advertisement.
+func (r *Remote) pushSession(ctx context.Context, use func(context.Context, transport.ReceivePackSession, *packp.AdvRefs) error) error {
+	return r.session(ctx, func(ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod) error {
+		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = session.Close() }()
+		server, err := session.AdvertisedReferencesContext(ctx)
+		if err != nil {
+			return err
+		}
+		return use(ctx, session, server)
+	})
 }
 
 // send sends the updates and returns their outcome. The server's messages go to progress.
@@ -160,16 +165,7 @@ func (t *tail) String() string { return string(bytes.ToValidUTF8(t.buf, nil)) }
 // It sends nothing if the update could succeed.
 func (r *Remote) Probe(ctx context.Context, c *packp.Command) *PushError {
 	var progress tail
-	err := r.session(ctx, func(ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod) error {
-		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = session.Close() }()
-		server, err := session.AdvertisedReferencesContext(ctx)
-		if err != nil {
-			return err
-		}
+	err := r.pushSession(ctx, func(ctx context.Context, session transport.ReceivePackSession, server *packp.AdvRefs) error {
 		if at := server.References[string(c.Name)]; at != c.New && !at.IsZero() || at == c.Old {
 			return errMoved // it could succeed
 		}

@@ -49,10 +49,7 @@ func (d sessionDialer) Dial(network, address string) (net.Conn, error) {
 }
 
 func (d sessionDialer) DialContext(limited context.Context, network, address string) (net.Conn, error) {
-	value, ok := dialing.sessions.Load(string(d[1:]))
-	if !ok {
-		return nil, net.ErrClosed // nobody waits for it any more
-	}
+	value, _ := dialing.sessions.Load(string(d[1:]))
 	ctx, ok := value.(context.Context)
 	if !ok {
 		return nil, net.ErrClosed

@@ -6,28 +6,17 @@ import (
 	"os"
 	"regexp"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 )
 
-// A push to a local path runs Git as a child process. Killing it would leave lock files that block every later push, so
-// it gets a grace period after cancellation.
-
-// localPushGrace bounds how long a push to a path goes on after the run was cancelled.
-const localPushGrace = 20 * time.Second
-
-// uninterrupted is the context of a push: one to a path outlives the run's by localPushGrace.
+// uninterrupted returns the context of a push. A push to a local path gets a grace period after cancellation, because
+// killing its Git process would leave lock files that block every later push.
 func (r *Remote) uninterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
 	if r.protocol != "file" || ctx.Err() != nil {
 		return context.WithCancel(ctx)
 	}
-	free, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() {
-		select {
-		case <-free.Done():
-		case <-time.After(localPushGrace):
-			cancel()
-		}
-	})
-	return free, func() { stop(); cancel() }
+	return pause.AfterEffect(ctx)
 }
 
 var lockFile = regexp.MustCompile(`Unable to create '([^'\n]+\.lock)': File exists`)

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 	"sync"
 
@@ -138,7 +137,7 @@ func (t *Tree) look(name string) (at string, info fs.FileInfo, err error) {
 
 // find resolves a path; info is nil when that needed no look at the files.
 func (t *Tree) find(name string) (at string, info fs.FileInfo, err error) {
-	if !validPath(name) {
+	if !fs.ValidPath(strings.ToValidUTF8(name, "?")) { // Git allows names that are not UTF-8
 		return "", nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrInvalid}
 	}
 	links := 0
@@ -235,12 +234,4 @@ func kindOf(mode fs.FileMode) string {
 		return "a socket"
 	}
 	return "a device"
-}
-
-// validPath is [fs.ValidPath], but lets names that are not UTF-8 pass: Git has them.
-func validPath(name string) bool {
-	if name == "." {
-		return true
-	}
-	return !slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return part == "" || part == "." || part == ".." })
 }

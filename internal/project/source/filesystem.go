@@ -5,10 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"path"
-	"strconv"
 	"time"
 )
 
@@ -133,9 +133,6 @@ func (x *Index) contentID(e *entry, follow bool) string {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.ids == nil {
-		x.ids = map[contentKey]string{}
-	}
 	x.ids[key] = id
 	return id
 }
@@ -147,15 +144,13 @@ type contentKey struct {
 }
 
 func (x *Index) directoryID(e *entry, follow bool) string {
-	list := make([]byte, 0, 128*len(e.children))
+	var list []byte
 	for _, child := range e.children {
 		below := x.contentID(child.entry, follow)
 		if below == "" {
 			return ""
 		}
-		list = append(strconv.AppendUint(list, uint64(child.file.Mode), 8), ' ')
-		list = append(append(list, child.name...), 0)
-		list = append(append(list, below...), 0)
+		list = fmt.Appendf(list, "%o %s\x00%s\x00", child.file.Mode, child.name, below)
 	}
 	sum := sha256.Sum256(list)
 	return "tree " + hex.EncodeToString(sum[:])

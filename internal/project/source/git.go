@@ -7,43 +7,29 @@ import (
 )
 
 // OfCommit is a commit as a Tree.
-func OfCommit(s *gitstate.Snapshot) Tree { return commit{s} }
+func OfCommit(s *gitstate.Snapshot) Tree { return gitTree{s} }
 
 // OfWorktree is what is not ignored of a worktree as a Tree.
-func OfWorktree(w *gitstate.Worktree) Tree { return worktree{w} }
+func OfWorktree(w *gitstate.Worktree) Tree { return gitTree{w} }
 
-type commit struct{ *gitstate.Snapshot }
-
-// Files implements Tree.
-func (c commit) Files(prefix string) []File { return filesOf(c.Snapshot.Files(prefix)) }
-
-// ReadFile implements Tree: the content of a symbolic link is its text.
-func (c commit) ReadFile(name string) ([]byte, error) {
-	data, err := c.Snapshot.ReadFile(name)
-	if err != nil {
-		if files := c.Snapshot.Files(name); len(files) == 1 && files[0].Path == name && files[0].Mode&fs.ModeSymlink != 0 {
-			return c.ReadBlob(files[0].Blob)
-		}
-	}
-	return data, err
+// gitFiles is a commit or a worktree.
+type gitFiles interface {
+	fs.ReadFileFS
+	fs.ReadLinkFS
+	Files(prefix string) []gitstate.File
 }
 
-type worktree struct{ *gitstate.Worktree }
+type gitTree struct{ files gitFiles }
 
-// Files implements Tree.
-func (w worktree) Files(prefix string) []File { return filesOf(w.Worktree.Files(prefix)) }
-
-// ReadFile implements Tree: the content of a symbolic link is its text.
-func (w worktree) ReadFile(name string) ([]byte, error) {
-	files := w.Worktree.Files(name)
-	if len(files) != 1 || files[0].Path != name || files[0].Mode&fs.ModeSymlink == 0 {
-		return w.Worktree.ReadFile(name)
+func (t gitTree) ReadFile(name string) ([]byte, error) {
+	if target, err := t.files.ReadLink(name); err == nil {
+		return []byte(target), nil
 	}
-	text, err := w.ReadLink(name)
-	return []byte(text), err
+	return t.files.ReadFile(name)
 }
 
-func filesOf(files []gitstate.File) []File {
+func (t gitTree) Files(prefix string) []File {
+	files := t.files.Files(prefix)
 	out := make([]File, len(files))
 	for i, f := range files {
 		out[i] = File{Path: f.Path, Blob: f.Blob, Mode: modeOf(f.Mode)}

@@ -22,13 +22,7 @@ type InputFile struct {
 // A Hasher hashes the content of files. It remembers blobs, so that Units that share files hash each of them once. The
 // zero value is ready; it may be used concurrently.
 type Hasher struct {
-	mu    sync.Mutex
-	blobs map[string]*blobDigest
-}
-
-type blobDigest struct {
-	mu     sync.Mutex // held while the blob is read, so that others wait for the result
-	digest string     // "" until known
+	digests sync.Map // by blob ID
 }
 
 // Hash returns the entries of the input hash for what Select chose, in the same order, which is that of the input hash.
@@ -51,32 +45,15 @@ func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]InputFil
 }
 
 func (h *Hasher) digest(t Tree, f File) (string, error) {
-	if f.Blob == "" {
-		return readDigest(t, f.Path)
-	}
-	blob := h.blob(f.Blob)
-	blob.mu.Lock()
-	defer blob.mu.Unlock()
-	if blob.digest != "" {
-		return blob.digest, nil
+	cached, _ := h.digests.Load(f.Blob)
+	if digest, ok := cached.(string); ok {
+		return digest, nil
 	}
 	digest, err := readDigest(t, f.Path)
-	if err == nil {
-		blob.digest = digest
+	if err == nil && f.Blob != "" {
+		h.digests.Store(f.Blob, digest)
 	}
 	return digest, err
-}
-
-func (h *Hasher) blob(id string) *blobDigest {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.blobs == nil {
-		h.blobs = map[string]*blobDigest{}
-	}
-	if h.blobs[id] == nil {
-		h.blobs[id] = &blobDigest{}
-	}
-	return h.blobs[id]
 }
 
 func readDigest(t Tree, path string) (string, error) {

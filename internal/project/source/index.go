@@ -13,10 +13,9 @@ type Index struct {
 	tree Tree
 	root *entry
 
-	mu    sync.Mutex
-	links map[string]string // path of a symbolic link → its text, once read
-	// pointers tells of paths whether they are Git LFS pointers, once read.
-	pointers map[string]bool
+	mu       sync.Mutex
+	links    map[string]string // targets of symbolic links, by path
+	pointers map[string]bool   // whether a path is a Git LFS pointer; Units share files
 	ids      map[contentKey]string
 
 	hasLinks bool
@@ -48,12 +47,10 @@ func (e *entry) dir() bool { return e.file.Mode == ModeDir }
 
 // NewIndex lists the tree once. A tree with unsafe paths (absolute, "..", below .git) or with one path twice is an error.
 func NewIndex(t Tree) (*Index, error) {
-	x := &Index{tree: t, root: &entry{file: File{Mode: ModeDir}}, links: map[string]string{}}
+	x := &Index{tree: t, root: &entry{file: File{Mode: ModeDir}},
+		links: map[string]string{}, pointers: map[string]bool{}, ids: map[contentKey]string{}}
 	// Sorted, so that of several faults always the same is told.
-	files := t.Files("")
-	if byPath := func(a, b File) int { return strings.Compare(a.Path, b.Path) }; !slices.IsSortedFunc(files, byPath) {
-		files = slices.SortedFunc(slices.Values(files), byPath)
-	}
+	files := slices.SortedFunc(slices.Values(t.Files("")), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	for _, f := range files {
 		if !validTreePath(f.Path) {
 			return nil, fmt.Errorf("the source tree has the unsafe path %q; remove it from the repository", f.Path)

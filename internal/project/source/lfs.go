@@ -61,9 +61,6 @@ func (x *Index) CheckPointers(inputs []Input) error {
 			}
 			pointer = isPointer(data)
 			x.mu.Lock()
-			if x.pointers == nil {
-				x.pointers = map[string]bool{}
-			}
 			x.pointers[in.File.Path] = pointer
 			x.mu.Unlock()
 		}

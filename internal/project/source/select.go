@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -139,7 +140,7 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) 
 	if err := CheckPath(sourcePath); err != nil {
 		return nil, err
 	}
-	s := selection{index: x}
+	s := selection{index: x, inputs: map[string]Input{}}
 	if !hasInputs {
 		if err := s.add(x.root, NoIndex, sourcePath); err != nil {
 			return nil, atIndex(err, NoIndex)
@@ -170,11 +171,9 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) 
 }
 
 type selection struct {
-	index *Index
-	// inputs are what was selected. Of equal paths the first counts; the first distinct ones have each path once.
-	inputs   []Input
-	distinct int
-	at       Input // the pattern that is looked at
+	index  *Index
+	inputs map[string]Input // by path; the first pattern wins
+	at     Input            // the pattern that is looked at
 }
 
 func (s *selection) add(root *entry, index int, pattern string) error {
@@ -188,17 +187,7 @@ func (s *selection) add(root *entry, index int, pattern string) error {
 			return inputError(pattern, err)
 		}
 	}
-	if len(s.inputs) > 2*s.distinct { // many patterns may select the same files
-		s.tidy()
-	}
 	return nil
-}
-
-// tidy sorts the inputs by path and leaves each once.
-func (s *selection) tidy() {
-	slices.SortStableFunc(s.inputs, func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
-	s.inputs = slices.CompactFunc(s.inputs, func(a, b Input) bool { return a.Path == b.Path })
-	s.distinct = len(s.inputs)
 }
 
 func (s *selection) matches(root *entry, pattern string) ([]Match, error) {
@@ -242,15 +231,14 @@ func (s *selection) include(e *entry, path string) error {
 			return err
 		}
 	}
-	s.inputs = append(s.inputs, Input{Path: path, File: e.file, Index: s.at.Index, Pattern: s.at.Pattern})
+	if _, selected := s.inputs[path]; !selected {
+		s.inputs[path] = Input{Path: path, File: e.file, Index: s.at.Index, Pattern: s.at.Pattern}
+	}
 	return nil
 }
 
 func (s *selection) sorted() []Input {
-	if len(s.inputs) > s.distinct {
-		s.tidy()
-	}
-	return s.inputs
+	return slices.SortedFunc(maps.Values(s.inputs), func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
 }
 
 // inputError makes an error one about a pattern, keeping what is known of the faulty file.

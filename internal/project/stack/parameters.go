@@ -11,20 +11,13 @@ import (
 // CheckValues checks the parameter values of a Stack against what the template declares (chapter E, section 6): exactly the
 // declared names, exactly the declared types, finite numbers. All faults come joined, with their places in the Stack's file.
 func (t *Template) CheckValues(file string, values *document.Node) error {
-	var faults document.Errors
-	add := func(n *document.Node, pointer, message, fix string) {
-		e := &document.Error{File: file, Pointer: pointer, Message: message, Fix: fix}
-		if n != nil {
-			e.Line, e.Column = n.Line, n.Column
-		}
-		faults = append(faults, e)
-	}
+	faults := faultList{file: file}
 	types := map[string]string{}
 	for _, p := range t.Parameters.Items() {
 		name, kind := p.Get("name").Str(), p.Get("type").Str()
 		types[name] = kind
 		if !values.Has(name) {
-			add(values, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name,
+			faults.add(values, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name,
 				t.Name), fmt.Sprintf("add a value of type %s", kind))
 		}
 	}
@@ -33,18 +26,15 @@ func (t *Template) CheckValues(file string, values *document.Node) error {
 		kind, declared := types[f.Key]
 		switch {
 		case !declared:
-			add(f.Value, pointer, fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key), "correct the name, or remove it")
+			faults.add(f.Value, pointer, fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key), "correct the name, or remove it")
 		case !hasType(f.Value, kind):
-			add(f.Value, pointer, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", f.Value.Kind, t.Name,
+			faults.add(f.Value, pointer, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", f.Value.Kind, t.Name,
 				kind), "write a value of that type; nothing is converted")
 		case !finite(f.Value):
-			add(f.Value, pointer, "holds a number that is not finite", "write a finite number")
+			faults.add(f.Value, pointer, "holds a number that is not finite", "write a finite number")
 		}
 	}
-	if len(faults) > 0 {
-		return faults
-	}
-	return nil
+	return faults.err()
 }
 
 func hasType(n *document.Node, kind string) bool {

@@ -43,18 +43,11 @@ func UnitTemplate(unit string) string { return "/spec/unitTemplates/" + document
 // NewTemplate reads the content of a StackTemplate and checks it in itself (chapter E, 2.1): parameters are declared once, and
 // dependencies name other Units of the template, without a cycle. All faults come joined.
 func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
-	var faults document.Errors
-	add := func(n *document.Node, pointer, message, fix string) {
-		e := &document.Error{File: file, Pointer: pointer, Message: message, Fix: fix}
-		if n != nil {
-			e.Line, e.Column = n.Line, n.Column
-		}
-		faults = append(faults, e)
-	}
+	faults := faultList{file: file}
 	declared := map[string]bool{}
 	for i, p := range spec.Get("parameters").Items() {
 		if declared[p.Get("name").Str()] {
-			add(p, fmt.Sprintf("/spec/parameters/%d/name", i),
+			faults.add(p, fmt.Sprintf("/spec/parameters/%d/name", i),
 				fmt.Sprintf("the parameter %q is declared twice", p.Get("name").Str()), "remove one of them")
 		}
 		declared[p.Get("name").Str()] = true
@@ -70,9 +63,9 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 		for i, d := range dependsOn.Items() {
 			switch pointer := fmt.Sprintf("%s/dependsOn/%d", at, i); {
 			case d.Str() == f.Key:
-				add(d, pointer, "a Unit cannot depend on itself", "remove it")
+				faults.add(d, pointer, "a Unit cannot depend on itself", "remove it")
 			case !spec.Get("unitTemplates").Has(d.Str()):
-				add(d, pointer, fmt.Sprintf("the template has no Unit %q", d.Str()), "correct the name")
+				faults.add(d, pointer, fmt.Sprintf("the template has no Unit %q", d.Str()), "correct the name")
 			default:
 				edges[f.Key] = append(edges[f.Key], d.Str())
 			}
@@ -84,7 +77,7 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 			if errors.As(err, &fault) {
 				placed := *fault
 				placed.File, placed.Pointer = file, at+fault.Pointer
-				faults = append(faults, &placed)
+				faults.all = append(faults.all, &placed)
 				continue
 			}
 			return nil, err
@@ -94,11 +87,11 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 			document.NewField("spec", normal), document.NewField("dependsOn", dependsOn))})
 	}
 	for _, cycle := range g.Cycles() {
-		add(spec.Get("unitTemplates").Get(cycle[0]), "/spec/unitTemplates/"+cycle[0]+"/dependsOn",
+		faults.add(spec.Get("unitTemplates").Get(cycle[0]), "/spec/unitTemplates/"+cycle[0]+"/dependsOn",
 			"the Units depend on each other: "+strings.Join(cycle, ", "), "remove one of the dependencies")
 	}
-	if len(faults) > 0 {
-		return nil, faults
+	if err := faults.err(); err != nil {
+		return nil, err
 	}
 	return &Template{File: file, Name: name, Parameters: spec.Get("parameters"), UnitTemplates: templates}, nil
 }

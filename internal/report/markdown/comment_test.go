@@ -81,7 +81,7 @@ func randomPlan(random *rand.Rand) report.Run {
 		u.Err, u.Reason = text(20), text(10)
 		u.Forecast.Diff = text(30)
 		u.Forecast.Teardown = random.IntN(20) == 0
-		u.Forecast.Awaited = append(u.Forecast.Awaited, report.Awaited{text(2), text(2), text(2)})
+		u.Forecast.Awaited = append(u.Forecast.Awaited, report.Awaited{Value: text(2), At: text(2), Cause: text(2)})
 		for range random.IntN(4) {
 			if u.Outcome != report.Planned {
 				break

@@ -33,16 +33,7 @@ func inline(s string) string {
 // fenced puts foreign text into a code block that its content cannot end.
 func fenced(content, language string) string {
 	content = strings.Join(sanitize.Lines(strings.TrimRight(content, "\r\n")), "\n")
-	longest, run := 0, 0
-	for _, r := range content {
-		if r != '`' {
-			run = 0
-			continue
-		}
-		run++
-		longest = max(longest, run)
-	}
-	fence := strings.Repeat("`", max(3, longest+1))
+	fence := strings.Repeat("`", max(3, longestBackticks(content)+1))
 	return fence + language + "\n" + content + "\n" + fence + "\n"
 }
 
@@ -154,16 +145,7 @@ func codeSpan(s string) string {
 	if s == "" {
 		return ""
 	}
-	longest, run := 0, 0
-	for _, r := range s {
-		if r != '`' {
-			run = 0
-			continue
-		}
-		run++
-		longest = max(longest, run)
-	}
-	mark := strings.Repeat("`", longest+1)
+	mark := strings.Repeat("`", longestBackticks(s)+1)
 	if strings.HasPrefix(s, "`") || strings.HasSuffix(s, "`") {
 		s = " " + s + " "
 	}
@@ -172,3 +154,10 @@ func codeSpan(s string) string {
 
 // cellCode is codeSpan for a cell of a table, where a bar ends the cell even inside of code.
 func cellCode(s string) string { return strings.ReplaceAll(codeSpan(s), "|", `\|`) }
+
+func longestBackticks(s string) (longest int) {
+	for run := range strings.FieldsFuncSeq(s, func(r rune) bool { return r != '`' }) {
+		longest = max(longest, len(run))
+	}
+	return longest
+}

@@ -1,0 +1,125 @@
+package gitstate
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"sync"
+
+	"github.com/go-git/go-billy/v5/osfs"
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/cache"
+	"github.com/go-git/go-git/v5/plumbing/format/packfile"
+	"github.com/go-git/go-git/v5/storage/filesystem"
+	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
+)
+
+// diskObjects reads the private repository and the clone's object directories. go-git's own alternates are not used
+// because it reopens and reindexes them on every lookup.
+type diskObjects struct {
+	mu      sync.Mutex // go-git's storage is not safe for concurrent use
+	private *filesystem.Storage
+	layers  []*filesystem.ObjectStorage // private first
+	git     *catFile                    // nil without a clone
+}
+
+// openDisk creates the private repository in dir and layers it over the clone's objects.
+func openDisk(dir string, c *Clone) (*diskObjects, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	shared, options := cache.NewObjectLRU(32*cache.MiByte), filesystem.Options{KeepDescriptors: true}
+	d := &diskObjects{private: filesystem.NewStorageWithOptions(osfs.New(dir), shared, options)}
+	d.layers = append(d.layers, &d.private.ObjectStorage)
+	if c != nil {
+		d.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
+		for _, objectDir := range c.objectDirs {
+			git := dotgit.New(osfs.New(filepath.Dir(objectDir)))
+			d.layers = append(d.layers, filesystem.NewObjectStorageWithOptions(git, shared, options))
+		}
+	}
+	if err := d.private.Init(); err != nil {
+		return nil, err
+	}
+	return d, d.private.SetReference(plumbing.NewSymbolicReference(plumbing.HEAD, plumbing.Main))
+}
+
+func (d *diskObjects) close() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.git != nil {
+		d.git.close()
+	}
+	var err error
+	for _, l := range d.layers {
+		err = errors.Join(err, l.Close())
+	}
+	return err
+}
+
+func (d *diskObjects) lookup(id plumbing.Hash) (plumbing.EncodedObject, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, l := range d.layers {
+		obj, err := l.EncodedObject(plumbing.AnyObject, id)
+		if err == nil {
+			_ = obj.Hash() // computed here, so that concurrent readers do not race on it
+			return obj, nil
+		}
+		if !errors.Is(err, plumbing.ErrObjectNotFound) {
+			return d.readWithGit(id, err)
+		}
+	}
+	return d.readWithGit(id, plumbing.ErrObjectNotFound)
+}
+
+// readWithGit asks Git for an object that go-git could not read. If Git cannot answer, go-git's error stands.
+func (d *diskObjects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
+	if d.git != nil {
+		if obj, err := d.git.read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
+			return obj, err
+		}
+	}
+	return nil, goGitErr
+}
+
+// receive keeps a pack compressed in the private repository. Use it for history: a few megabytes of deltas can
+// expand to gigabytes.
+func (d *diskObjects) receive(pack io.Reader) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err := packfile.WritePackfileToObjectStorage(d.private, pack); err != nil {
+		return fmt.Errorf("%w: %w", errTruncatedPack, err)
+	}
+	return nil
+}
+
+// read returns the content of a large object. go-git reads it lazily, from a pack that may be gone by now.
+func (d *diskObjects) read(obj plumbing.EncodedObject) ([]byte, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	data, err := readObject(obj)
+	if err != nil {
+		if obj, err = d.readWithGit(obj.Hash(), err); err == nil {
+			return readObject(obj)
+		}
+	}
+	return data, err
+}
+
+// withPrefix returns the objects whose ID starts with the whole bytes of digits. It may return duplicates.
+func (d *diskObjects) withPrefix(digits string) (ids []plumbing.Hash, err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	padded := plumbing.NewHash(digits)
+	for _, l := range d.layers {
+		found, err := l.HashesWithPrefix(padded[:len(digits)/2])
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, found...)
+	}
+	return ids, nil
+}
