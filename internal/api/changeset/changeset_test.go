@@ -186,3 +186,11 @@ func TestRandomPlans(t *testing.T) {
 		}
 	}
 }
+
+func TestDecodeNamesTheSizeLimit(t *testing.T) {
+	t.Parallel()
+	_, err := Decode(strings.NewReader("{" + strings.Repeat(" ", maxRecordSize)))
+	if err == nil || !strings.Contains(err.Error(), "larger than 64 MiB") {
+		t.Errorf("want an error that names the limit, got %v", err)
+	}
+}

@@ -77,8 +77,15 @@ func (r *Record) Encode() ([]byte, error) {
 
 // Decode reads the output of Encode.
 func Decode(from io.Reader) (*Record, error) {
+	data, err := io.ReadAll(io.LimitReader(from, maxRecordSize+1))
+	if err != nil {
+		return nil, fmt.Errorf("not a plan record: %w", err)
+	}
+	if len(data) > maxRecordSize {
+		return nil, fmt.Errorf("the plan record is larger than %d MiB; plan fewer Units per record", maxRecordSize>>20)
+	}
 	var r Record
-	if err := json.NewDecoder(io.LimitReader(from, maxRecordSize)).Decode(&r); err != nil {
+	if err := json.NewDecoder(bytes.NewReader(data)).Decode(&r); err != nil {
 		return nil, fmt.Errorf("not a plan record: %w", err)
 	}
 	if r.Format != format {

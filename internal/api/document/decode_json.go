@@ -39,7 +39,7 @@ type jsonDecoder struct {
 	data    string
 	lenient bool
 
-	pos int
+	pos, values int
 	// line is the current line, lineStart where it starts.
 	line, lineStart int
 	// counted is the number of characters between lineStart and countedTo; it keeps here linear in the file's size.
@@ -100,6 +100,9 @@ func (d *jsonDecoder) peek() byte {
 }
 
 func (d *jsonDecoder) value() (*Node, error) {
+	if d.values++; d.values > maxValues && !d.lenient {
+		return nil, tooManyValues(d.file, maxValues)
+	}
 	n := &Node{}
 	n.Line, n.Column = d.here()
 	var err error

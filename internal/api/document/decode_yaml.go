@@ -11,7 +11,11 @@ import (
 // decodeYAML reads a file that holds exactly one YAML document. The engine parses; what a scalar, key or tag means is
 // decided here, by chapter A 2.
 func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
-	roots, err := parseYAML(file, data)
+	var limit parseLimit
+	if !lenient {
+		limit.values = maxValues
+	}
+	roots, err := parseYAML(file, data, limit)
 	if err != nil {
 		return nil, err
 	}

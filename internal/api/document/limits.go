@@ -45,13 +45,17 @@ func (m *meter) check(file string, n *Node) *Error {
 	case at == nil:
 		return nil
 	case m.values > m.maxValues:
-		return &Error{File: file, Message: fmt.Sprintf("has more than %d values", m.maxValues), Fix: "split it into several documents"}
+		return tooManyValues(file, m.maxValues)
 	case m.textBytes > MaxSize:
 		return &Error{File: file, Line: at.Line, Column: at.Column,
 			Message: fmt.Sprintf("expands to more than %d MiB", MaxSize>>20), Fix: "move large values into files of the Unit's source"}
 	}
 	return &Error{File: file, Line: at.Line, Column: at.Column,
 		Message: fmt.Sprintf("values nest deeper than %d levels", m.maxDepth), Fix: "flatten the value, or pass it as a JSON string"}
+}
+
+func tooManyValues(file string, limit int) *Error {
+	return &Error{File: file, Message: fmt.Sprintf("has more than %d values", limit), Fix: "split it into several documents"}
 }
 
 // add returns the value at which a limit is exceeded, or nil.

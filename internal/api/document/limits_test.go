@@ -56,3 +56,54 @@ func TestEncodeRefusesUnreadableDocuments(t *testing.T) {
 		})
 	}
 }
+
+// Each list ends in a syntax error, which only a decoder that reads the whole list reports.
+func TestLongListsAreRefusedEarly(t *testing.T) {
+	t.Parallel()
+	for file, text := range map[string]string{
+		"x.yaml": "a:\n" + strings.Repeat("- {a: []}\n", 2*maxValues) + "@",
+		"x.json": `{"a": [` + strings.Repeat("1,", 2*maxValues) + "@",
+	} {
+		want := file + ": has more than 300000 values; split it into several documents"
+		if _, err := DecodeAuthored(file, []byte(text)); err == nil || err.Error() != want {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+}
+
+func TestValueLimitAllowsValidDocuments(t *testing.T) {
+	t.Parallel()
+	list := func(items int) []byte { return []byte(`{"a": [1` + strings.Repeat(",1", items-1) + "]}") }
+	if _, err := DecodeAuthored("x.json", list(maxValues-2)); err != nil {
+		t.Errorf("authored, at the limit: %v", err)
+	}
+	if _, err := DecodeLenient("x.json", list(maxValues)); err != nil {
+		t.Errorf("stored: %v", err)
+	}
+}
+
+func TestParseLimit(t *testing.T) {
+	t.Parallel()
+	file, stream := parseLimit{values: 100}, parseLimit{values: 100, perDocument: true}
+	list := strings.Repeat("  - 1\n", 2000)
+	for name, test := range map[string]struct {
+		text    string
+		limit   parseLimit
+		refused bool
+	}{
+		"block list":            {"a:\n" + list, file, true},
+		"flow list":             {"[" + strings.Repeat("1,", 4000) + "]", file, true},
+		"mapping":               {strings.Repeat("a: 1\n", 2000), file, true},
+		"list in a stream":      {"a: 1\n---\n" + list, stream, true},
+		"documents of a file":   {strings.Repeat("---\na: 1\n", 2000), file, true},
+		"documents of a stream": {strings.Repeat("---\na: 1\n", 2000), stream, false},
+		"list in a string":      {"a: |\n" + list, file, false},
+		"most tokens per value": {"{" + strings.Repeat("? &k !!str a : &v !!seq [], ", 99) + "}", file, false},
+		"no limit":              {list, parseLimit{}, false},
+	} {
+		_, err := parseYAML("x.yaml", []byte(test.text), test.limit)
+		if (err != nil) != test.refused || err != nil && !strings.Contains(err.Error(), "more than 100 values") {
+			t.Errorf("%s: want refused = %t, got %v", name, test.refused, err)
+		}
+	}
+}

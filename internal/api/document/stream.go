@@ -19,7 +19,7 @@ func DecodeStream(data []byte) ([]Part, error) {
 	if err := CheckSize(streamName, int64(len(data))); err != nil {
 		return nil, err
 	}
-	roots, err := parseYAML(streamName, data)
+	roots, err := parseYAML(streamName, data, parseLimit{values: maxValues, perDocument: true})
 	if err != nil {
 		return nil, err
 	}

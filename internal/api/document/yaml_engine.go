@@ -13,7 +13,7 @@ import (
 )
 
 // parseYAML returns the root value of each document of a stream, after the checks that the engine does not make.
-func parseYAML(file string, data []byte) (roots []*yaml.Node, err error) {
+func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	if err := checkYAMLText(file, data); err != nil {
 		return nil, err
 	}
@@ -24,15 +24,17 @@ func parseYAML(file string, data []byte) (roots []*yaml.Node, err error) {
 	}()
 	text, refused := replaceRefused(normalizeVersion(data))
 	text, slashes := replaceSlashEscapes(text)
-	roots, err = runEngine(text)
+	roots, err = runEngine(text, limit)
 	if err != nil && strings.Contains(err.Error(), "a tab") {
 		if tabs, found := refused.replaceTabs(text); found {
-			if again, againErr := runEngine(tabs); againErr == nil {
-				roots, err = again, nil
+			if again, againErr := runEngine(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
+				roots, err = again, againErr
 			}
 		}
 	}
-	if err != nil {
+	if errors.Is(err, errTooManyTokens) {
+		return nil, tooManyValues(file, limit.values)
+	} else if err != nil {
 		return nil, place(engineError(file, err), text)
 	}
 	for _, root := range roots {
@@ -50,15 +52,20 @@ func parseYAML(file string, data []byte) (roots []*yaml.Node, err error) {
 }
 
 // runEngine parses all documents of a stream.
-func runEngine(text []byte) (roots []*yaml.Node, err error) {
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
+func runEngine(text []byte, limit parseLimit) (roots []*yaml.Node, err error) {
+	in := &limitedInput{text: bytes.NewReader(text), limit: limit}
+	in.decoder = yaml.NewDecoder(in)
 	for {
 		var document yaml.Node
-		switch err := decoder.Decode(&document); {
+		switch err := in.decoder.Decode(&document); {
+		case in.exceeded:
+			return nil, errTooManyTokens
 		case errors.Is(err, io.EOF):
 			return roots, nil
 		case err != nil:
 			return nil, err
+		case limit.perDocument:
+			in.start = in.tokens()
 		}
 		roots = append(roots, document.Content...)
 	}

@@ -93,6 +93,6 @@ func failsWith(text []byte, message string) (fails bool) {
 			fails = false
 		}
 	}()
-	_, err := runEngine(text)
+	_, err := runEngine(text, parseLimit{})
 	return err != nil && strings.HasSuffix(err.Error(), message)
 }

@@ -1,0 +1,45 @@
+package document
+
+import (
+	"errors"
+	"io"
+	"reflect"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// tokensPerValue is the most that one value takes: a key and a value, each with an indicator, an anchor and a tag, a closing
+// bracket and a comma.
+const tokensPerValue = 10
+
+var errTooManyTokens = errors.New("too many tokens")
+
+// A parseLimit stops the parser once the text certainly has too many values. The parser needs about 200 bytes for each, so
+// counting them afterwards is too late. The zero parseLimit allows any number.
+type parseLimit struct {
+	values      int
+	perDocument bool
+}
+
+// A limitedInput feeds a decoder until it has parsed too many tokens.
+type limitedInput struct {
+	text     io.Reader
+	decoder  *yaml.Decoder
+	limit    parseLimit
+	start    int // tokens that do not count
+	exceeded bool
+}
+
+func (in *limitedInput) Read(p []byte) (int, error) {
+	if in.exceeded = in.limit.values > 0 && in.tokens()-in.start > tokensPerValue*in.limit.values; in.exceeded {
+		return 0, errTooManyTokens
+	}
+	return in.text.Read(p)
+}
+
+// tokens reads a private counter, because the library has neither a limit nor an event API, and a second scanner could
+// disagree with it. The tests fail if an upgrade renames the field.
+func (in *limitedInput) tokens() int {
+	parser := reflect.ValueOf(in.decoder).Elem().FieldByName("parser").Elem().FieldByName("parser")
+	return int(parser.FieldByName("tokens_parsed").Int())
+}
