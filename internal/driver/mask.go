@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"io"
@@ -51,42 +50,43 @@ func (m *Masker) Add(values ...string) {
 	before := len(m.secrets)
 	for _, value := range values {
 		for line := range strings.Lines(value) {
-			m.add(line)
-			m.addForms(strings.TrimSpace(line))
+			m.add(escapedForms(strings.TrimSpace(line)))
 		}
-		if len(strings.TrimSpace(value)) >= minSecret {
-			m.add(base64.StdEncoding.EncodeToString([]byte(value)))
-			m.add(base64.URLEncoding.EncodeToString([]byte(value)))
-			m.addForms(value)
-		}
+		m.add(SecretForms(value))
 	}
 	if len(m.secrets) > before {
 		m.hiding.Store(newHiding(m.secrets))
 	}
 }
 
-func (m *Masker) add(secret string) {
-	if secret = strings.TrimSpace(secret); len(secret) >= minSecret {
-		m.secrets[secret] = true
+func (m *Masker) add(secrets []string) {
+	for _, secret := range secrets {
+		if secret = strings.TrimSpace(secret); len(secret) >= minSecret && !strings.Contains(secret, "\n") {
+			m.secrets[secret] = true
+		}
 	}
 }
 
-// addForms adds what a value looks like in the texts of others.
-func (m *Masker) addForms(value string) {
-	var quoted bytes.Buffer
-	plain := json.NewEncoder(&quoted)
-	plain.SetEscapeHTML(false)
-	if err := plain.Encode(value); err == nil {
-		text := strings.TrimSpace(quoted.String())
-		text = text[1 : len(text)-1]
-		m.add(text)
-		m.add(strings.NewReplacer("${", "$${", "%{", "%%{").Replace(text))
+// SecretForms returns the spellings by which a whole secret is recognized within other text, or nil if it is too short for that.
+func SecretForms(value string) []string {
+	if len(strings.TrimSpace(value)) < minSecret {
+		return nil
 	}
-	if safe, err := json.Marshal(value); err == nil {
-		m.add(string(safe[1 : len(safe)-1]))
+	return append(escapedForms(value), base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value)))
+}
+
+// escapedForms returns a value as it is, and escaped for JSON, HCL and URLs.
+func escapedForms(value string) []string {
+	forms := []string{strings.TrimSpace(value), url.QueryEscape(value), url.PathEscape(value)}
+	for _, escapeHTML := range []bool{false, true} {
+		var quoted strings.Builder
+		encoder := json.NewEncoder(&quoted)
+		encoder.SetEscapeHTML(escapeHTML)
+		_ = encoder.Encode(value) // a string always encodes
+		text := strings.TrimSuffix(quoted.String()[1:], "\"\n")
+		forms = append(forms, text, strings.NewReplacer("${", "$${", "%{", "%%{").Replace(text))
 	}
-	m.add(url.QueryEscape(value))
-	m.add(url.PathEscape(value))
+	return forms
 }
 
 func newHiding(found map[string]bool) *hiding {

@@ -176,6 +176,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
+	e.environments.OnRead = e.runner.Secrets.DeclareDesired
 	e.wire(&builder.Reader{Store: store, Environments: e.environments, Analyzer: e.analyzer, Drivers: c.Drivers, Runner: e.runner,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
 		Commit: c.Controller.Revision})

@@ -15,6 +15,7 @@ import (
 
 // startAnalysis runs analyze in the background. wait returns its error.
 func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
+	b.declareSecrets()
 	done := make(chan struct{})
 	var err error
 	go func() {
@@ -24,6 +25,19 @@ func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
 	return func() error {
 		<-done
 		return err
+	}
+}
+
+// declareSecrets starts redacting the secrets of documents that have not been analyzed yet. Untrusted documents could use the
+// redaction to test guesses of any job variable.
+func (b *Builder) declareSecrets() {
+	if b.cache.analyses != nil || b.Request.Untrusted != nil {
+		return
+	}
+	for _, d := range b.Documents.Declarations {
+		if d.Unit != nil {
+			b.Runner.Secrets.Declare(d.Unit.Spec)
+		}
 	}
 }
 

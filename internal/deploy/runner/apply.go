@@ -23,7 +23,9 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
 			return account{}, failure
 		}
-		evidence, failure = d.Reconcile(ctx, u)
+		if evidence, failure = d.Reconcile(ctx, u); failure == nil {
+			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))
+		}
 		return account{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
 	})
 	if result.Outcome == "" {

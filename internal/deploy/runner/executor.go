@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -58,7 +59,8 @@ type Config struct {
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.
 type Executor struct {
 	Config
-	store *gitstate.Store
+	Secrets *secrets.Guard
+	store   *gitstate.Store
 	// runs is what the forge said of workflow runs.
 	runs knownRuns
 	// recording is what is known of the right to publish evidence.
@@ -74,7 +76,7 @@ type Executor struct {
 
 // New returns the Executor of a run.
 func New(c Config) *Executor {
-	return &Executor{Config: c, store: c.Environments.Store}
+	return &Executor{Config: c, Secrets: secrets.NewGuard(c.Env, c.Masker), store: c.Environments.Store}
 }
 
 func (e *Executor) tempDir(pattern string) (string, error) {

@@ -14,6 +14,9 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ account, err error) {
 		if plan, err = d.Plan(ctx, u); err == nil {
+			if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
+				plan.Outputs = nil
+			}
 			if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 				plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\nWARN    "+missing.Error()+"\n", "\n")
 				plan.Warnings = append(plan.Warnings, missing.Error())

@@ -16,11 +16,18 @@ import (
 // ReadExternal attaches to a state the producers that its Units read in other environments and, if it has pending deletions, the
 // consumers that may block them. Producers that are attached already are refreshed.
 func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed.State) error {
+	r.notify(state)
 	names := slices.AppendSeq(state.ExternalProducers(), maps.Keys(state.External().Producers))
 	if err := r.readProducers(ctx, s, state, names); err != nil || len(state.Deleting()) == 0 {
 		return err
 	}
 	return r.readConsumers(ctx, s, state)
+}
+
+func (r *Repository) notify(state *observed.State) {
+	if r.OnRead != nil {
+		r.OnRead(state)
+	}
 }
 
 // ReadProducers adds the named Units of other environments to the view, unless it has them or is pinned.
@@ -65,6 +72,7 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 				return err
 			}
 		}
+		r.notify(owner)
 		for _, name := range names {
 			producers[name] = owner
 		}

@@ -32,6 +32,8 @@ type Repository struct {
 
 	// LostPin is told of a source commit that a desired tree names and nobody has any more, see [pins.Keeper].
 	LostPin func(pins.Pin)
+	// OnRead, if set, receives the state of each environment that is read, before anything is reported about it.
+	OnRead func(*observed.State)
 
 	// seen is the last state that was read, nil before.
 	seen atomic.Pointer[observed.State]

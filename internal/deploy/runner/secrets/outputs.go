@@ -1,0 +1,67 @@
+package secrets
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// CheckOutputs refuses planned or applied outputs that would commit a declared secret. The rest of a result comes from the spec.
+//
+// A secret is accepted if the Unit's spec or last result has it already, or if its source allows recording it.
+func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.Node) error {
+	g.Declare(u.Spec)
+	g.mu.Lock()
+	values := maps.Clone(g.values)
+	g.mu.Unlock()
+	for _, source := range slices.Sorted(maps.Keys(values)) {
+		reveals := matcher(u.Spec, source, values[source])
+		for _, output := range document.As[document.Table[*document.Node]](outputs) {
+			if !anyText(output.Value, reveals) || anyText(u.Spec, reveals) || anyText(u.Previous, reveals) ||
+				resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output.Name)) != nil { // not observed
+				continue
+			}
+			allowed, err := allowedSecrets(d, u, outputs)
+			if err != nil {
+				return err
+			}
+			if !slices.ContainsFunc(allowed, reveals) {
+				return fmt.Errorf("the output %q contains the value of %s, which secretEnv declares a secret, so it cannot be recorded; "+
+					"remove the secret from the output or the output from observeOutputs, or allow committing it with the comment "+
+					"# gitopsctr:observe-sensitive %s", output.Name, source, output.Name)
+			}
+		}
+	}
+	return nil
+}
+
+// matcher returns the test for text that reveals a secret. A short value occurs in other text by chance, so it counts only as a
+// whole, and only in a Unit that declares it.
+func matcher(spec *document.Node, source, value string) func(string) bool {
+	forms := driver.SecretForms(value)
+	own := slices.ContainsFunc(resource.SettingsOf(spec).SecretEnv, func(v document.Entry[string]) bool { return v.Value == source })
+	return func(text string) bool {
+		return own && text == value || slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
+	}
+}
+
+// anyText reports whether a string, an integer or a key in n matches.
+func anyText(n *document.Node, match func(string) bool) bool {
+	return n != nil && (match(n.Text) ||
+		slices.ContainsFunc(n.Items(), func(item *document.Node) bool { return anyText(item, match) }) ||
+		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return match(f.Key) || anyText(f.Value, match) }))
+}
+
+func allowedSecrets(d driver.Driver, u driver.Unit, outputs *document.Node) ([]string, error) {
+	lister, ok := d.(driver.SecretLister)
+	if !ok {
+		return nil, nil
+	}
+	return lister.Secrets(os.DirFS(u.SourceDir), u.Spec, document.NewMap(document.NewField("outputs", outputs)))
+}
