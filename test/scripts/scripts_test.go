@@ -33,6 +33,11 @@ func defaultSignals() {
 // TestScripts drives the program against a real bare remote, real git and real terraform. Each script shows one behaviour.
 func TestScripts(t *testing.T) {
 	t.Parallel()
+	testscript.Run(t, scriptParams(t))
+}
+
+func scriptParams(t *testing.T) testscript.Params {
+	t.Helper()
 	defaultSignals()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Fatal("git is not on PATH; install it")
@@ -42,7 +47,7 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testscript.Run(t, testscript.Params{
+	return testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -87,7 +92,7 @@ func TestScripts(t *testing.T) {
 			"shown":        cmdShown,
 			"step":         cmdStep,
 		},
-	})
+	}
 }
 
 // terraformTool is the terraform or tofu that the scripts run. There must be one: these tests are about real effects.
