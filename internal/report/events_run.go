@@ -54,6 +54,14 @@ func (e NoUnits) note() Note {
 	return notef("NONE", "nothing to %s: environment %s has no Units", e.Verb, e.Environment)
 }
 
+// DocumentsNotRead reports that a converge ignored the authored documents.
+type DocumentsNotRead struct{ Ref string }
+
+func (DocumentsNotRead) event() {}
+func (e DocumentsNotRead) note() Note {
+	return notef("NOTE", "no documents were read, only %s; to deploy edits, pass --authored or --file (the input authored or files)", e.Ref)
+}
+
 // UnitWarned logs a warning of a Unit's result.
 type UnitWarned struct{ Unit, Warning string }
 

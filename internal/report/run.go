@@ -121,6 +121,8 @@ type Run struct {
 	Lineage *Lineage
 	// DriversRan are the qualified names of the Units whose driver ran, in order of start.
 	DriversRan []string
+	// WouldPublish is set if a dry run found changes to the desired branch.
+	WouldPublish bool
 }
 
 // A Remedy is what makes a waiting Unit go on.

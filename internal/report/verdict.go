@@ -19,6 +19,8 @@ func NoOp(run Run) (string, bool) {
 	}
 	n := Standing(run.Units)
 	switch {
+	case run.WouldPublish:
+		return fmt.Sprintf("%s: dry run; %s would change", run.Environment, run.DesiredRef), true
 	case n.All() == 0:
 		return run.Environment + ": nothing to do", true
 	case n.Settled == n.All():

@@ -72,7 +72,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 		svc.Tidy(ctx, view)
 	}
 	run.Problems = append(run.Problems, a.Findings()...)
-	run.Result = report.RunUnchanged
+	run.Result, run.WouldPublish = report.RunUnchanged, r.Dry && len(candidate.Edits()) > 0
 	if publication.Revision != "" {
 		run.Result = publication.Result()
 	}

@@ -226,6 +226,13 @@ func (s *source) report(run *report.Run) {
 			run.Result = report.RunHeld
 		}
 	}
+	switch event := (report.DocumentsNotRead{Ref: s.view.Refs.Desired}); {
+	case s.request.hasDocuments() || s.view.Desired.Revision() == "":
+	case s.request.Partition != "": // a partition turns off the default documents, which is easy to miss
+		s.note(report.Notice, event)
+	default:
+		s.apply.Report.Emit(event)
+	}
 	run.Problems = append(run.Problems, s.problems...)
 	if s.mode != desiredOnly {
 		run.SourceRevision = s.applier.Documents.Revision

@@ -297,6 +297,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		published = p.proposed.candidate
 		run.Problems = append(run.Problems, p.proposed.problems...)
 	}
+	run.WouldPublish = len(published.Edits()) > 0
 	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
 	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
 	if p.declined != nil {
