@@ -108,6 +108,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	case *prepareCall:
 		if c.Shards > 0 {
 			c.UnderReview = p.review(op, &c.ApplyRequest)
+			c.Dry = p.event.PullRequest != 0 && !p.event.Closed || p.event.Name == "merge_group" // these shards only plan
 		}
 	case *engine.ConvergeRequest:
 		c.RepairDrift = p.repairsDrift()
