@@ -150,15 +150,17 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		requests = earlier
 	}
 	for _, request := range requests {
-		edits, err := r.svc.Rollbacks.Repeat(ctx, r.view, request)
+		variants, err := r.svc.Rollbacks.Repeat(ctx, r.view, request)
 		if err != nil {
 			if err := r.missed(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
 				return "", err
 			}
 			continue
 		}
-		if ok, err := r.gives(ctx, edits); err != nil || ok {
-			return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
+		for _, edits := range variants {
+			if ok, err := r.gives(ctx, edits); err != nil || ok {
+				return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
+			}
 		}
 	}
 	return "", nil

@@ -47,6 +47,8 @@ type Candidate struct {
 	materialized []string
 	// proof is the observed commit under which the target was clean as a whole, "" when nothing of it is ever observed.
 	proof string
+	// keepWaiting leaves waiting Units and their blocks unchanged, as releases up to 3f76089 did.
+	keepWaiting bool
 }
 
 func (m Builder) begin(view *environment.View, r Selection) *Candidate {
@@ -93,8 +95,8 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 	return b, b.checkSources(ctx)
 }
 
-// Repeat is what a rollback that was proposed before changes. Leases are not asked for: they say when it may be made, not what it is.
-func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection) ([]gitstate.Edit, error) {
+// Repeat returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
+func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection) (variants [][]gitstate.Edit, err error) {
 	b := m.begin(view, r)
 	for _, name := range r.Units {
 		if view.State.Unit(name) == nil {
@@ -115,11 +117,14 @@ func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection
 	if err := b.prove(ctx, view); err != nil {
 		return nil, err
 	}
-	c, err := b.Change()
-	if err != nil {
-		return nil, err
+	for _, b.keepWaiting = range []bool{false, true} {
+		c, err := b.Change()
+		if err != nil {
+			return nil, err
+		}
+		variants = append(variants, c.Edits)
 	}
-	return c.Edits, nil
+	return variants, nil
 }
 
 // Worked tells whether a state was the end of a change: no Unit waited, and all were observed together.

@@ -140,7 +140,11 @@ func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 || slices.Contains(b.stacks, of)) {
 			continue
 		}
-		if kept[name] || !slices.Contains(b.materialized, name) {
+		if b.keepWaiting && b.current.Unit(name) != nil {
+			t.replaceUnit(b.Head, name)
+			kept[name] = true
+		}
+		if b.keepWaiting || kept[name] || !slices.Contains(b.materialized, name) {
 			blocks[name] = reason
 		}
 	}
