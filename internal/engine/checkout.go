@@ -43,7 +43,7 @@ func (co *Checkout) AbandonedEnvironments(ctx context.Context) []error {
 func (co *Checkout) HasDocuments(name string) bool {
 	p, err := environment.LoadProject(co.work)
 	if err != nil {
-		return false // who needs the Project says so
+		return false // reported by the operation
 	}
 	return slices.ContainsFunc(authored.Collections(p.EnvironmentsPath, name), func(dir string) bool {
 		files, err := authored.Documents(co.work, dir)
@@ -51,8 +51,7 @@ func (co *Checkout) HasDocuments(name string) bool {
 	})
 }
 
-// DefaultRevision returns the revision of a request that names none: HEAD, which has the sources as well. Files that HEAD does not
-// have as they are in the worktree, and standard input, are read as they are: then it is "".
+// DefaultRevision returns the request's revision, or else HEAD. It returns "", the worktree, for standard input and uncommitted files.
 func (co *Checkout) DefaultRevision(ctx context.Context, r ApplyRequest) string {
 	if r.SourceRevision != "" {
 		return r.SourceRevision
@@ -102,8 +101,7 @@ func (co *Checkout) reportDirectory(dir string) string {
 	return filepath.Join(co.directory, dir)
 }
 
-// fromRoot returns a file argument relative to the repository's root. Like all such arguments it starts at the working directory;
-// what is not there may be a path from the root.
+// fromRoot makes a file argument relative to the repository root. A path that does not exist in the working directory is unchanged.
 func (co *Checkout) fromRoot(file string) string {
 	absolute := file
 	if !filepath.IsAbs(file) {

@@ -18,16 +18,16 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	if err != nil {
 		return
 	}
-	p, err := e.environments.Read(ctx, s)
+	view, err := e.environments.Read(ctx, s)
 	if err != nil {
 		return
 	}
 	if run.DesiredRef == "" {
-		now := operation.NewRun(run.Operation, p)
+		now := operation.NewRun(run.Operation, view)
 		run.DesiredRef, run.DesiredBefore, run.DesiredRevision = now.DesiredRef, now.DesiredBefore, now.DesiredRevision
 		run.ObservedRef, run.ObservedBefore, run.ObservedRevision = now.ObservedRef, now.ObservedBefore, now.ObservedRevision
 	}
-	held, err := e.Inspect.Leases(ctx, s, p.Desired, p.Observed)
+	held, err := e.Inspect.Leases(ctx, s, view.Desired, view.Observed)
 	if err != nil {
 		return
 	}

@@ -18,22 +18,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A CreateRequest asks to write a new document into the working tree (chapter A, section 9).
+// A CreateRequest asks to write a new document into the working tree (docs/spec/a-documents.md, section 9).
 type CreateRequest struct {
 	Document scaffold.Document
 	// Environment is the environment that the document belongs to, "" for documents of the project.
 	Environment string
-	// Replace allows to write over a document that exists.
+	// Replace allows overwriting an existing document.
 	Replace bool
 	// Dry returns the text and writes nothing.
 	Dry bool
 }
 
-// An ExistsError tells that a document to be created is there already.
+// An ExistsError reports that a document already exists.
 type ExistsError struct{ File string }
 
 func (e *ExistsError) Error() string {
-	return fmt.Sprintf("%s exists; edit it, or write over it with --force (--or-update for stacks and templates)", e.File)
+	return fmt.Sprintf("%s exists; edit it, or overwrite it with --force (--or-update for stacks and templates)", e.File)
 }
 
 // Create writes a new document, and returns its path in the repository and its text. Nothing is committed.
@@ -62,7 +62,7 @@ func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error
 			return "", nil, err
 		}
 	case scaffold.Unit:
-		r.Document = co.fitted(d, path.Dir(stem))
+		r.Document = co.withDefaults(d, path.Dir(stem))
 	}
 	if data, err = scaffold.Text(r.Document, file); err != nil || r.Dry {
 		return file, data, err
@@ -70,8 +70,8 @@ func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error
 	return file, data, co.writeDocument(file, data, r.Replace)
 }
 
-// fitted is a new Unit with what the clone tells of its surroundings, so that little is left to fill in.
-func (co *Checkout) fitted(u scaffold.Unit, units string) scaffold.Unit {
+// withDefaults fills in a new Unit's registry and bundle, if the clone determines them.
+func (co *Checkout) withDefaults(u scaffold.Unit, units string) scaffold.Unit {
 	if server, repository, ok := publish.ForgeOf(co.store.Remote.URL()); ok && server.Host == "github.com" {
 		u.Registry = "ghcr.io/" + strings.ToLower(repository) // the job's token may push there
 	}
@@ -87,7 +87,7 @@ func (co *Checkout) fitted(u scaffold.Unit, units string) scaffold.Unit {
 	return u
 }
 
-// checkStackFits refuses a new Stack whose template the project has and that does not fit it: what is written converges.
+// checkStackFits refuses a new Stack that its template cannot expand.
 func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	p, err := environment.LoadProject(co.work)
 	if err != nil {
@@ -104,7 +104,7 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	}
 	template, err := resource.DecodeAuthoredStackTemplate(at, data)
 	if err != nil || template.Spec.Has("source") {
-		return nil //nolint:nilerr // validate tells of faults of the template
+		return nil //nolint:nilerr // validate reports an invalid template
 	}
 	content, err := stack.NewTemplate(at, template.Name, template.Spec)
 	if err != nil {
@@ -123,7 +123,7 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	return nil
 }
 
-// place is the path of the document without its suffix, and the suffix of a new one.
+// place returns the document's path without a suffix, and the suffix for a new file.
 func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
 	if _, isProject := r.Document.(scaffold.Project); isProject {
 		return co.placeOfProject(r)
@@ -144,7 +144,7 @@ func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
 	return stem, p.WriteFormat.Suffix(), nil
 }
 
-// placeOfProject is that of the one Project file that is there, or of a new one, which is always YAML.
+// placeOfProject returns the path of the existing Project file, or of a new YAML one.
 func (co *Checkout) placeOfProject(r CreateRequest) (stem, suffix string, err error) {
 	stem = r.Document.Stem(scaffold.Layout{})
 	var found []string
@@ -166,7 +166,7 @@ func (co *Checkout) placeOfProject(r CreateRequest) (stem, suffix string, err er
 	return stem, document.YAML.Suffix(), nil
 }
 
-// writeDocument writes a file of the working tree, and nothing outside of it, whatever symbolic links say.
+// writeDocument writes a file in the worktree. Symbolic links cannot lead outside it.
 func (co *Checkout) writeDocument(file string, data []byte, replace bool) (err error) {
 	root, err := os.OpenRoot(co.root)
 	if err != nil {

@@ -71,11 +71,11 @@ type Config struct {
 	OpenForge func(server, repository string) (Forge, error)
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
-	// LockDir is where runs of this machine keep each other from running a Unit, in Projects without leases; "" is nowhere.
+	// LockDir holds the local Unit locks of Projects without leases; "" disables them.
 	LockDir string
 	// StateDir stores files that outlive a run on this machine; "" for none.
 	StateDir string
-	// WorkflowRun asks the forge whether an attempt of a workflow run is over; nil when there is none to ask.
+	// WorkflowRun returns the status of a workflow run's attempt; nil without a forge.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
 	// Warnings are reported with the first run.
 	Warnings []report.Problem
@@ -95,7 +95,7 @@ type Engine struct {
 	Inspect  *inspect.Reader
 
 	store *gitstate.Store
-	// environments are the configured ones of the checkout, with their branches.
+	// environments reads the configured environments and their branches.
 	environments *environment.Repository
 	// analyzer reads the sources of Units.
 	analyzer *ownership.Analyzer
@@ -206,8 +206,7 @@ func (e *Engine) Close() error {
 	return err
 }
 
-// sources returns the non-ignored worktree as a source tree. It is listed when it is first asked for: most runs take their sources
-// from a commit and read no more of the worktree than the configuration.
+// sources returns the non-ignored worktree as a source tree. It is listed on first use, because most runs read a commit.
 func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
 	if e.worktree == nil {
 		worktree, err := e.store.Clone.WorktreeFiles(ctx)
@@ -233,7 +232,7 @@ func (e *Engine) Redact(run report.Run, err error) (report.Run, error) {
 	run.Problems = append(run.Problems, e.warned.besides(run.Problems)...)
 	if err != nil {
 		if text := e.Masker.String(err.Error()); text != err.Error() {
-			err = errors.New(text) // nothing of the original may be reached through it
+			err = errors.New(text) // unwrapping must not expose the secret
 		}
 	}
 	return run, err

@@ -18,7 +18,7 @@ import (
 // A Target selects an environment and, optionally, other refs than the configured ones.
 type Target = environment.Target
 
-// A Publication is what an operation published on the desired ref, or would have.
+// A Publication describes a published or proposed commit.
 type Publication = publish.Publication
 
 // A Forge opens pull requests for publications that need a review.
@@ -34,7 +34,7 @@ type StatusRequest struct {
 	Units           []string
 	DesiredRevision string
 	Verbose         bool
-	// Strict holds every document of both refs against its published JSON Schema too.
+	// Strict also checks every document on both branches against its JSON Schema.
 	Strict bool
 }
 

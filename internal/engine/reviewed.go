@@ -14,12 +14,11 @@ type Review struct {
 	PullRequest int
 	// Head is the commit that is proposed, "" when nothing is under review.
 	Head string
-	// Merge is the commit that merges Head into the branch that it is proposed for, "" when none is known.
+	// Merge is the forge's merge of Head into the base branch, "" if unknown.
 	Merge string
 }
 
-// Reviewed returns the commit to plan: the merge, as long as it is one of this head, since a forge makes it some time after a push;
-// else the head itself. Both are taken from the remote when the clone does not have them.
+// Reviewed returns the commit to plan, fetching it if necessary: the merge, or the head if the forge has not updated the merge yet.
 func (co *Checkout) Reviewed(ctx context.Context, r Review) (string, error) {
 	head, err := co.store.Resolve(ctx, r.Head)
 	if err != nil {

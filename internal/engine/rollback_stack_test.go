@@ -44,7 +44,7 @@ func TestRollbackOfAnEnvironmentWithAStack(t *testing.T) {
 		t.Errorf("the rollback's parents are %v, want the old head %s", got, bad)
 	}
 
-	if _, err := f.rollback(bad, "app/svc"); err == nil || !strings.Contains(err.Error(), "belongs to the Stack app and does not go back without app/web") {
+	if _, err := f.rollback(bad, "app/svc"); err == nil || !strings.Contains(err.Error(), "belongs to the Stack app and cannot be rolled back without app/web") {
 		t.Errorf("rollback of a Stack's Unit: got %v, want a refusal", err)
 	}
 	if _, err := f.rollback(bad, "lone"); err != nil {

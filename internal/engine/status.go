@@ -21,36 +21,36 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	p, err := e.environments.Read(ctx, s)
+	view, err := e.environments.Read(ctx, s)
 	if err != nil {
 		return Outcome{}, err
 	}
 	if r.DesiredRevision != "" {
-		if err := p.SelectDesired(ctx, r.DesiredRevision); err != nil {
+		if err := view.SelectDesired(ctx, r.DesiredRevision); err != nil {
 			return Outcome{}, err
 		}
 	}
 	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(r.Units, ", ")})
-	e.report.Refs(p)
+	e.report.Refs(view)
 	if r.Strict {
-		if err := observed.CheckSchemas(p.State.Desired, p.State.Observed); err != nil {
+		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return Outcome{}, err
 		}
 	}
-	run := operation.NewRun("status", p)
-	if run.Units, err = e.Inspect.Status(ctx, p, r.Units, r.Verbose); err != nil {
+	run := operation.NewRun("status", view)
+	if run.Units, err = e.Inspect.Status(ctx, view, r.Units, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
 	run.Result = report.RunClean
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
 		run.Result = report.RunWaiting
 	}
-	if err := e.runner.ReportLeases(ctx, p, r.Verbose); err != nil {
+	if err := e.runner.ReportLeases(ctx, view, r.Verbose); err != nil {
 		return Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)
-	e.report.PinnedInputs(p.State, run.Units)
-	e.gate.ReportChain(ctx, p, &run)
+	e.report.PinnedInputs(view.State, run.Units)
+	e.gate.ReportChain(ctx, view, &run)
 	run.Duration = e.Now().Sub(start)
 	e.emit(report.RunFinished{Run: run})
 	if invalid := inspect.InvalidUnits(run.Units); len(invalid) > 0 {

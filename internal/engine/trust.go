@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// mergeQueues is where a forge keeps the commits of its merge queue: branches, but of code that is not merged.
+// mergeQueues is the prefix of merge queue branches, which contain unmerged code.
 const mergeQueues = "gh-readonly-queue/"
 
 // Trusts reports whether HEAD and the revisions are trusted, and if not, why. A commit is trusted if it is in the history of a given
@@ -52,7 +52,7 @@ func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...str
 			continue
 		}
 		if !inHistoryOf(ctx, co.store, id, append(known(heads[co.store.Remote.DefaultBranch()]), given...)) {
-			return false, fmt.Sprintf("the commit %s is neither what the workflow was started for nor on the default branch, nor the head of another branch of this repository", report.Abbreviate(id)), nil
+			return false, fmt.Sprintf("the commit %s is neither the workflow's commit nor on the default branch, nor the head of another branch of this repository", report.Abbreviate(id)), nil
 		}
 	}
 	return true, "", nil

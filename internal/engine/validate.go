@@ -19,8 +19,8 @@ func (e *InvalidError) Error() string {
 	return fmt.Sprintf("%d errors", e.Count)
 }
 
-// Validate checks documents of the worktree (docs/spec/a-documents.md, section 9). It asks no remote: of branches it knows what the
-// clone has of them.
+// Validate checks the documents in the worktree (docs/spec/a-documents.md, section 9). It reads branches from the clone and never
+// contacts the remote.
 func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, error) {
 	r.Files = slices.Clone(r.Files)
 	for i, file := range r.Files {

@@ -20,14 +20,14 @@ func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	var kept []desired.TemplateInput
 	for _, t := range in.Documents.Templates {
 		from, current := t.Spec.Get("source"), roots["StackTemplate "+t.Name]
 		switch {
 		case from == nil:
 		case from.Has("fromGit"):
-			err = in.takeFromGit(ctx, &t, from.Get("fromGit"), current)
+			err = in.readFromGit(ctx, &t, from.Get("fromGit"), current)
 		case in.Promoting != nil:
 			err = in.fromPromotion(&t, from.Get("fromPromotion"))
 		case t.Implied && current != nil:
@@ -37,18 +37,18 @@ func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
 				Message: "a template is taken from a promotion only by promote",
 				Fix:     "run gitopsctr promote, or apply the Stack alone once the template was promoted"}
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 		kept = append(kept, t)
 	}
-	if err := errors.Join(faults...); err != nil {
+	if err := errors.Join(errs...); err != nil {
 		return err
 	}
 	in.Documents.Templates = kept
 	return nil
 }
 
-// takeAgain reuses the template that the environment already has.
-func takeAgain(t *desired.TemplateInput, current *observed.Root) {
+// reuseTemplate reuses the template that the environment already has.
+func reuseTemplate(t *desired.TemplateInput, current *observed.Root) {
 	from := current.Spec.Get("acquisition")
 	t.Spec, t.DocumentDigest = current.Spec, from.Get("documentDigest").Str()
 	t.Acquired = &desired.Acquisition{File: current.Path, Requested: from.Get("requestedSource"),
@@ -72,8 +72,7 @@ func readDocument(commit *gitstate.Snapshot, path string) ([]byte, error) {
 	return commit.ReadFile(path)
 }
 
-// inlineTemplate reads a template that was taken from elsewhere: it has to hold its content itself, and to have the name that was
-// asked for.
+// inlineTemplate decodes an external template. It must have inline content and the requested name.
 func inlineTemplate(file string, data []byte, name string) (*resource.AuthoredStackTemplate, error) {
 	template, err := resource.DecodeAuthoredStackTemplate(file, data)
 	switch {
@@ -84,12 +83,12 @@ func inlineTemplate(file string, data []byte, name string) (*resource.AuthoredSt
 			Message: fmt.Sprintf("is %q, but the template that takes it is %q", template.Name, name), Fix: "give both the same name"}
 	case template.Spec.Has("source"):
 		return nil, &document.Error{File: file, Pointer: "/spec/source",
-			Message: "the template is taken from a further place", Fix: "name that place itself"}
+			Message: "an external template cannot have a source of its own", Fix: "refer to that source directly"}
 	}
 	return template, nil
 }
 
-// fromPromotion takes the template of a promoted Stack, as it stands in the promoted state.
+// fromPromotion copies a Stack's template from the promoted state.
 func (in *Inputs) fromPromotion(t *desired.TemplateInput, from *document.Node) error {
 	name := from.Get("stack").Str()
 	taken, err := in.Promoting.From.Template(name, t.Name)

@@ -24,23 +24,23 @@ type gitTemplate struct {
 
 	identity  string         // of the repository, "." for that of the Project
 	requested *document.Node // the source as it is recorded
-	same      bool           // the current template was asked for in the same way
+	same      bool           // the current template has the same requested source
 	at        string         // the commit of the current template, "" for a new one
 	known     []string       // at, when it is a commit of this repository
 }
 
-// takeFromGit reads a template from a Git repository. If that fails, a template that the request does not name keeps its content.
-func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
+// readFromGit reads a template from a Git repository. If that fails, a template that the request does not name keeps its content.
+func (in *Inputs) readFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
 	g := &gitTemplate{Inputs: in, input: t, from: from, current: current}
 	if err := g.identify(); err != nil {
 		return err
 	}
 	if in.Request.Untrusted != nil && g.identity != "." {
 		if g.same {
-			takeAgain(t, current)
+			reuseTemplate(t, current)
 			return nil
 		}
-		return g.fault("repository", "untrusted code cannot read an external repository: "+in.Request.Untrusted.Reason,
+		return g.errorAt("repository", "untrusted code cannot read an external repository: "+in.Request.Untrusted.Reason,
 			"plan from a branch of this repository")
 	}
 	commit, err := g.commit(ctx)
@@ -50,7 +50,7 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
 			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
 				report.Abbreviate(g.at), unreachable)})
-		takeAgain(t, current)
+		reuseTemplate(t, current)
 		return nil
 	}
 	if err != nil {
@@ -59,8 +59,8 @@ func (in *Inputs) takeFromGit(ctx context.Context, t *desired.TemplateInput, fro
 	return g.take(commit)
 }
 
-// fault returns an error at a field of the source.
-func (g *gitTemplate) fault(field, message, fix string) error {
+// errorAt returns an error at a field of the source.
+func (g *gitTemplate) errorAt(field, message, fix string) error {
 	at := g.from.Get(field)
 	if at.IsNull() {
 		at = g.from
@@ -72,7 +72,7 @@ func (g *gitTemplate) fault(field, message, fix string) error {
 // identify resolves the repository's identity.
 func (g *gitTemplate) identify() (err error) {
 	if g.identity, err = g.Store.Clone.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
-		return g.fault("repository", err.Error(), "")
+		return g.errorAt("repository", err.Error(), "")
 	}
 	digest := g.from.Get("documentDigest")
 	if digest == nil {
@@ -98,7 +98,7 @@ func (g *gitTemplate) identify() (err error) {
 func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
 	repository, err := g.Store.Externals.Open(ctx, g.from.Get("repository").Str())
 	if err != nil {
-		return nil, g.fault("repository", err.Error(), "")
+		return nil, g.errorAt("repository", err.Error(), "")
 	}
 	g.Masker.Add(repository.Secrets()...)
 	revision, err := repository.Resolve(ctx, g.from.Get("revision").Str())
@@ -121,12 +121,12 @@ func (g *gitTemplate) unreadable(err error) error {
 	case errors.As(err, &placed):
 		return err
 	case errors.As(err, &missing):
-		return g.fault("revision", missing.Error(), "")
+		return g.errorAt("revision", missing.Error(), "")
 	case errors.As(err, &unreachable) && slices.Contains([]transport.Kind{transport.Auth, transport.Denied, transport.NotFound}, unreachable.Kind):
-		return g.fault("repository", "cannot be read: "+unreachable.Error(),
-			"a repository that needs a token of its own gets it by GITOPSCTR_TEMPLATE_TOKEN (the input template-token)")
+		return g.errorAt("repository", "cannot be read: "+unreachable.Error(),
+			"for a private repository, set GITOPSCTR_TEMPLATE_TOKEN (the input template-token)")
 	}
-	return g.fault("repository", "cannot be read: "+err.Error(), "")
+	return g.errorAt("repository", "cannot be read: "+err.Error(), "")
 }
 
 // take reads the template from a commit.
@@ -135,12 +135,12 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	shown := fmt.Sprintf("%s@%s:%s", g.identity, report.Abbreviate(revision), path)
 	data, err := readDocument(commit, path)
 	if err != nil {
-		return g.fault("path", fmt.Sprintf("%s: %v", shown, err), "name a StackTemplate document of that commit")
+		return g.errorAt("path", fmt.Sprintf("%s: %v", shown, err), "name a StackTemplate document of that commit")
 	}
 	found := resource.ContentHash(data)
 	if digest := g.from.Get("documentDigest"); !digest.IsNull() && digest.Str() != found {
-		return g.fault("documentDigest",
-			fmt.Sprintf("%s has the digest %s, not this one: it is another document than was asked for", shown, found),
+		return g.errorAt("documentDigest",
+			fmt.Sprintf("%s has the digest %s, not this one: the document has changed", shown, found),
 			"review the change, then update the digest")
 	}
 	template, err := inlineTemplate(shown, data, t.Name)
@@ -160,8 +160,7 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	return nil
 }
 
-// proposedRevision returns the commit that a candidate took a template from which is made again, when the branch has moved on from
-// it since; "" for none.
+// proposedRevision returns the template commit of a replayed candidate if it is an ancestor of now, and otherwise "".
 func (in *Inputs) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
 	root := in.Proposed[name]
 	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), requested) {

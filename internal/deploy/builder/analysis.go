@@ -48,12 +48,12 @@ func (b *Builder) analyze(ctx context.Context) error {
 	}
 	b.cache.analyses = make(map[string]driver.Analysis, len(b.Documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	analyzer, faults := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
+	analyzer, errs := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
 	trees := make([]*source.Index, len(b.Documents.Declarations))
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil || d.Owner == nil && d.SourceRevision() != "" {
-			continue // the last are refused where documents are admitted
+			continue // desired.Build refuses a direct Unit with a pinned revision
 		}
 		if err := b.Documents.openTree(); err != nil {
 			return err
@@ -66,7 +66,7 @@ func (b *Builder) analyze(ctx context.Context) error {
 	parallel.Each(len(trees), func(i int) {
 		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
 			analysis := b.Drivers.Analyze(d.Kind(), b.subject(d, tree))
-			analyzer[i], faults[i] = &analysis, ownership.FaultsAt(d.Unit, analysis)
+			analyzer[i], errs[i] = &analysis, ownership.FaultsAt(d.Unit, analysis)
 		}
 	})
 	for i, analysis := range analyzer {
@@ -74,12 +74,11 @@ func (b *Builder) analyze(ctx context.Context) error {
 			b.cache.analyses[b.Documents.Declarations[i].Name()] = *analysis
 		}
 	}
-	b.cache.analysisErr = errors.Join(faults...)
+	b.cache.analysisErr = errors.Join(errs...)
 	return b.cache.analysisErr
 }
 
-// sourceOf returns the tree that a declaration's files are in, documents included: at the revision that it names, or at that of the
-// run.
+// sourceOf returns the unmodified source tree at a declaration's pinned revision, or else at the run's.
 func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
 	if revision := d.SourceRevision(); revision != "" {
 		x, err := in.Analyzer.Index(ctx, revision)

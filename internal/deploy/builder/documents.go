@@ -41,7 +41,7 @@ type Documents struct {
 	tree     *source.Index
 	treeOnce sync.Once
 	treeErr  error
-	// Source is the same as documents are read from it, with links followed; nil as Snapshot is.
+	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
 	// external are the Units of other environments that the declarations read.
 	external []string
@@ -114,7 +114,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 		}
 	}
 	if q.Authored {
-		if err := in.takeOwnTemplates(documents.Tree, s); err != nil {
+		if err := in.addOwnTemplates(documents.Tree, s); err != nil {
 			return nil, err
 		}
 	}
@@ -224,8 +224,8 @@ type requested struct {
 	stack    *desired.StackInput
 }
 
-// admit turns a decoded document into an input of apply: an authored Unit, or a desired one when it carries a UID; a Stack or a
-// StackTemplate, of which a desired one is taken for what its author wrote (docs/spec/e-stacks.md, section 2.3).
+// admit decodes a Unit, Stack or StackTemplate. A document with a UID is in desired form; of such a Stack or template only the authored
+// fields are used (docs/spec/e-stacks.md, section 2.3).
 func admit(file string, n *document.Node, data []byte) (requested, error) {
 	kind, metadata := n.Get("kind").Str(), n.Get("metadata")
 	api := n.Get("apiVersion").Str()

@@ -18,23 +18,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A run that was queued, delayed or started again may come to its turn when a newer commit has been applied. What it was asked
-// to apply is in the history of that commit: to apply it would roll the environment back, and nobody would have decided that.
+// A queued or repeated run may start after a newer commit was applied. Applying its own commit would be an unintended rollback.
 //
-// What is applied, a Unit's source revision tells only when the files of its source changed. So commits that an apply
-// publishes itself say from which commit their documents are, in trailers (candidates do not: their messages identify them):
+// A Unit's source revision changes only with its source files, so direct commits also record their source in trailers. Candidates have
+// none, because their messages identify them.
 //
-//	Source-Revision: what this commit applied
-//	Newest-Source-Revision: what an earlier one applied, when that is newer (other Units are from there)
+//	Source-Revision: the applied commit
+//	Newest-Source-Revision: a newer commit that was applied to other Units
 
 // An OlderError reports that the source of a run is older than the applied one. The run stops without failing.
 type OlderError struct {
 	Ref string
-	// Unit is one that would be taken back, "" when the whole promotion is older.
+	// Unit is a Unit that would be reverted, "" if the whole promotion is older.
 	Unit string
 	// Ours is the commit that this run applies, Theirs the newer one.
 	Ours, Theirs string
-	// Flag is how it is done on purpose.
+	// Flag names the override.
 	Flag string
 }
 
@@ -43,16 +42,16 @@ func (e *OlderError) Error() string {
 	if e.Unit != "" {
 		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
 	}
-	return fmt.Sprintf("commit %s is older than what is applied: %s is that of the newer commit %s; nothing was changed; "+
+	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
 		"to go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), e.Flag)
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
 type Older struct {
 	checked bool
-	// than is the newer commit that is replaced on purpose, "" when this run applies nothing older.
+	// Than is the newer commit that is replaced, "" for none. Why names the override.
 	Than, Why string
-	// newest is the newest applied commit when it is not this run's own.
+	// Newest is the newest applied commit, unless it is this run's.
 	Newest string
 }
 
@@ -114,7 +113,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 		stale.Theirs = theirs
 		return stale, err
 	}
-	units := g.endangered(view, c)
+	units := g.affectedUnits(view, c)
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		if u := view.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && view.State.SourceRepository(u) == "." {
 			newer, err := g.isOlderThan(ctx, u.Source().Revision)
@@ -135,7 +134,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 		return nil, err
 	}
 	g.Older.Newest = newest
-	// Something newer was applied; but perhaps other Units, by a job of their own.
+	// The newer commit may have been applied to other Units only.
 	origins, err := g.origins(ctx, view, units)
 	if err != nil {
 		return nil, err
@@ -150,9 +149,8 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	return nil, nil
 }
 
-// endangered returns the Units that the candidate changes, with the paths that their documents have or get. Without a candidate they
-// are those of the documents.
-func (g *Guards) endangered(view *environment.View, c *desired.Candidate) map[string][]string {
+// affectedUnits returns the changed Units and their document paths. Without a candidate it returns all declared Units.
+func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map[string][]string {
 	out := map[string][]string{}
 	if c == nil {
 		for i := range g.Documents.Declarations {
@@ -168,7 +166,7 @@ func (g *Guards) endangered(view *environment.View, c *desired.Candidate) map[st
 	return out
 }
 
-// newerPromotion returns the specification revision of the recorded promotion when this run promotes by an older one.
+// newerPromotion returns the recorded promotion's specification revision if it is newer than this promotion's.
 func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (string, error) {
 	if g.Promoting == nil {
 		return "", nil
@@ -190,8 +188,7 @@ func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (st
 	return "", nil
 }
 
-// isOlderThan reports whether this run's source is a commit in the history of another one. A commit that nobody has any more is not
-// newer.
+// isOlderThan reports whether this run's source is a proper ancestor of another commit. A lost commit is not newer.
 func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 	ours := g.Documents.Revision
 	if other == "" || other == ours {
@@ -224,7 +221,7 @@ func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 // maxTrailerSearch limits the search for Source-Revision trailers. Only deletions and rollbacks lie between two applies.
 const maxTrailerSearch = 200
 
-// newestApplied returns the newest commit that the desired branch says was applied; "" when it does not say.
+// newestApplied returns the newest applied commit according to the trailers, or "".
 func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
 	err := g.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
@@ -235,8 +232,7 @@ func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (str
 	return newest, err
 }
 
-// origins returns the commits that some Units are from: of each, what the last commit that changed its document and has a trailer
-// says.
+// origins returns for each Unit the Source-Revision trailer of the last commit that changed it and has one.
 func (g *Guards) origins(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
 	out := map[string]string{}
 	var after *gitstate.Snapshot

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// overlay is a source tree in which some files are taken out and some put in.
+// An overlay is a source tree with files removed and added.
 type overlay struct {
 	source.Tree
 	files []source.File
@@ -33,11 +33,11 @@ func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope
 	}
 	for _, d := range documents {
 		if d.Owner != nil {
-			continue // nobody wrote a document of it
+			continue // a Stack's Unit has no authored document
 		}
 		p := environment + "/units/" + d.Name() + ".yaml"
 		if _, twice := o.added[p]; twice {
-			continue // reported where documents are admitted
+			continue // desired.Build reports duplicates
 		}
 		o.added[p] = d.Node
 		o.files = append(o.files, source.File{Path: p, Mode: source.ModeFile})

@@ -92,15 +92,15 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 			}
 		}
 	}
-	var faults []error
+	var errs []error
 	for _, m := range mine {
 		if other, err := ownership.Conflict(ctx, m, byKey[m.Claim.Key]); err != nil {
 			return err
 		} else if other != nil {
-			faults = append(faults, ownership.Fault(m, other))
+			errs = append(errs, ownership.Fault(m, other))
 		}
 	}
-	if err := errors.Join(faults...); err != nil {
+	if err := errors.Join(errs...); err != nil {
 		return err
 	}
 	if o.passed == nil {
@@ -111,8 +111,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	return nil
 }
 
-// noNewClaims reports whether the desired state differs from the one that was checked last only in Units of the documents, whose
-// claims are those that were checked, and in Units that are gone: as the run's own publications leave it.
+// noNewClaims reports whether only declared or deleted Units changed since the last check, as after the run's own publications.
 func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
 	return known && !slices.ContainsFunc(touched, func(name string) bool {
@@ -121,8 +120,8 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	})
 }
 
-// desiredClaimants returns the desired Units of the run's own environment, but for known ones, that claim something. The source of
-// the run tells for most of them; where it shows a conflict, their own revision is looked at.
+// desiredClaimants returns the claims of this environment's desired Units, except the known ones. It analyzes the run's source, and a
+// Unit's pinned revision only on a conflict.
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.Scope.Environment, Run: o.Scope.Environment, Ref: o.Scope.Refs.Desired,
 		Present: o.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
@@ -134,8 +133,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 	})
 }
 
-// otherClaimants returns the Units of the Project's other environments, as the source of this run has them and as they are on their
-// desired refs.
+// otherClaimants returns the claims of the authored and desired Units of other environments.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
 		desiredThere, err := o.Analyzer.InOtherEnvironments(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
@@ -144,13 +142,13 @@ func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claim
 		}
 		o.othersRead = true
 		// Authored documents come first, because the user can change them.
-		o.others = append(o.authoredElsewhere(), desiredThere...)
+		o.others = append(o.authoredClaimants(), desiredThere...)
 	}
 	return o.others, nil
 }
 
-// authoredElsewhere returns the Units of the other environments' documents in the source of this run, as far as they can be read.
-func (o *ownershipCheck) authoredElsewhere() []*ownership.Claimant {
+// authoredClaimants returns the claims in the documents of other environments. Their own runs report unreadable ones.
+func (o *ownershipCheck) authoredClaimants() []*ownership.Claimant {
 	p := o.Scope.Project
 	tree := o.Documents.tree.FileSystem()
 	var out []*ownership.Claimant

@@ -19,7 +19,7 @@ import (
 type UnpushedError struct {
 	// Revision is the commit that no remote branch contains, if that is the cause.
 	Revision string
-	// Files are documents of the worktree that no commit has as they are.
+	// Files are the uncommitted documents.
 	Files  []string
 	Remote string
 }
@@ -50,19 +50,19 @@ func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.
 	if !g.Documents.Empty() || g.Request.Partition == "" || g.Request.AllowEmpty {
 		return nil
 	}
-	fault := &EmptyPartitionError{Partition: g.Request.Partition, Paths: g.Request.Files}
+	refusal := &EmptyPartitionError{Partition: g.Request.Partition, Paths: g.Request.Files}
 	for _, name := range view.State.Names() {
 		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.PartitionOf(u) == g.Request.Partition {
-			fault.Members = append(fault.Members, name)
+			refusal.Members = append(refusal.Members, name)
 		}
 	}
 	if g.Request.Authored {
-		fault.Paths = append(fault.Paths, "the environment's own directories")
+		refusal.Paths = append(refusal.Paths, "the environment's own directories")
 	}
-	if len(fault.Members) == 0 {
+	if len(refusal.Members) == 0 {
 		return nil
 	}
-	return fault
+	return refusal
 }
 
 // Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
@@ -71,12 +71,12 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 	if g.pushed || g.Request.AllowUnpushed || g.Request.Dry || c == nil || len(c.Edits()) == 0 {
 		return nil
 	}
-	fault := &UnpushedError{Remote: g.Environments.Remote}
+	refusal := &UnpushedError{Remote: g.Environments.Remote}
 	revision := g.Documents.Revision
 	if revision == "" {
 		var err error
-		if fault.Files, revision, err = g.uncommitted(ctx); err != nil || len(fault.Files) > 0 {
-			return cmp.Or(err, error(fault))
+		if refusal.Files, revision, err = g.uncommitted(ctx); err != nil || len(refusal.Files) > 0 {
+			return cmp.Or(err, error(refusal))
 		}
 	}
 	if revision != "" && revision != g.Commit {
@@ -84,16 +84,16 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 		if err != nil {
 			return err
 		}
-		if fault.Revision = revision; !on {
-			return fault
+		if refusal.Revision = revision; !on {
+			return refusal
 		}
 	}
 	g.pushed = true
 	return nil
 }
 
-// uncommitted returns the documents from the worktree that its commit does not have as they are. Documents from outside of the
-// worktree, and from standard input, are nobody's commit. revision is the commit that the others are of, "" without any.
+// uncommitted returns the documents that differ from HEAD, ignoring standard input and files outside the worktree. revision is HEAD if
+// any document matches it.
 func (g *Guards) uncommitted(ctx context.Context) (files []string, revision string, err error) {
 	head, known := g.Store.Known(ctx, "HEAD")
 	for _, file := range g.Documents.Files() {
@@ -102,7 +102,7 @@ func (g *Guards) uncommitted(ctx context.Context) (files []string, revision stri
 		}
 		now, err := fs.ReadFile(g.Work, file)
 		if err != nil {
-			continue // it lies outside
+			continue // outside the worktree
 		}
 		if known {
 			if then, err := authored.Follow(head).ReadFile(file); err == nil && authored.SameDocument(now, then) {

@@ -16,7 +16,7 @@ func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
 	if b.Drivers[d.Kind()] == nil {
 		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
-			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the Unit of this name that is there now is not deleted for it", d.Kind()),
+			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the existing Unit is not replaced", d.Kind()),
 			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
 	}
 	if d.Unit == nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// takeOwnTemplates adds the StackTemplates that the environment's Stacks name, from its own directory or the Project's.
-func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope) error {
+// addOwnTemplates adds the StackTemplates that the environment's Stacks name, from its own directory or the Project's.
+func (in *Documents) addOwnTemplates(tree *authored.Tree, s *environment.Scope) error {
 	wanted := map[string]bool{}
 	for _, st := range in.Stacks {
 		wanted[st.Spec.Get("template").Str()] = true
@@ -41,7 +41,7 @@ func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope)
 			delete(wanted, name)
 		}
 	}
-	var faults []error
+	var errs []error
 	for _, file := range files {
 		data, err := tree.ReadFile(file)
 		if err != nil {
@@ -55,13 +55,12 @@ func (in *Documents) takeOwnTemplates(tree *authored.Tree, s *environment.Scope)
 				in.Templates = append(in.Templates, *t)
 			}
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// sourceMoved reports whether the source of a Unit that is pinned to one commit differs in another one: its inputs, or what else its
-// outcome depends on. A commit that may not be kept counts as another source.
+// sourceMoved reports whether a Unit pinned to one commit has different inputs at another, or may not keep its pin.
 func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
 	src := d.Unit.Source()
 	if src == nil || src.Revision != from || from == to {

@@ -41,7 +41,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	fault := &SupersededError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision}
+	refusal := &SupersededError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision}
 	for _, name := range changed {
 		if !g.Documents.Given[name] {
 			continue
@@ -49,8 +49,8 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		before, now := g.seen.Unit(name), view.State.Unit(name)
 		if before != nil && before.Metadata.Deletion == nil &&
 			(now == nil && view.State.Blocks[name] == "" || now != nil && now.Metadata.Deletion != nil) {
-			fault.Unit = name
-			return fault
+			refusal.Unit = name
+			return refusal
 		}
 	}
 	for _, name := range changed {
@@ -68,8 +68,8 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		case errors.As(err, &unreachable) || ctx.Err() != nil:
 			return err
 		case err == nil && newer: // a lost commit is not newer
-			fault.Unit, fault.Theirs = name, src.Revision
-			return fault
+			refusal.Unit, refusal.Theirs = name, src.Revision
+			return refusal
 		}
 	}
 	g.Observe(view)

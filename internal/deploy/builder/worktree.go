@@ -64,7 +64,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 		}
 	}
 	slices.Sort(dirs)
-	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > mostDirectories || g.Documents.Index == nil {
+	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > maxDirectories || g.Documents.Index == nil {
 		return nil
 	}
 	modified, _ := g.Store.Clone.Modified(ctx, dirs)
@@ -94,7 +94,7 @@ func (r *Reader) suspects(ctx context.Context, head *gitstate.Snapshot, document
 		}
 	}
 	slices.Sort(dirs)
-	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > mostDirectories {
+	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > maxDirectories {
 		return documents
 	}
 	modified, known := r.Store.Clone.Modified(ctx, dirs)
@@ -107,8 +107,8 @@ func (r *Reader) suspects(ctx context.Context, head *gitstate.Snapshot, document
 	})
 }
 
-// mostDirectories bounds the arguments of a Git command.
-const mostDirectories = 500
+// maxDirectories bounds the arguments of a Git command.
+const maxDirectories = 500
 
 // differsFrom reports whether a document is modified in the worktree.
 func differsFrom(work fs.FS, head *gitstate.Snapshot, committed *authored.Tree, file string) bool {
@@ -120,7 +120,7 @@ func differsFrom(work fs.FS, head *gitstate.Snapshot, committed *authored.Tree, 
 	return err == nil && (nowErr != nil || !authored.SameDocument(now, then))
 }
 
-// untracked are documents of the environment that the worktree has and its commit has not.
+// untracked returns the environment's documents that exist only in the worktree.
 func (r *Reader) untracked(head *gitstate.Snapshot, committed *authored.Tree, s *environment.Scope, kind string) []string {
 	dir := path.Join(s.Project.EnvironmentsPath, s.Environment, kind)
 	if r.hasNoNewNames(head, dir) {

@@ -8,11 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// countedCommits bounds how far back the source's history is read to say how far it is ahead.
+// countedCommits limits the count of commits by which the source is ahead.
 const countedCommits = 50
 
-// Lineage tells which promotion a desired state came from and how far its source has moved on, nil for a state that was not
-// promoted. It is for people: what cannot be found out is no error.
+// Lineage returns a desired state's promotion and how far its source has advanced since. It is informational, and nil if there is no
+// promotion or it cannot be read.
 func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.Snapshot) *report.Lineage {
 	file, _, err := File(head)
 	if err != nil || file == "" {
@@ -43,7 +43,7 @@ func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.
 	return l
 }
 
-// commitsSince counts the commits of a history that are newer than one of it; -1 when that one is not in it.
+// commitsSince counts the commits from since to head. It returns -1 if since is not an ancestor.
 func (r Reader) commitsSince(ctx context.Context, head, since string) (n int, atLeast bool, err error) {
 	if head == since {
 		return 0, false, nil

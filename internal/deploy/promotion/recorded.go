@@ -12,7 +12,7 @@ import (
 )
 
 // Recorded gives an apply the promotion that the target's desired ref records, so that a Unit with fromPromotion
-// resolves as it did when it was promoted, instead of waiting for the next promotion (chapter F, 3.4). It
+// resolves as it did when it was promoted, instead of waiting for the next promotion (docs/spec/f-promotion-git-action.md, section 3.4). It
 // asks once per version of the Promotion document and only when a document reads from it.
 type Recorded struct {
 	wanted    bool
@@ -67,9 +67,8 @@ func File(s *gitstate.Snapshot) (file, blob string, err error) {
 	return file, blobs[file], err
 }
 
-// Open checks that a recorded promotion still holds and gives its source state: the promoted commits must be on
-// the source's branches as they are now (chapter F, 3.4). One that does not hold is no error but lapses: what reads from
-// it waits and keeps its values, all other Units go on.
+// Open returns the source state of a recorded promotion (docs/spec/f-promotion-git-action.md, section 3.4). If its commits have left the
+// source's branches, the promotion lapses: Units that read it wait with their values, and the others continue.
 func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desired.Promotion, error) {
 	promotion := &desired.Promotion{Environment: recorded.Environment}
 	heads, err := r.Store.Remote.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
@@ -89,7 +88,7 @@ func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desire
 		}
 		kept, err := r.Store.History.IsAncestor(ctx, pinned.revision, head.Revision())
 		if err != nil {
-			return nil, fmt.Errorf("is the promoted commit still on %s: %w", pinned.ref, err)
+			return nil, fmt.Errorf("look for the promoted commit on %s: %w", pinned.ref, err)
 		}
 		if !kept {
 			promotion.Lapsed = fmt.Sprintf("the branch %s was rewritten and does not hold the promoted commit any more; promote %s again", pinned.ref, recorded.Environment)

@@ -1,5 +1,5 @@
-// Package promotion reads what a promotion is made of: the state of another environment, pinned and proven to work, and the promotion that
-// a desired branch records (chapter F, section 3). It publishes nothing; who may promote to where, the engine decides.
+// Package promotion reads the inputs of a promotion: the pinned, clean state of another environment, and the promotion recorded on a
+// desired branch (docs/spec/f-promotion-git-action.md, section 3). It publishes nothing and checks no permissions.
 package promotion
 
 import (
@@ -17,28 +17,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Reader reads what promotions are made of.
+// A Reader reads the sources of promotions.
 type Reader struct {
 	Store *gitstate.Store
-	// Emit takes what people are told.
-	Emit func(report.Event)
+	Emit  func(report.Event)
 }
 
 // A Source is the state of another environment that a promotion takes values from, pinned to one commit of each of its refs.
 type Source struct {
 	Environment       *resource.Environment
 	Refs              resource.Refs
-	Desired, Observed *gitstate.Snapshot // the latter is the empty snapshot where nothing is observed
+	Desired, Observed *gitstate.Snapshot // Observed is empty if the branch does not exist
 	// Head is the desired ref's present commit; the pinned one may be older.
 	Head string
 }
 
-// An UncleanError refuses to promote from a state that is not proven to work (chapter F, 3.2).
+// An UncleanError refuses to promote from a state that is not proven to work (docs/spec/f-promotion-git-action.md, section 3.2).
 type UncleanError struct {
 	Environment, Revision string
-	// Units are those that are not clean, and what they are instead.
+	// Units are the statuses of the Units that are not clean.
 	Units []observed.Status
-	// Searched tells that the whole observed history was searched for evidence of an older state.
+	// Searched is set if the whole observed history was searched.
 	Searched bool
 }
 
@@ -57,7 +56,7 @@ func (e *UncleanError) Error() string {
 
 // Pin reads and pins the source: the chosen desired commit, and the observed commit that proves it. For the desired
 // head this is the observed head. For an older desired commit it is the newest observed commit under which it was clean
-// (chapter F, 3.1 steps 5 to 7).
+// (docs/spec/f-promotion-git-action.md, section 3.1 steps 5 to 7).
 func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs resource.Refs, revision string) (*Source, error) {
 	s := &Source{Environment: environment, Refs: refs, Observed: gitstate.EmptySnapshot()}
 	heads, err := r.Store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
@@ -90,20 +89,20 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 	if err != nil {
 		return nil, err
 	}
-	faults, err := s.unclean(state)
-	if err != nil || len(faults) == 0 {
+	units, err := s.unclean(state)
+	if err != nil || len(units) == 0 {
 		return s, err
 	}
-	unclean := &UncleanError{Environment: environment.Name, Revision: s.Desired.Revision(), Units: faults}
+	unclean := &UncleanError{Environment: environment.Name, Revision: s.Desired.Revision(), Units: units}
 	if s.Desired.Revision() == s.Head || s.Observed.Revision() == "" {
 		return nil, unclean
 	}
 	proof, err := observed.ProvenAt(ctx, r.Store, s.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
-		faults, err := s.Faults(at, cache)
-		if err != nil || len(faults) == 0 {
+		units, err := s.Unclean(at, cache)
+		if err != nil || len(units) == 0 {
 			return observed.Status{}, err
 		}
-		return faults[0], nil
+		return units[0], nil
 	})
 	if err != nil {
 		return nil, err
@@ -117,8 +116,8 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 	return s, nil
 }
 
-// Faults returns the Units of the pinned desired state that the evidence at does not accept.
-func (s *Source) Faults(at *gitstate.Snapshot, cache *observed.Cache) ([]observed.Status, error) {
+// Unclean returns the Units of the pinned desired state that are not clean at an observed commit.
+func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observed.Status, error) {
 	state, err := s.load(at, cache)
 	if err != nil {
 		return nil, err
@@ -152,7 +151,7 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 
 var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)
 
-// Images are the immutable image references in the source's direct Units, sorted (chapter F, 8.4).
+// Images returns the immutable image references in the source's direct Units, sorted (docs/spec/f-promotion-git-action.md, section 8.4).
 func (s *Source) Images() ([]string, error) {
 	var out []string
 	var visit func(n *document.Node)

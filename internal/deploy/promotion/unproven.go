@@ -13,13 +13,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// A promotion takes values from a proven state, and source files from the specification revision. Nothing says that the source
-// environment ever ran these files, so what it did not run is told, and refused if that is asked for.
+// A promotion takes values from a clean state, but source files from the specification revision. Files that the source environment has
+// not run cause a warning or, on request, an error.
 
 // An UnprovenError refuses a promotion that brings source which the source environment has not run.
 type UnprovenError struct {
 	From string
-	// Units say of each such Unit what is not proven.
+	// Units has one explanation per Unit.
 	Units []string
 }
 
@@ -28,12 +28,11 @@ func (e *UnprovenError) Error() string {
 		e.From, strings.Join(e.Units, "; "), e.From, e.From)
 }
 
-// SameSource tells whether a Unit's source files are known to be the same at two revisions.
+// SameSource reports whether a Unit's source files are known to be the same at two revisions.
 type SameSource = func(ctx context.Context, a, b string, u *resource.Unit) bool
 
-// brought are the Units that a promotion changes, now or when what they wait for is there, by their qualified names; of those that wait
-// only the source is known.
-func brought(ctx context.Context, c *desired.Candidate, specification string, same SameSource) []*resource.Unit {
+// promotedUnits returns the Units that a promotion changes now or after a wait, under their qualified names. Waiting Units have only a source.
+func promotedUnits(ctx context.Context, c *desired.Candidate, specification string, same SameSource) []*resource.Unit {
 	var out []*resource.Unit
 	add := func(name string, u *resource.Unit) {
 		if u != nil && u.Metadata.Deletion == nil && u.Source() != nil {
@@ -56,7 +55,7 @@ func brought(ctx context.Context, c *desired.Candidate, specification string, sa
 		u := &resource.Unit{Kind: d.Declaration.Kind(), Spec: document.NewMap(document.NewField("source", source.Node()))}
 		if now := c.Unit(d.Unit); now != nil && now.Source() != nil && now.Source().Path == source.Path &&
 			same(ctx, now.Source().Revision, source.Revision, u) {
-			continue // it has that already
+			continue // its source does not change
 		}
 		add(d.Unit, u)
 	}
@@ -64,7 +63,7 @@ func brought(ctx context.Context, c *desired.Candidate, specification string, sa
 	return out
 }
 
-// Unproven says of the Units that a promotion changes which of them run source files that no Unit of the source environment has run.
+// Unproven describes the changed Units whose source files no Unit of the source environment has run.
 func (s *Source) Unproven(ctx context.Context, c *desired.Candidate, specification string, same SameSource) ([]string, error) {
 	ran, revisions := map[string][]string{}, map[string]string{} // revisions by kind and path, and by Unit
 	for _, f := range s.Desired.Files(resource.UnitsPath) {
@@ -89,7 +88,7 @@ func (s *Source) Unproven(ctx context.Context, c *desired.Candidate, specificati
 		}
 	}
 	var out []string
-	for _, u := range brought(ctx, c, specification, same) {
+	for _, u := range promotedUnits(ctx, c, specification, same) {
 		name := u.Metadata.Name
 		from := u.Source()
 		if slices.ContainsFunc(ran[u.Kind+" "+from.Path], func(revision string) bool { return same(ctx, revision, from.Revision, u) }) {

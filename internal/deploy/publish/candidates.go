@@ -15,12 +15,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Standing is how a candidate stands to the desired branch that it is for.
+// A Standing is a candidate's relation to its desired branch.
 type Standing string
 
 // The standings.
 const (
-	Open     Standing = "open"     // it stands on the head, and can be merged
+	Open     Standing = "open"     // based on the head, so it can be merged
 	Outdated Standing = "outdated" // the branch has moved on, so it has to be proposed again
 	Merged   Standing = "merged"
 )
@@ -29,14 +29,14 @@ const (
 type Candidate struct {
 	Ref, Revision, Subject string
 	Standing               Standing
-	// Approved is the merge that approved the change already, of which this is a part; "" for any other.
+	// Approved is the merge that approved this candidate's chain, or "".
 	Approved string
 	// Units are those whose documents it changes, sorted.
 	Units []string
 }
 
-// Candidates are those of an environment, sorted by branch. desired is the head of its desired branch. Branches that a person named,
-// with --candidate-ref or a pattern without {id}, are not known as such.
+// Candidates returns an environment's candidates, sorted by branch. It misses branches named by --candidate-ref or by a pattern without
+// {id}.
 func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope, desired *gitstate.Snapshot) ([]Candidate, error) {
 	named, err := candidateNames(s)
 	if named == nil || err != nil || desired.Revision() == "" {
@@ -58,7 +58,7 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 		c := Candidate{Ref: ref, Revision: revision, Subject: at.Subject(), Approved: Parse(at.Message()).Approved}
 		parents := at.Parents()
 		if len(parents) != 1 {
-			continue // no candidate of ours
+			continue // not a candidate
 		}
 		c.Standing = Open
 		if parents[0] != desired.Revision() {
@@ -94,7 +94,7 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 	return out, nil
 }
 
-// candidateNames matches the branches of candidates whose names the Project makes, nil when they have no id to know them by.
+// candidateNames returns the pattern of generated candidate branches, or nil if their names contain no ID.
 func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
 	const operation, id = "gitopsctroperation", "000000000000"
 	ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{}, operation, id)
@@ -107,14 +107,14 @@ func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
 
 var objectNames = regexp.MustCompile(`\b[0-9a-f]{12,64}\b`)
 
-// Tidy removes the branches of candidates that were merged, of those that cannot be merged any more since the same was proposed again, and
-// of those whose Units are all in what this run proposes for the same purpose. A branch that somebody moved meanwhile stays.
+// Tidy deletes candidate branches that were merged, are outdated and proposed again, or are covered by this run's proposal. A branch
+// that moved meanwhile is kept.
 func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 	if !view.Gated() {
 		return nil
 	}
 	if p.CheckMerged(ctx, view) != nil {
-		return nil // somebody has to look at what was merged, and at this
+		return nil // keep the candidates for the operator who investigates
 	}
 	all, err := Candidates(ctx, p.Environments.Store, view.Scope, view.Desired)
 	if err != nil {

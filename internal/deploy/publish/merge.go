@@ -12,13 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A MergeError refuses to make a desired state true that nobody has reviewed: the merge of a candidate gave another tree than
-// the candidate's, because the branch moved on after the candidate was made, or because somebody changed it while merging.
+// A MergeError refuses to deploy an unreviewed state: a merge whose tree differs from its candidate's, because the base had moved or the
+// merge was edited.
 type MergeError struct {
 	Ref, Revision, Candidate string
 	// Paths are files that differ, at most a few.
 	Paths []string
-	// Moved tells that the candidate was made for an earlier head.
+	// Moved is set if the candidate was built on an earlier head.
 	Moved bool
 }
 
@@ -32,9 +32,8 @@ func (e *MergeError) Error() string {
 		e.Ref, report.Abbreviate(e.Revision), report.Abbreviate(e.Candidate), strings.Join(e.Paths, ", "), why)
 }
 
-// CheckMerged checks a merge commit at the head of a gated desired ref: what was merged must be exactly the candidate that
-// was reviewed; it is known by what it changes, whatever its subject says. Squashes, rebases and fast-forwards leave no trace of their candidate; there the tree alone counts, as it
-// does for commits that people made by hand (chapter F, 5.4).
+// CheckMerged checks that a merge at the head of a gated desired branch has its candidate's tree. Squashes, rebases, fast-forwards and
+// manual commits identify no candidate and always pass (docs/spec/f-promotion-git-action.md, section 5.4).
 func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) error {
 	head := view.Desired
 	parents := head.Parents()
@@ -49,7 +48,7 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 	if len(made) != 1 || candidate.TreeID() == head.TreeID() {
 		return nil
 	}
-	paths := oursOf(head, candidate)
+	paths := managedDifferences(head, candidate)
 	if len(paths) == 0 {
 		return nil
 	}
@@ -57,15 +56,14 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 	if err != nil {
 		return err
 	}
-	if len(oursOf(candidate, before)) == 0 { // a change of people's own files
+	if len(managedDifferences(candidate, before)) == 0 { // only the user's own files changed
 		return nil
 	}
 	return &MergeError{Ref: view.Refs.Desired, Revision: head.Revision(), Candidate: candidate.Revision(),
 		Paths: atMost(paths), Moved: made[0] != parents[0]}
 }
 
-// mergedCandidate finds the candidate behind the branch that was merged: its head, or what that was before somebody brought
-// the branch up to date by merging the accepted state into it.
+// mergedCandidate returns the last commit of a merged branch, skipping the merges that updated it from its base.
 func (p *Publisher) mergedCandidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
 	const most = 20 // such merges
 	for n := 0; ; n++ {
@@ -81,7 +79,7 @@ func (p *Publisher) mergedCandidate(ctx context.Context, revision string) (*gits
 	}
 }
 
-// forkOf follows a branch of single commits back to where it left the accepted state.
+// forkOf returns the commit at which a linear branch left the accepted state.
 func (p *Publisher) forkOf(ctx context.Context, candidate *gitstate.Snapshot, accepted string) (*gitstate.Snapshot, error) {
 	const most = 50 // commits of one branch
 	at := candidate
@@ -99,12 +97,12 @@ func (p *Publisher) forkOf(ctx context.Context, candidate *gitstate.Snapshot, ac
 	return at, nil
 }
 
-// oursOf are the files of gitopsctr in which two trees differ; what people keep on the branch for themselves does not count.
-func oursOf(a, b *gitstate.Snapshot) []string {
+// managedDifferences returns the paths at which two trees differ, without the user's own files.
+func managedDifferences(a, b *gitstate.Snapshot) []string {
 	return slices.DeleteFunc(allDiffering(a, b), resource.IsForeign)
 }
 
-// Differing names some of the files in which two trees differ.
+// Differing returns the first few paths at which two trees differ.
 func Differing(a, b *gitstate.Snapshot) []string { return atMost(allDiffering(a, b)) }
 
 func allDiffering(a, b *gitstate.Snapshot) []string {
@@ -122,7 +120,7 @@ func allDiffering(a, b *gitstate.Snapshot) []string {
 	return out
 }
 
-// atMost are the first few of some paths, and how many more there are.
+// atMost returns the first few paths and a count of the rest.
 func atMost(paths []string) []string {
 	const most = 5
 	if len(paths) <= most {

@@ -6,26 +6,26 @@ import (
 	"strings"
 )
 
-// The trailers that a commit of this program has on the desired branch itself. Candidates have none of the first two: other
-// implementations know a candidate again by its message.
+// The trailers of commits on a desired branch. Candidates omit the first two, because the Python implementation recognizes a candidate
+// by its message.
 const (
 	sourceTrailer = "Source-Revision"
 	newestTrailer = "Newest-Source-Revision"
 	olderTrailer  = "Older-Source-Than"
-	// approvedTrailer names the merge that approved what a commit publishes without another review.
+	// approvedTrailer names the merge that approved the commit's chain.
 	approvedTrailer = "Approved-Change"
 )
 
-// A Message is what the commit of an apply or a promotion says. Its subject is that of every implementation, byte for byte.
+// A Message is the commit message of an apply or promotion. The bytes of its subject are specified.
 type Message struct {
 	Subject string
-	// OlderThan is the newer commit that is replaced on purpose, and OlderWhy the words for it; "" when nothing older is applied.
+	// OlderThan is the newer commit that is deliberately replaced, or "". OlderWhy names the override.
 	OlderThan, OlderWhy string
-	// Source is the commit that was applied, "" when the message does not say.
+	// Source is the applied commit, "" if it is not recorded.
 	Source string
-	// Newest is the newest commit that an earlier one applied, "" when that is Source.
+	// Newest is the newest commit applied so far, "" if that is Source.
 	Newest string
-	// Approved is the merge that approved this already, and Level how far the change is with it: "level 2 of 5"; "" for any other.
+	// Approved is the merge that approved the chain, or "". Level is its progress, such as "level 2 of 5".
 	Approved, Level string
 }
 
@@ -66,8 +66,7 @@ var (
 	olderLine    = regexp.MustCompile(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
 )
 
-// Parse reads the message of any commit: of one that is not ours only the subject is known. Of a trailer that is there twice
-// the first counts.
+// Parse reads the subject and trailers of any commit message. The first of repeated trailers counts.
 func Parse(text string) Message {
 	subject, body, _ := strings.Cut(text, "\n")
 	m := Message{Subject: subject}
@@ -88,15 +87,14 @@ func Parse(text string) Message {
 	return m
 }
 
-// A Rollback is what the commit of a rollback says, byte for byte (chapter F, 4.5). What was rolled back is recorded nowhere
-// else.
+// A Rollback is the commit message of a rollback, whose bytes are specified (docs/spec/f-promotion-git-action.md, section 4.5).
 type Rollback struct {
 	Environment string
-	// From is the desired commit that was rolled back, Target the one whose documents are there again.
+	// From is the desired commit that was rolled back, and Target the restored one.
 	From, Target string
 	// Proof is the observed commit that proves Target clean, "" for none.
 	Proof string
-	// Requested are the Units that were named, none for all; Materialized those whose documents were taken.
+	// Requested are the selected Units, empty for all. Materialized are the restored ones.
 	Requested, Materialized []string
 	Reason                  string
 }

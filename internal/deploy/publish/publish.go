@@ -26,7 +26,7 @@ type Change struct {
 	// Operation and Context identify the change besides its content.
 	Operation Operation
 	Context   *document.Node
-	// Message is the commit's; it is compared when a candidate is used again, so its bytes matter.
+	// Message is the commit message. A candidate is reused only if it is identical.
 	Message string
 	Edits   []gitstate.Edit
 	Units   []string // whose files change, sorted
@@ -44,7 +44,7 @@ type Publication struct {
 	Status string
 	// URL is the pull request, "" when there is none.
 	URL string
-	// Units are those whose documents the change is about, sorted.
+	// Units are the changed Units, sorted.
 	Units []string
 }
 
@@ -71,7 +71,7 @@ const maxProposals = 5
 type Publisher struct {
 	Environments *environment.Repository
 	Emit         func(report.Event)
-	// Mask hides secrets in texts of forges.
+	// Mask redacts text that is sent to or received from a forge.
 	Mask func(string) string
 	// OpenForge returns the forge for the remote's server and repository; both are "" for a local path. Without a forge, the user opens
 	// pull requests.
@@ -143,8 +143,7 @@ func (p *Publisher) emitMoved(view *environment.View) {
 	p.Emit(report.PublishRetried{Ref: view.Refs.Desired})
 }
 
-// propose publishes a change as a candidate. A desired ref that does not exist yet gets its inert first commit, which a pull
-// request needs as its base; p moves to it.
+// propose publishes a change as a candidate. A missing desired branch is created first, because a pull request needs a base.
 func (p *Publisher) propose(ctx context.Context, view *environment.View, build func() (*Change, error)) (Publication, error) {
 	for range maxProposals {
 		c, err := build()
@@ -203,7 +202,8 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 	return view.Refresh(ctx, result.After)
 }
 
-// publishCandidate publishes one candidate, one commit directly on the desired head, or finds that it is there already (5.2).
+// publishCandidate pushes one commit on top of the desired head to a candidate branch, unless it exists
+// (docs/spec/f-promotion-git-action.md, section 5.2).
 func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View, c *Change) (Publication, error) {
 	tree, err := p.Environments.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {
@@ -260,14 +260,13 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	return publication, nil
 }
 
-// sameProposal reports whether a candidate that is there is the one that is wanted: the same files on the same base with the same
-// message. Who made it and when does not matter.
+// sameProposal reports whether two candidates have the same tree, base and message.
 func sameProposal(existing, want *gitstate.Snapshot) bool {
 	return existing.TreeID() == want.TreeID() && slices.Equal(existing.Parents(), want.Parents()) &&
 		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(want.Message(), "\n")
 }
 
-// CheckChange reads the state that a change would make as later operations will, so that nothing unreadable is published.
+// CheckChange loads the state that a change would produce, so that nothing unreadable is published.
 func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *Change) error {
 	if len(c.Edits) == 0 {
 		return nil

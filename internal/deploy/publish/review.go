@@ -13,24 +13,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Forge opens pull requests. Nothing depends on it: without one, people open them.
+// A Forge opens pull requests. It is optional: without one, the user opens them.
 type Forge interface {
 	// EnsurePullRequest returns the open pull request from Head into Base, and whether it had to be created. The title and
 	// the body of one that is open already stay as they are.
 	EnsurePullRequest(ctx context.Context, p forge.PullRequest) (url string, created bool, err error)
-	// Reviews are the open pull requests into base from heads, by head.
+	// Reviews returns the open pull requests from heads into base, by head.
 	Reviews(ctx context.Context, base string, heads []string) (map[string]forge.Review, error)
 }
 
-// The statuses of a change (chapter F, 8.4).
+// The statuses of a change (docs/spec/f-promotion-git-action.md, section 8.4).
 const (
 	statusCreated  = "created"
 	statusExisting = "existing"
 	statusManual   = "manual"
 )
 
-// review opens the pull request of a candidate, or says how a person does. A forge that fails fails nothing: the candidate
-// is published, and the status is manual (chapter F, 5.3).
+// review opens a candidate's pull request, or logs instructions for it. A forge error is a warning and gives the status manual
+// (docs/spec/f-promotion-git-action.md, section 5.3).
 func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change, ref string) (status, address string) {
 	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: FirstLine(c.Message)}
 	if c.Review != nil {
@@ -58,7 +58,7 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 	return statusManual, ""
 }
 
-// ensurePullRequest asks the remote's forge, if there is one to ask; without, the address is "".
+// ensurePullRequest opens a pull request on the remote's forge. The address is "" without a forge.
 func (p *Publisher) ensurePullRequest(ctx context.Context, pr forge.PullRequest) (address string, created bool, err error) {
 	remote, err := p.forge()
 	if err != nil || remote == nil {
@@ -67,7 +67,7 @@ func (p *Publisher) ensurePullRequest(ctx context.Context, pr forge.PullRequest)
 	return remote.EnsurePullRequest(ctx, pr)
 }
 
-// forge is that of the remote, nil when there is none to ask, or no token for it.
+// forge returns the remote's forge, or nil if it is unknown or there is no token.
 func (p *Publisher) forge() (Forge, error) {
 	if p.OpenForge == nil {
 		return nil, nil
@@ -79,10 +79,10 @@ func (p *Publisher) forge() (Forge, error) {
 	return p.OpenForge(server.Host, repository)
 }
 
-// reviewTime is how long a forge may take to tell what pull requests wait for.
-const reviewTime = 10 * time.Second
+// reviewTimeout limits the query for the status of pull requests.
+const reviewTimeout = 10 * time.Second
 
-// Reviews are the open pull requests of candidates into a desired ref, by candidate ref, without secrets. An error says why nobody knows.
+// Reviews returns the redacted open pull requests into a desired branch, by candidate branch.
 func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error) {
 	remote, err := p.forge()
 	if err != nil {
@@ -91,7 +91,7 @@ func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []st
 	if remote == nil {
 		return nil, noForge(p.Environments.Store.Remote.URL())
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, reviewTime, fmt.Errorf("it took more than %s", reviewTime))
+	ctx, cancel := context.WithTimeoutCause(ctx, reviewTimeout, fmt.Errorf("it took more than %s", reviewTimeout))
 	defer cancel()
 	reviews, err := remote.Reviews(ctx, desired, candidates)
 	for ref, review := range reviews {
@@ -106,7 +106,7 @@ func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []st
 	return reviews, err
 }
 
-// noForge says why there is no forge to ask for a remote.
+// noForge explains why a remote's forge is unavailable.
 func noForge(remote string) error {
 	server, _, ok := ForgeOf(remote)
 	switch {
@@ -118,8 +118,7 @@ func noForge(remote string) error {
 	return fmt.Errorf("there is no token for %s, or its API is not known: set GH_TOKEN, GITHUB_SERVER_URL and GITHUB_API_URL", server.Host)
 }
 
-// reviewHint says how to bring a candidate into its desired ref by hand: the page and the command that open the pull request
-// where the remote's forge is known. It never prints a command that publishes to the desired ref past the review.
+// reviewHint returns instructions for opening a pull request manually. They never bypass the review.
 func reviewHint(remote string, pr forge.PullRequest) string {
 	server, repository, ok := ForgeOf(remote)
 	switch {
@@ -135,21 +134,21 @@ func reviewHint(remote string, pr forge.PullRequest) string {
 		return fmt.Sprintf("open a merge request from %s into %s: glab mr create --repo %s --source-branch %s --target-branch %s --title %s --description ''",
 			pr.Head, pr.Base, shellQuote(repository), shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
 	}
-	// No command here: one that merges without a forge is a push that nobody has to review.
+	// A merge command would push without a review, so none is offered.
 	return fmt.Sprintf("open a pull request from %s into %s on the forge, titled %s, and merge it there once it is reviewed; to look at it: git fetch origin %s && git show FETCH_HEAD",
 		pr.Head, pr.Base, shellQuote(pr.Title), shellQuote("refs/heads/"+pr.Head))
 }
 
-// Server is where a remote's web pages are.
+// A Server is the web address of a forge.
 type Server struct{ Origin, Host string }
 
-// IsGitHub tells whether the server is one of GitHub's, by its name.
+// IsGitHub reports whether the host name indicates GitHub.
 func (f Server) IsGitHub() bool {
 	return f.Host == "github.com" || strings.HasPrefix(f.Host, "github.") || strings.Contains(f.Host, ".github.") ||
 		strings.HasSuffix(f.Host, ".ghe.com")
 }
 
-// ForgeOf takes the server and the repository out of a remote's URL, written as a URL or as [user@]host:path.
+// ForgeOf parses a remote, given as a URL or as [user@]host:path.
 func ForgeOf(remote string) (server Server, repository string, ok bool) {
 	remote = strings.TrimSpace(remote)
 	var host, path string
@@ -185,7 +184,7 @@ func escapeRef(ref string) string {
 	return strings.Join(parts, "/")
 }
 
-// shellQuote makes one word of s for a POSIX shell.
+// shellQuote quotes s as one word for a POSIX shell.
 func shellQuote(s string) string {
 	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:@%+=,"
 	if s != "" && strings.Trim(s, safe) == "" {
@@ -194,7 +193,7 @@ func shellQuote(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// FirstLine is a text up to its first line break.
+// FirstLine returns text up to its first newline.
 func FirstLine(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
 	return line

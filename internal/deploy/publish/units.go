@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Units are the Units whose desired documents some edits of a tree change, sorted.
+// Units returns the Units whose documents the edits change, sorted.
 func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit {
 	type versions struct{ oldPath, newPath, old, next string }
 	all := map[string]*versions{}

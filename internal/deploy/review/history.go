@@ -102,7 +102,7 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 	if revision == deployed || revision == s.Receipt.Controller.Get("revision").Str() {
 		return true, nil
 	}
-	// A negative answer may need the whole history, so ask first what is true unless the branch was rewritten.
+	// A negative answer may need the whole history, so check the usual order first.
 	if newer, err := r.store.History.IsAncestor(ctx, deployed, revision); newer || err != nil {
 		return false, err
 	}

@@ -43,9 +43,9 @@ func CheckGateCovers(word string) error {
 // A Chain is a change in progress that one merge approved as a whole.
 type Chain struct {
 	Approval *resource.Approval
-	// Blob is the record's.
+	// Blob is the ID of the approval record.
 	Blob string
-	// Merge is the commit that brought it to the desired branch, and before the one that it was merged into, nil for none.
+	// Merge is the commit that added the record to the desired branch. Before is its parent, or nil.
 	Merge, Before *gitstate.Snapshot
 	// Refused is set if the desired branch refuses direct pushes. Each run then proposes one level, with proof of the approval.
 	Refused bool
@@ -69,7 +69,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	waits := slices.ContainsFunc(c.Decisions, func(d desired.Decision) bool { return d.Reason != "" && d.Disposition != desired.Untouched })
 	switch {
 	case waits && a.Chain != nil:
-		return nil // it is carried as it is
+		return nil // the record is kept
 	case waits && view.Gated() && a.Request.GateCovers == CoversChain && a.Documents.Revision != "" && a.selected == nil:
 		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Request.Partition, Levels: a.levels(c)}
@@ -113,7 +113,7 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		}
 		levels[at[name]-1] = append(levels[at[name]-1], name)
 	}
-	for _, name := range c.ChangedUnits() { // those that go are among no documents
+	for _, name := range c.ChangedUnits() { // deleted Units have no document
 		if !a.Documents.Given[name] {
 			if len(levels) == 0 {
 				levels = append(levels, nil)

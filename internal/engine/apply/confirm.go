@@ -92,10 +92,10 @@ func (a *Applier) PublicationActs(c *desired.Candidate) []report.Act {
 	return []report.Act{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
 }
 
-// summarize summarizes a candidate.
+// summarize counts the changed and waiting Units of a candidate.
 func summarize(c *desired.Candidate) string {
 	if c == nil {
-		return "what becomes known as Units are applied"
+		return "values that are known after apply"
 	}
 	text := "records beside the Units"
 	switch n := len(c.ChangedUnits()); n {

@@ -23,12 +23,12 @@ type Purpose struct {
 	Operation publish.Operation
 	Message   string
 	Context   *document.Node
-	// Review makes the title and the text of a candidate's pull request; nil is that of an apply.
+	// Review returns the title and text of a candidate's pull request; nil uses those of apply.
 	Review func(view *environment.View, c *desired.Candidate) (title string, text report.Proposal)
-	// Promoting is the promotion that is made, and promotion the file that records it; nil but for promote.
+	// Promoting is the promotion in progress and Promotion its document. Both are nil except in promote.
 	Promoting *builder.Promoting
 	Promotion *desired.File
-	// PromotionPath is where promotion lies.
+	// PromotionPath is the path of that document.
 	PromotionPath string
 }
 

@@ -41,7 +41,7 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 			if _, shown := at[name]; !shown {
 				at[name] = len(text.Units)
 				text.Units = append(text.Units,
-					report.ProposedUnit{Unit: name, Change: "follows", Reason: "it reads values that will be new"})
+					report.ProposedUnit{Unit: name, Change: "follows", Reason: "its inputs will change"})
 			}
 			u := &text.Units[at[name]]
 			u.Level = i + 1
@@ -51,7 +51,7 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 		}
 	}
 	slices.SortStableFunc(text.Units, func(a, b report.ProposedUnit) int { return a.Level - b.Level })
-	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. The converge after the merge publishes each level without another review when the values that it waits for are there, "+
+	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. The converge after the merge publishes each level without another review when its inputs are available, "+
 		"as long as nothing else differs from these documents. No driver has run for this proposal.", len(levels))
 	return nil
 }
@@ -59,13 +59,13 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 // addProof adds the approving merge to the text of a pull request.
 func (a *Applier) addProof(c *desired.Candidate, text *report.Proposal) {
 	on := a.Chain
-	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is made of the same documents, and differs from what was approved only by values that were not known then: "+
-		"gitopsctr made the approved proposal again and compared it. The branch takes no direct push, so it has to be merged, by a rule or by hand.", on.LevelText(c.ChangedUnits()))
+	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is built from the same documents, and only adds values that were unknown then: "+
+		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.", on.LevelText(c.ChangedUnits()))
 	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
-	text.Next = "The converge after the merge goes on with the next level. As a required check, gitopsctr check-candidate proves all this again."
+	text.Next = "The converge after the merge continues with the next level. As a required check, gitopsctr check-candidate repeats the verification."
 }
 
-// nothingAssumed implements desired.Assumed: no value stands in for one that is not known.
+// nothingAssumed is a desired.Assumed without values.
 type nothingAssumed struct{}
 
 // Receipt implements desired.Assumed.
@@ -82,7 +82,7 @@ func (nothingAssumed) Artifact(*expression.Reference) (expression.Evidence, bool
 func (a *Applier) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
 	source := a.Documents.Revision
 	if source == "" {
-		source = "none: documents of a worktree, or what Stacks come to"
+		source = "none: built from a worktree or from the desired Stacks"
 	}
 	next := fmt.Sprintf("Merging this is the deployment decision. %s has to be reconciled after the merge: run converge for it. No driver has run for this proposal.", a.Scope.Environment)
 	var waiting []string
@@ -92,10 +92,10 @@ func (a *Applier) review(view *environment.View, c *desired.Candidate) (title st
 		}
 	}
 	if len(waiting) > 0 {
-		next += fmt.Sprintf(" What %s read is known only after that; their change is proposed then.", wording.List(waiting))
+		next += fmt.Sprintf(" The inputs of %s are known only after that, and are proposed then.", wording.List(waiting))
 	}
 	return a.purpose.Message, report.Proposal{
-		Lead:  fmt.Sprintf("This changes what is desired of %s to what its documents say.", a.Scope.Environment),
+		Lead:  fmt.Sprintf("This updates the desired state of %s from its documents.", a.Scope.Environment),
 		Facts: []report.Fact{{Name: "Source revision", Value: source}, {Name: "Built on", Value: view.Desired.Revision()}},
 		Units: ProposedUnits(view.Desired, c),
 		Next:  next,

@@ -60,7 +60,7 @@ func (t *candidateTree) Blob(path string) (string, bool) {
 	return f.Blob, ok
 }
 
-// Differences implements observed.Differing: to the tree that the candidate is for, and to another candidate for it.
+// Differences implements observed.Differing for the candidate's base and for other candidates on that base.
 func (t *candidateTree) Differences(before observed.Tree) ([]gitstate.Difference, bool) {
 	paths := map[string]bool{}
 	blob := func(path string) string { return t.current.BlobID(path) }

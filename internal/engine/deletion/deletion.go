@@ -38,12 +38,10 @@ type Request struct {
 	environment.Target
 	// Kind is "Unit", "Stack" or "StackTemplate"; "" is a Unit.
 	Kind string
-	// Name is the resource's name, UID the incarnation that is meant.
-	// An empty UID is that of the one there is.
+	// Name and UID identify the resource. An empty UID selects the current one.
 	Name, UID string
 	Dry       bool
-	// TornDownByHand reports that an operator removed what the Unit made: it is recorded as torn down, no driver runs. The Unit must be
-	// marked already.
+	// TornDownByHand finalizes a marked Unit whose resources an operator removed. No driver runs.
 	TornDownByHand bool
 	// KeepResources stops managing the Unit without destroying anything.
 	KeepResources bool
@@ -132,7 +130,7 @@ func presentUID(view *environment.View, r Request) (string, error) {
 	return "", err
 }
 
-// deletable finds the Unit that a request means.
+// deletable returns the requested Unit if it may be deleted directly.
 func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 	u := view.State.Unit(r.Name)
 	switch {

@@ -32,8 +32,7 @@ type RecoverOpaqueRequest struct {
 	SourceRevision string
 }
 
-// A ResolveOpaqueRequest asks to forget a marked opaque cleanup root that cannot be read, since an operator has removed what it
-// stands for.
+// A ResolveOpaqueRequest asks to finalize a marked opaque cleanup root whose resources an operator removed.
 type ResolveOpaqueRequest struct {
 	environment.Target
 	Unit, UID string
@@ -55,7 +54,7 @@ func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReques
 			return nil, fmt.Errorf("the document of Unit %s is still unreadable; remove its resources, mark it with gitopsctr delete unit, then use resolve-opaque-unit: %w", r.Unit, err)
 		}
 		if u.Metadata.UID != r.UID || u.Metadata.Name != r.Unit {
-			return nil, fmt.Errorf("the document in %s is that of Unit %s with UID %s; it is not what the root says", file,
+			return nil, fmt.Errorf("the document in %s is that of Unit %s with UID %s; it does not match the root", file,
 				u.Metadata.Name, u.Metadata.UID)
 		}
 		kind, err := AuthoredKind(ctx, svc.Environments, view.Scope, r.SourceRevision, r.Unit)
@@ -73,7 +72,7 @@ func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReques
 	})
 }
 
-// RecoveredEdits write an opaque cleanup root back as the Unit that it was: marked, unless the source still has it.
+// RecoveredEdits returns the edits that restore the Unit of an opaque cleanup root. A Unit that is no longer authored is marked.
 func RecoveredEdits(root *resource.OpaqueRoot, file string, u *resource.Unit, authored bool) ([]gitstate.Edit, error) {
 	metadata := u.Metadata
 	metadata.Deletion = nil
@@ -86,7 +85,7 @@ func RecoveredEdits(root *resource.OpaqueRoot, file string, u *resource.Unit, au
 	return []gitstate.Edit{{Path: file, Delete: true}, {Path: resource.UnitPath(u.Metadata.Name, format), Content: data}}, err
 }
 
-// ResolvedEdits put a tombstone in the place of an opaque cleanup root.
+// ResolvedEdits returns the edits that replace an opaque cleanup root with a tombstone.
 func ResolvedEdits(root *resource.OpaqueRoot, file, unit string) ([]gitstate.Edit, error) {
 	tombstone := &resource.Tombstone{GVK: tombstoneKind(root.Payload), Name: unit, QualifiedName: unit, UID: root.Metadata.UID,
 		DeletionGeneration: root.Metadata.Deletion.Generation, Partition: root.Metadata.Partition()}
@@ -202,7 +201,7 @@ func opaqueChange(view *environment.View, operation publish.Operation, message, 
 		Edits: append(edits, blocks...), Units: []string{unit}}, err
 }
 
-// opaqueRoot finds the opaque cleanup root that a request means, and its file.
+// opaqueRoot returns an opaque cleanup root and its file.
 func opaqueRoot(view *environment.View, unit, uid string) (*resource.OpaqueRoot, string, error) {
 	file, err := resource.Representation(resource.CleanupPath+"/"+unit, func(path string) bool { return view.Desired.BlobID(path) != "" })
 	if err != nil {

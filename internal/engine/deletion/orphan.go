@@ -60,7 +60,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 	return publication, nil
 }
 
-// OrphanEdits replace the document of a Unit, marked or not, by a tombstone.
+// OrphanEdits returns the edits that replace a Unit, marked or not, with a tombstone.
 func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gitstate.Edit, error) {
 	u, err := deletable(view, r)
 	if err != nil {

@@ -88,10 +88,10 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if heads[branch] == "" {
 		return apply.Uncovered("the remote has no default branch to read the Project from")
 	}
-	// A commit on any other branch may be anybody's.
+	// Commits on other branches are untrusted.
 	accepted, err := svc.Environments.Store.History.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
 	if err != nil || !accepted {
-		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose documents it is made of, is not on %s",
+		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, the source of its documents, is not on %s",
 			report.Abbreviate(c.Approval.SourceRevision), branch))
 	}
 	evidence := gitstate.EmptySnapshot()
@@ -101,7 +101,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 			recorded, err = svc.Environments.Store.History.IsAncestor(ctx, revision, view.Observed.Revision())
 		}
 		if err != nil || !recorded {
-			return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, whose evidence it is made with, is not on %s",
+			return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, the source of its Receipts, is not on %s",
 				report.Abbreviate(revision), view.Refs.Observed))
 		}
 		if evidence, err = svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
@@ -127,8 +127,8 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 			return err
 		}
 	}
-	fault := &CandidateContentError{Head: c.Merge.Revision(), Base: c.Before.Revision(), Paths: r.nearest, Why: r.why}
-	return apply.Uncovered("what was merged with %s is not what was proposed%s", report.Abbreviate(c.Merge.Revision()), fault.difference())
+	mismatch := &CandidateContentError{Head: c.Merge.Revision(), Base: c.Before.Revision(), Paths: r.nearest, Why: r.why}
+	return apply.Uncovered("the merge %s differs from its proposal%s", report.Abbreviate(c.Merge.Revision()), mismatch.difference())
 }
 
 // ChainApplier returns an Applier for the approved documents.

@@ -161,9 +161,8 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	return nil, nil, fmt.Errorf("%s is the accepted state of no environment that %s configures; their desired branches are %s; propose it again on their present heads", what, branch, wording.OrNone(known))
 }
 
-// candidateBranches returns the branches that may hold the candidate: the pull request's own and those of the candidate's commit;
-// for a queue's commit, the environment's candidates. Their names, and the messages of the commits, are hints of what it was made
-// of.
+// candidateBranches returns the branches and commit messages that hint at the candidate's origin. For a merge queue's commit, these are
+// all candidates of the environment.
 func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
 	heads map[string]string, c CandidateCheck) (refs, messages []string) {
 	commits := []string{head.Revision()}
@@ -188,8 +187,7 @@ func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope,
 	return refs, messages
 }
 
-// CheckParent checks that a commit is one step from the base: one commit directly on it, as a candidate is, and as a queue's squash
-// or rebase of one is; or the merge of such a commit, with its content.
+// CheckParent checks that a commit is a direct child of the base, or a merge of such a child that has the child's tree.
 func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, base string) error {
 	parents := head.Parents()
 	if len(parents) == 2 && parents[0] == base {

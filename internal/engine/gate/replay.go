@@ -21,8 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A replay is the attempt to make a candidate again: each operation that could have proposed it is done on the candidate's base,
-// and its tree is compared.
+// A replay reproduces a candidate: it runs each possible operation on the candidate's base and compares the trees.
 type replay struct {
 	svc   *Service
 	scope *environment.Scope
@@ -30,10 +29,10 @@ type replay struct {
 	head  *gitstate.Snapshot
 	// changed are the Units whose documents the candidate changes.
 	changed []string
-	// refs are branches of the candidate, messages its commit's and those branches' messages: hints only.
+	// refs and messages are untrusted hints; see candidateBranches.
 	refs, messages []string
 	heads          map[string]string
-	// nearest are the files that the likeliest attempt has otherwise; nil before one was made.
+	// nearest are the differing files of the closest attempt so far.
 	nearest []string
 	why     []string
 	// approval is the candidate's approval record, if any.
@@ -96,10 +95,10 @@ func (svc *Service) recordedEvidence(ctx context.Context, head, base,
 		return approval, nil, err
 	}
 	if present == nil {
-		return nil, nil, fmt.Errorf("the candidate is made with the evidence of %s, and the observed branch does not exist; propose it again", report.Abbreviate(approval.ObservedRevision))
+		return nil, nil, fmt.Errorf("the candidate was built with the Receipts of %s, and the observed branch does not exist; propose it again", report.Abbreviate(approval.ObservedRevision))
 	}
 	if known, err := svc.Environments.Store.History.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
-		return nil, nil, cmp.Or(err, fmt.Errorf("the candidate is made with the evidence of %s, which is not on the observed branch; propose it again", report.Abbreviate(approval.ObservedRevision)))
+		return nil, nil, cmp.Or(err, fmt.Errorf("the candidate was built with the Receipts of %s, which is not on the observed branch; propose it again", report.Abbreviate(approval.ObservedRevision)))
 	}
 	seen, err := svc.Environments.Store.SourceSnapshot(ctx, approval.ObservedRevision)
 	return approval, seen, err
@@ -119,7 +118,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 		a, err = r.svc.ChainApplier(ctx, r.scope, on)
 	}
 	if err != nil {
-		return "", r.missed(ctx, "what follows from an approved change", err)
+		return "", r.missed(ctx, "the next level of an approved change", err)
 	}
 	for _, finishes := range []bool{true, false} {
 		a.FinishesDeletions = finishes
@@ -128,7 +127,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 			err = a.CheckCovered(ctx, r.view, candidate)
 		}
 		if err != nil {
-			return "", r.missed(ctx, "what follows from an approved change", err)
+			return "", r.missed(ctx, "the next level of an approved change", err)
 		}
 		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
 			return fmt.Sprintf("%s of the change that was approved by the merge of %s",
@@ -138,7 +137,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// editsBetween returns the edits that make one tree of another.
+// editsBetween returns the edits that turn old into next.
 func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 	var edits []gitstate.Edit
 	for _, f := range next.Files("") {
@@ -157,7 +156,7 @@ func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 	return edits
 }
 
-// gives reports whether some edits of the base make the candidate's content, and remembers the nearest miss.
+// gives reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
 func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
 	tree, err := r.svc.Environments.Store.Committer.BuildTree(r.view.Desired, edits)
 	if err != nil {
@@ -320,7 +319,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	return out
 }
 
-// partitions returns those of the Units that change, before or after, sorted.
+// partitions returns the old and new partitions of the changed Units, sorted.
 func (r *replay) partitions() []string {
 	var out []string
 	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	// maxRevisions is how many commits of the source branch are tried; the id in a candidate's branch finds one among idRevisions.
+	// maxRevisions limits the source commits that are replayed, and idRevisions those that are matched against the candidate ID.
 	maxRevisions, idRevisions = 20, 1000
-	// maxTargets is how many earlier states a rollback is looked for in.
+	// maxTargets limits the search for a rollback's target.
 	maxTargets = 200
 )
 
@@ -60,8 +60,8 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// revisions returns the commits that the candidate may have been made from, the likeliest first: the one that the id in its branch's
-// name fits, those that its changed Units are pinned to, and the newest ones of the source branch.
+// revisions returns the possible source commits, most likely first: the one that matches the candidate ID, those pinned by changed
+// Units, and the newest of the source branch.
 func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	if r.approval != nil {
 		return []string{r.approval.SourceRevision}, nil
@@ -78,7 +78,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 		}
 	}
 	branch := r.heads[r.svc.Environments.Store.Remote.DefaultBranch()]
-	fits := r.idFits()
+	fits := r.matchesID()
 	n := 0
 	visit := func(revision string) bool {
 		n++
@@ -108,8 +108,8 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	return unique, nil
 }
 
-// idFits returns a test of whether applying a commit gives the ID in a candidate's branch name.
-func (r *replay) idFits() func(revision string) bool {
+// matchesID returns a test of whether applying a commit gives the ID in a candidate's branch name.
+func (r *replay) matchesID() func(revision string) bool {
 	var ids []string
 	for _, ref := range r.refs {
 		for _, found := range candidateIDs.FindAllStringSubmatch(ref, -1) {
@@ -133,8 +133,7 @@ func (r *replay) idFits() func(revision string) bool {
 	}
 }
 
-// rollback tries the rollback that a message of the candidate records, and without one those to earlier states that hold what the
-// candidate changes.
+// rollback replays the rollback recorded in a commit message or, without one, rollbacks to matching earlier states.
 func (r *replay) rollback(ctx context.Context) (string, error) {
 	var requests []rollback.Selection
 	for _, message := range r.messages {
@@ -150,7 +149,7 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		requests = earlier
 	}
 	for _, request := range requests {
-		variants, err := r.svc.Rollbacks.Repeat(ctx, r.view, request)
+		variants, err := r.svc.Rollbacks.Replay(ctx, r.view, request)
 		if err != nil {
 			if err := r.missed(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
 				return "", err
@@ -166,8 +165,7 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// earlier returns the rollbacks, whole and of the changed Units, to states before the base that hold a changed document of the
-// candidate.
+// earlier returns full and partial rollbacks to the earlier states that contain one of the candidate's changed documents.
 func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 	var wanted []string
 	for _, f := range r.head.Files("units") {

@@ -46,13 +46,12 @@ func (p *planning) approximates(name string) bool {
 	return d != nil && len(d.Assumed) > 0
 }
 
-// assumption implements desired.Assumed with the last Receipts, in which outputs that a plan predicts take the place of those
-// recorded.
+// assumption implements desired.Assumed with the last Receipts, overlaid with planned outputs.
 type assumption struct{ p *planning }
 
 // Receipt implements desired.Assumed.
 func (a assumption) Receipt(unit string) (expression.Evidence, bool) {
-	if !a.comes(unit) {
+	if !a.survives(unit) {
 		return expression.Evidence{}, false
 	}
 	result := document.NewMap()
@@ -77,7 +76,7 @@ func (a assumption) Receipt(unit string) (expression.Evidence, bool) {
 
 // Artifact implements desired.Assumed.
 func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bool) {
-	if !a.comes(ref.Unit) {
+	if !a.survives(ref.Unit) {
 		return expression.Evidence{}, false
 	}
 	wanted := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
@@ -89,14 +88,14 @@ func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bo
 	return expression.Evidence{Document: payload, Fingerprint: apply.PlannedBlob}, true
 }
 
-// comes reports whether a producer still exists after the converge.
-func (a assumption) comes(unit string) bool {
+// survives reports whether a producer still exists after the converge.
+func (a assumption) survives(unit string) bool {
 	owner, local := a.p.next.Locate(unit)
 	if owner == nil {
 		return false
 	}
 	u := owner.Unit(local)
-	return u != nil && u.Metadata.Deletion == nil || a.p.remade(unit)
+	return u != nil && u.Metadata.Deletion == nil || a.p.recreated(unit)
 }
 
 // awaited describes the values that a Unit waits for.
@@ -108,8 +107,8 @@ func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
 	return out
 }
 
-// tellApproximate logs the Units that were planned with assumed values.
-func (p *planning) tellApproximate(results []report.UnitResult) {
+// reportApproximate logs the Units that were planned with assumed values.
+func (p *planning) reportApproximate(results []report.UnitResult) {
 	for _, r := range results {
 		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
 			p.svc.Report.Emit(report.PlanApproximate{Unit: r.Unit, Reason: r.Reason})

@@ -30,9 +30,9 @@ func (p *planning) attachPayloads(t *runner.Task) (err error) {
 
 // completePayload compares the payloads of a Unit that no driver planned, because another controller delivers it or drivers are
 // disabled.
-func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, notAsked bool) {
+func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, documentsOnly bool) {
 	status, err := p.next.Status(r.Unit)
-	if err != nil || status.Condition != observed.Materialized && !notAsked {
+	if err != nil || status.Condition != observed.Materialized && !documentsOnly {
 		return
 	}
 	t := runner.Task{Unit: p.next.Unit(r.Unit)}
@@ -41,12 +41,12 @@ func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, no
 	}
 	plan, err := p.work.Compare(ctx, t)
 	r.Warnings = append(r.Warnings, plan.Warnings...)
-	if err != nil || !plan.Changes.Any() { // the document's own difference is shown all the same
+	if err != nil || !plan.Changes.Any() { // the document diff is still shown
 		return
 	}
 	svc := p.svc
 	r.Changes, r.PlanText = plan.Changes, svc.Drivers.Runner.Masker.String(plan.Text)
-	if !notAsked {
+	if !documentsOnly {
 		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, "published for the controller that delivers it"
 	}
 	svc.Report.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})

@@ -41,7 +41,7 @@ type Request struct {
 	ApplyRequest
 	// Units limits the plan to these Units and their producers; none means all.
 	Units []string
-	// WithoutDependencies leaves the producers of the Units, or of the partition's, out.
+	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
 	// Replace lists the addresses of resources to replace in the Unit that Units names. It is planned even if it is clean.
 	Replace []string
@@ -49,18 +49,15 @@ type Request struct {
 	Static bool
 	// ReportDir is the directory for the drivers' plan files, "" for none.
 	ReportDir string
-	// Candidate is a commit that proposes a desired state, which is planned in the place of documents; "" plans documents.
+	// Candidate is a proposed desired commit to plan instead of documents.
 	Candidate string
 }
 
-// Plan shows what applying the documents and converging would change, and changes nothing: no ref is written and no driver
-// is run for effect.
+// Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
 //
-// It walks the way of a converge with plans in the place of effects. The desired candidate is built in memory with dry
-// resolution; every Unit that would run is planned from its candidate document, producers first. What a producer's plan
-// knows of its outputs stands in for the Receipt that it would get, so that its consumers are planned with the values that
-// they will have; a consumer of a value that is not known before the apply is planned with the last one, and its plan is called
-// approximate. Without a last value it is deferred, and the plan says which value.
+// Every Unit that would run is planned from an in-memory candidate, producers first. Consumers read their producers' planned outputs. A
+// value that is unknown until apply is replaced by its last value, which makes the plan approximate. Without a last value the plan is
+// deferred.
 func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -100,39 +97,39 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	return p.outcome(ctx, run, start)
 }
 
-// planning is one Plan on its way.
+// planning is one Plan in progress.
 type planning struct {
 	svc     *Service
 	scope   *environment.Scope
 	request Request
 	applier *apply.Applier
-	view    *environment.View // as they are; they do not move
-	// proposed is the candidate that is planned, nil when one is made of documents.
+	view    *environment.View // never refreshed
+	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
 	work     *runner.Session
 
 	candidate *desired.Candidate
-	next      *observed.State // the candidate joined with the present evidence
-	// certain and certainNext are these without assumed values, once there are some.
+	next      *observed.State // the candidate with the current Receipts
+	// certain and certainNext keep candidate and next as they were before any value was assumed.
 	certain     *desired.Candidate
 	certainNext *observed.State
 	plans       map[string]*unitPlan
-	predicted   map[string]*document.Node // Unit → the result that its plan predicts, as far as it is known
-	assumed     map[string]*document.Node // the same of approximate plans; nil before these
+	predicted   map[string]*document.Node // planned outputs by Unit
+	assumed     map[string]*document.Node // the same for approximate plans; nil until they start
 	ran         []string
 	declined    error // why a converge would not apply the documents
 	// changedLine finds the first line that differs in a Unit's source files.
 	changedLine func(before, now string, u *resource.Unit) (file string, line int)
-	// teardowns are what deletions will remove, as far as drivers tell.
-	teardowns map[string]report.UnitResult
-	running   int
-	done      chan planned
-	tracker   workset.Tracker
-	news      []string // Units of which something is predicted that the candidate does not have yet
-	throttle  workset.Throttle
+	// teardowns are the destroy plans of marked Units.
+	teardowns  map[string]report.UnitResult
+	running    int
+	done       chan planned
+	tracker    workset.Tracker
+	newOutputs []string // Units whose planned outputs are not in the candidate yet
+	throttle   workset.Throttle
 }
 
-// unitPlan is what this run did with one Unit.
+// unitPlan tracks the plan of one Unit.
 type unitPlan struct {
 	running bool
 	result  report.UnitResult
@@ -191,7 +188,7 @@ func (p *planning) planReady(ctx context.Context) (err error) {
 	for err == nil {
 		switch err = errors.Join(p.startReady(ctx), ctx.Err()); {
 		case err != nil:
-		case len(p.news) > 0 && (p.running < p.svc.Drivers.MaxParallel || p.throttle.Due()):
+		case len(p.newOutputs) > 0 && (p.running < p.svc.Drivers.MaxParallel || p.throttle.Due()):
 			err = p.useOutputs(ctx)
 		case p.running == 0:
 			return nil
@@ -210,16 +207,16 @@ func (p *planning) planReady(ctx context.Context) (err error) {
 // useOutputs rebuilds the candidate with new planned outputs. Until then their plans count as running, which blocks consumers.
 func (p *planning) useOutputs(ctx context.Context) error {
 	defer p.throttle.Done(time.Now())
-	for _, name := range p.news {
+	for _, name := range p.newOutputs {
 		p.plans[name].running = false
 	}
-	p.tracker.Touch(p.news...)
+	p.tracker.Touch(p.newOutputs...)
 	err := p.rebuild(ctx)
-	p.news = nil
+	p.newOutputs = nil
 	return err
 }
 
-// rebuild makes the candidate with what is predicted by now.
+// rebuild builds the candidate with the outputs planned so far.
 func (p *planning) rebuild(ctx context.Context) error {
 	base := p.view
 	if p.proposed != nil {
@@ -227,7 +224,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 			return nil // nothing in the candidate is resolved again
 		}
 	}
-	values := builder.Predictions{Planned: p.evidence, Changed: p.news}
+	values := builder.Predictions{Planned: p.evidence, Changed: p.newOutputs}
 	if p.assumed != nil {
 		values.Assumed = assumption{p}
 	}
@@ -244,7 +241,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 	return nil
 }
 
-// settle takes in the end of one plan. What it predicts is news, which may make the candidate another one.
+// settle records a finished plan and queues its outputs for the next rebuild.
 func (p *planning) settle(d planned) {
 	p.running--
 	plan := p.plans[d.unit]
@@ -253,21 +250,21 @@ func (p *planning) settle(d planned) {
 		p.tracker.Touch(d.unit)
 		return
 	}
-	if p.assumed != nil { // what is planned for certain does not get to know it
+	if p.assumed != nil { // exact plans must not read these outputs
 		p.assumed[d.unit] = d.predicted
 	} else {
 		p.predicted[d.unit] = d.predicted
 	}
-	p.news = append(p.news, d.unit)
+	p.newOutputs = append(p.newOutputs, d.unit)
 }
 
-// evidence serves what plans predict to references.
+// evidence returns a producer's planned outputs.
 func (p *planning) evidence(unit string) (expression.Evidence, bool) {
 	result := p.predicted[unit]
 	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob}, result != nil
 }
 
-// outcome puts the report together.
+// outcome builds the report.
 func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
 	svc := p.svc
 	var err error
@@ -275,7 +272,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	if run.Units, err = p.results(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
-	p.tellApproximate(run.Units)
+	p.reportApproximate(run.Units)
 	svc.Inspect.ReportUnauthored(run.Units)
 	svc.Inspect.ReportInvalid(run.Units)
 	run.DriversRan = p.ran

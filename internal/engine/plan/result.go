@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// results are the Units in scope as the report shows them: what the candidate decided, and what their plans say.
+// results combines the candidate's decisions with the plans of the selected Units.
 func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 	next := *p.view
 	next.State = p.next
@@ -42,7 +42,7 @@ func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 	return results, nil
 }
 
-// complete adds to a Unit's state what is known of its future.
+// complete adds the plan and the forecast to a Unit's result.
 func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	f := &report.Forecast{Certainty: report.Exact}
 	if plan := p.plans[r.Unit]; plan != nil {
@@ -66,11 +66,11 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		r.Reason = p.teardownReason(r.Unit, d)
-		if told, ok := p.teardowns[r.Unit]; ok {
-			r.Changes, r.PlanText, r.Warnings, r.Tool = told.Changes, told.PlanText, told.Warnings, told.Tool
-			r.CheckOutput, r.Blocked = told.CheckOutput, told.Blocked
-			if told.Outcome == report.Failed {
-				r.Outcome, r.Action, r.Err = told.Outcome, told.Action, told.Err
+		if plan, ok := p.teardowns[r.Unit]; ok {
+			r.Changes, r.PlanText, r.Warnings, r.Tool = plan.Changes, plan.PlanText, plan.Warnings, plan.Tool
+			r.CheckOutput, r.Blocked = plan.CheckOutput, plan.Blocked
+			if plan.Outcome == report.Failed {
+				r.Outcome, r.Action, r.Err = plan.Outcome, plan.Action, plan.Err
 			}
 		}
 	}
@@ -108,7 +108,7 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	}
 }
 
-// completeApproximate says of a plan what it is worth that was made with assumed values, or why there is none.
+// completeApproximate marks a plan with assumed values as approximate, or as deferred if it failed.
 func (p *planning) completeApproximate(r *report.UnitResult) {
 	f := r.Forecast
 	switch {
@@ -122,7 +122,7 @@ func (p *planning) completeApproximate(r *report.UnitResult) {
 	}
 }
 
-// cause says why a value is not there, with what this plan knows of its producer.
+// cause explains why a value is unavailable.
 func (p *planning) cause(w *expression.Unavailable) string {
 	plan := p.plans[w.Producer]
 	switch {
@@ -130,20 +130,20 @@ func (p *planning) cause(w *expression.Unavailable) string {
 		return "the plan of " + w.Producer + " failed"
 	case plan != nil:
 		return "known after apply of " + w.Producer
-	case p.remade(w.Producer):
-		return "known after " + w.Producer + " is made anew"
+	case p.recreated(w.Producer):
+		return "known after " + w.Producer + " is recreated"
 	case w.Producer != "" && p.decision(w.Producer) != nil && len(p.decision(w.Producer).Waits) > 0:
-		return w.Producer + " waits itself"
+		return w.Producer + " is waiting too"
 	}
 	return w.Error()
 }
 
-// teardownReason says what a converge does about a Unit that is marked for deletion.
+// teardownReason describes the pending deletion of a Unit.
 func (p *planning) teardownReason(name string, d *desired.Decision) string {
 	u := p.next.Unit(name)
 	reason := "marked for deletion: it is torn down"
 	if d != nil && d.Declaration != nil {
-		reason += ", then made anew from " + d.Declaration.File
+		reason += ", then recreated from " + d.Declaration.File
 		if kind := d.Declaration.Kind(); kind != u.Kind {
 			reason = fmt.Sprintf("kind changes from %s to %s: the old unit is torn down, then the new one is made from %s",
 				u.Kind, kind, d.Declaration.File)
@@ -155,13 +155,13 @@ func (p *planning) teardownReason(name string, d *desired.Decision) string {
 	return reason
 }
 
-// remade tells whether a Unit goes and comes back.
-func (p *planning) remade(name string) bool {
+// recreated reports whether a Unit is destroyed and created again.
+func (p *planning) recreated(name string) bool {
 	u, d := p.next.Unit(name), p.decision(name)
 	return u != nil && u.Metadata.Deletion != nil && d != nil && d.Declaration != nil
 }
 
-// valueName names what a reference reads as people do: "infrastructure.api_url".
+// valueName returns the short name of a referenced value, such as "infrastructure.api_url".
 func valueName(r *expression.Reference) string {
 	parts := []string{r.Unit}
 	if r.Name != "" {
@@ -186,7 +186,7 @@ func awaitedValues(awaited []report.Awaited) string {
 	return strings.Join(names, ", ")
 }
 
-// raw are the bytes of a Unit's document, which was readable when the state was loaded.
+// raw returns the bytes of a Unit's document, which was readable when the state was loaded.
 func raw(state *observed.State, u *observed.Unit) []byte {
 	data, err := state.Desired.Tree.ReadFile(u.Path)
 	if err != nil {
@@ -212,7 +212,7 @@ func (p *planning) diff(name string) (text string, changed bool) {
 	return apply.DocumentDiff(oldName, old, newName, next)
 }
 
-// hideChanged hides the recorded secrets of all that the differences between documents may show.
+// hideChanged registers for redaction the recorded secrets that document diffs may show.
 func (p *planning) hideChanged(ctx context.Context) {
 	for _, name := range p.units().Covered() {
 		old, next := p.view.State.Unit(name), p.next.Unit(name)
@@ -223,8 +223,7 @@ func (p *planning) hideChanged(ctx context.Context) {
 	}
 }
 
-// place points a changed Unit to the line that made it change: the first field of its authored document that differs, else the first
-// line of its source files that does, else where its source is named.
+// place sets the position of a changed Unit: its first changed field, else its first changed source line, else spec.source.
 func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	if d.Declaration == nil || d.Declaration.Unit == nil {
 		return
@@ -251,7 +250,7 @@ func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *docume
 	}
 }
 
-// changedSource is the first line that differs in a Unit's source files; the zero value when there is no telling.
+// changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
 func (p *planning) changedSource(name string) report.Position {
 	old, next := p.view.State.Unit(name), p.next.Unit(name)
 	if old == nil || next == nil || old.Source() == nil || next.Source() == nil || p.changedLine == nil {
@@ -261,7 +260,7 @@ func (p *planning) changedSource(name string) report.Position {
 	return report.Position{File: file, Line: line}
 }
 
-// firstDifference is the pointer of the first place at which next is not as old.
+// firstDifference returns the pointer of the first field of next that differs from old.
 func firstDifference(at string, old, next *document.Node) string {
 	if old == nil || next == nil || old.Kind != document.Map || next.Kind != document.Map {
 		return at
@@ -274,5 +273,5 @@ func firstDifference(at string, old, next *document.Node) string {
 	return at
 }
 
-// unitDirectory is a Unit's own directory below the report directory: two Units' plan files must not meet.
+// unitDirectory returns a Unit's own report directory, so that plan files do not collide.
 func unitDirectory(dir, name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }

@@ -16,13 +16,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// startReady starts the plans that nothing holds back, as far as the limit allows. A Unit is held back while a producer,
-// direct or not, is still to be planned: its plan may predict values that the Unit reads.
+// startReady starts the plans of Units whose transitive producers are planned, up to the parallelism limit.
 func (p *planning) startReady(ctx context.Context) error {
 	if err := p.tracker.Update(p.units(), p.stateOf); err != nil {
 		return err
 	}
-	for begun := true; begun; { // what is not asked of a driver is done at once, and may let others start
+	for begun := true; begun; { // a Unit without a driver run finishes at once and may unblock others
 		begun = false
 		for name := range p.tracker.Schedule.Startable() {
 			if p.running >= p.svc.Drivers.MaxParallel || ctx.Err() != nil {
@@ -46,7 +45,7 @@ func (p *planning) startReady(ctx context.Context) error {
 	return nil
 }
 
-// stateOf is how a Unit stands by itself: it holds back others until it is planned.
+// stateOf classifies one Unit. It blocks its consumers until it is planned.
 func (p *planning) stateOf(name string) (schedule.State, error) {
 	if plan := p.plans[name]; plan != nil && plan.running {
 		return schedule.Busy, nil
@@ -65,7 +64,7 @@ func (p *planning) replaces(name string) bool {
 	return len(p.request.Replace) > 0 && slices.Contains(p.request.Units, name)
 }
 
-// start plans one Unit from its candidate document, or notes why its driver is not asked.
+// start plans one Unit from its candidate document, or records why its driver does not run.
 func (p *planning) start(ctx context.Context, name string, status observed.Status) error {
 	u := p.next.Unit(name)
 	receipt, err := p.next.Receipt(name)
@@ -111,8 +110,8 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	return nil
 }
 
-// predict returns the Receipt's result that a plan predicts, as far as it is known: the outputs that the plan shows, and,
-// when nothing would change, those of the last Receipt that the Unit still observes. Outputs that are sensitive are in neither.
+// predict returns the known part of the next Receipt's result: the planned outputs and, for an empty plan, the last outputs that the
+// Unit still observes. Sensitive outputs are in neither.
 func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
 	outputs := document.NewMap()
 	if !plan.Changes.Any() && last != nil {

@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// planTeardowns asks the drivers of marked Units what their deletion will remove. A teardown that the tool refuses
-// fails the plan.
+// planTeardowns runs the destroy plans of marked Units. A teardown that the tool refuses fails the plan.
 func (p *planning) planTeardowns(ctx context.Context) {
 	if p.request.Static {
 		return
@@ -54,7 +53,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 			return nil
 		})
 	}
-	_ = group.Wait() // nothing fails
+	_ = group.Wait() // failures are in the results
 	p.teardowns = map[string]report.UnitResult{}
 	for i, name := range names {
 		p.ran = append(p.ran, name)

@@ -40,7 +40,7 @@ type Request struct {
 	// SpecificationRevision is the commit that documents and configuration are read from; "" is HEAD.
 	SpecificationRevision string
 	CandidateRef          string
-	// AllowOlderSource promotes by a specification revision older than the one that was promoted by last.
+	// AllowOlderSource accepts a specification revision older than that of the last promotion.
 	AllowOlderSource bool
 	// AllowEmpty and AllowUnpushed are those of ApplyRequest.
 	AllowEmpty, AllowUnpushed bool
@@ -93,7 +93,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		return approve(ctx, view, c)
 	}
 	candidate, publication, err := a.Apply(ctx, view)
-	if err == nil && r.Dry { // then nobody is asked
+	if err == nil && r.Dry { // a dry run skips Confirm
 		err = t.checkProven(ctx, r, candidate)
 	}
 	if err != nil {
@@ -103,7 +103,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		svc.Apply.Tidy(ctx, view)
 	}
 	run.Problems = append(run.Problems, a.Findings()...)
-	for _, text := range t.carried {
+	for _, text := range t.unproven {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.SourceUnproven{Environment: r.From, Finding: text}))
 	}
 	run.DesiredRevision = view.Desired.Revision()

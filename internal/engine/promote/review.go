@@ -105,5 +105,5 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 	}
 	return a.SameUnits(ctx, ours, b.Builder, theirs) &&
 		t.checkProven(ctx, Request{}, ours) == nil && earlier.checkProven(ctx, Request{}, theirs) == nil &&
-		len(earlier.carried) == len(t.carried)
+		len(earlier.unproven) == len(t.unproven)
 }

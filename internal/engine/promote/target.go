@@ -23,8 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// recordedSource opens the source of a promotion as it was pinned. Both commits must be on the source's branches, and the one must
-// prove the other.
+// recordedSource opens the pinned source of a promotion. Both commits must be on the source's branches and form a clean state.
 func (svc *Service) recordedSource(ctx context.Context, t *target, recorded *resource.Promotion) (*promotion.Source, error) {
 	if recorded.DesiredRef != t.fromRefs.Desired || recorded.ObservedRef != t.fromRefs.Observed {
 		return nil, fmt.Errorf("the recorded branches are not those of %s", recorded.Environment)
@@ -45,14 +44,14 @@ func (svc *Service) recordedSource(ctx context.Context, t *target, recorded *res
 			return nil, err
 		}
 	}
-	faults, err := s.Faults(s.Observed, observed.NewCache())
-	if err == nil && len(faults) > 0 {
-		err = &promotion.UncleanError{Environment: t.from.Name, Revision: recorded.DesiredRevision, Units: faults}
+	unclean, err := s.Unclean(s.Observed, observed.NewCache())
+	if err == nil && len(unclean) > 0 {
+		err = &promotion.UncleanError{Environment: t.from.Name, Revision: recorded.DesiredRevision, Units: unclean}
 	}
 	return s, err
 }
 
-// A target is the environment that a promotion goes to, as the specification revision has it, and its source.
+// A target holds both environments of a promotion, as configured at the specification revision.
 type target struct {
 	svc      *Service
 	scope    *environment.Scope
@@ -61,8 +60,8 @@ type target struct {
 	from     *resource.Environment
 	fromRefs resource.Refs
 	source   *promotion.Source
-	// carried says which source files the candidate brings that the source environment has not run.
-	carried []string
+	// unproven describes the candidate's source files that the source environment has not run.
+	unproven []string
 }
 
 // openPromotionTarget reads both environments from the specification revision, not from the checkout
@@ -126,7 +125,7 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, tree, t.scope))
 }
 
-// applier makes the applier of a promotion: documents, then permission, then a clean source.
+// applier returns the promotion's Applier. It checks the documents, then the permission, then the source.
 func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error) {
 	svc := t.svc
 	request := apply.Request{Target: t.scope.Target, Files: r.Files, Authored: r.Authored, SourceRevision: t.revision,
@@ -170,9 +169,9 @@ func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error)
 
 // checkProven finds source files that the source environment has not run, and refuses them on request.
 func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidate) (err error) {
-	if t.carried, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope)); err == nil &&
-		r.RequireProvenSource && len(t.carried) > 0 {
-		return &promotion.UnprovenError{From: r.From, Units: t.carried}
+	if t.unproven, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope)); err == nil &&
+		r.RequireProvenSource && len(t.unproven) > 0 {
+		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
 	}
 	return err
 }
@@ -214,10 +213,10 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 		observedRevision = "none"
 	}
 	return fmt.Sprintf("Promote %s to %s", t.from.Name, t.scope.Environment), report.Proposal{
-		Lead: fmt.Sprintf("This changes what is desired of %s: its own documents, with the values that they take from %s. All Units of %s were reconciled at the source revision below.",
+		Lead: fmt.Sprintf("This updates the desired state of %s from its documents, with values promoted from %s. All Units of %s were reconciled at the source revision below.",
 			t.scope.Environment, t.from.Name, t.from.Name),
 		Warning: fmt.Sprintf("%s has not run all of the source files that this brings to %s.", t.from.Name,
-			t.scope.Environment), Warned: t.carried,
+			t.scope.Environment), Warned: t.unproven,
 		Facts: []report.Fact{
 			{Name: "Source desired revision", Value: t.source.Desired.Revision()},
 			{Name: "Source observed revision", Value: observedRevision},

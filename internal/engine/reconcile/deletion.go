@@ -57,8 +57,8 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	return result, result.Outcome == report.Destroyed, failure(result)
 }
 
-// reconcileFinalized is reconcile for a Unit of which only tombstones are left: it releases a lease that the teardown may have left
-// behind (docs/spec/d-reconcile.md, section 3.1 step 7). ok is false when the name is not that of such a Unit.
+// reconcileFinalized releases the lease that the teardown of a deleted Unit may have left (docs/spec/d-reconcile.md, section 3.1 step
+// 7). ok is false if the Unit is not deleted.
 func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.View,
 	r Request) (result report.UnitResult, released, ok bool, err error) {
 	if view.State.Unit(r.Unit) != nil || !workset.Finalized(view.State, r.Unit) {

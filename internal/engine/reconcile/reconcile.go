@@ -124,7 +124,7 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) e
 	}
 	a.KeepLeased, a.FinishesDeletions = true, true
 	if _, _, err = a.Apply(ctx, view); err != nil {
-		return fmt.Errorf("the Receipt is published, but the Stacks did not get on: %w; run converge", err)
+		return fmt.Errorf("the Receipt is published, but the Stacks were not updated: %w; run converge", err)
 	}
 	return nil
 }

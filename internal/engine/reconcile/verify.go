@@ -23,7 +23,7 @@ import (
 type VerifyRequest struct {
 	environment.Target
 	Units []string
-	// Able leaves out Units whose kind cannot be verified, instead of refusing the whole request for one.
+	// Able skips Units whose kind cannot be verified, instead of failing.
 	Able bool
 }
 
@@ -95,7 +95,7 @@ func WithVerdict(run report.Run) (_ report.Run, err error) {
 	return run, err
 }
 
-// verifyUnits asks the drivers of the named Units, several at a time, and puts the results into the run in their order.
+// verifyUnits verifies the named Units in parallel and stores the results in the run, in order.
 func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *environment.View, names []string, run *report.Run) error {
 	run.Units = make([]report.UnitResult, len(names))
 	var group errgroup.Group
@@ -133,7 +133,7 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 	return group.Wait()
 }
 
-// completeVerified adds to the results where a Unit's document and its Receipt are.
+// completeVerified adds the locations of each Unit's document and Receipt.
 func (svc *Service) completeVerified(view *environment.View, units []report.UnitResult) error {
 	files, _ := svc.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
 	for i := range units {
@@ -188,7 +188,7 @@ func (svc *Service) verifiable(view *environment.View, units []string, able bool
 		return nil, err
 	}
 	names := slices.Clone(units)
-	if len(names) == 0 { // all but those that another controller delivers, unseen
+	if len(names) == 0 { // skip Units that another controller delivers and no driver observes
 		names = slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool {
 			u := view.State.Unit(name)
 			kind, _ := resource.UnitKindOf(u.Kind)

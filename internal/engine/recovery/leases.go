@@ -18,11 +18,11 @@ import (
 // A RecoverLeasesRequest asks to release abandoned leases.
 type RecoverLeasesRequest struct {
 	environment.Target
-	// Units are those to look at; nil is all.
+	// Units limits the request; nil is all.
 	Units []string
 	// Stopped confirms that the runs holding the named Units have stopped.
 	Stopped bool
-	// DealtWith says that the states which tools left for the Units were stored, or are not needed. It is for named Units only.
+	// DealtWith confirms that the unsaved state of the named Units was stored or is not needed.
 	DealtWith bool
 }
 
@@ -31,7 +31,7 @@ type RecoverLeasesRequest struct {
 func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if (r.Stopped || r.DealtWith) && len(r.Units) == 0 {
-		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with are about certain Units: name them with unit"}
+		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {
@@ -121,14 +121,14 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	why := ""
 	switch {
 	case kept && r.DealtWith:
-		why = "what its tool left was dealt with"
+		why = "its state was recovered"
 	case kept, held == runner.HolderWorks:
 	case ended:
 		why = "its effect had ended"
 	case held == runner.HolderOver:
 		why = "its run is over"
 	case r.Stopped:
-		why = "nothing of its run works any more, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
+		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
 	}
 	if why == "" {
 		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, l, "")

@@ -28,8 +28,8 @@ type RecoverRequest struct {
 	Unit, UID, Token string
 }
 
-// RecoverEffectLease removes an abandoned lease. The revision is that of the lease branch, "" when there was no lease. Only
-// the very lease that is named is removed, so a Unit that is gone meanwhile does not matter.
+// RecoverEffectLease removes exactly the named lease, even of a deleted Unit. It returns the revision of the lease branch, or "" if
+// there was no lease.
 func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (revision string, err error) {
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {

@@ -19,17 +19,16 @@ type Selection struct {
 	ToDesiredRevision string
 	// Reason is recorded in the commit.
 	Reason string
-	// Units are qualified names, Stacks those of whole Stacks; none is everything. All Units of a Stack are the Stack.
+	// Units and Stacks limit the rollback; both empty selects everything. Naming all Units of a Stack selects the Stack.
 	Units, Stacks []string
 }
 
 // A Builder builds rollback candidates.
 type Builder struct {
 	Store *gitstate.Store
-	// Runner tells of leases.
+	// Runner reads the leases.
 	Runner *runner.Executor
-	// Emit takes what people are told.
-	Emit func(report.Event)
+	Emit   func(report.Event)
 }
 
 // A Candidate holds the inputs of a rollback: the present state, the historic one, and the evidence for it.
@@ -40,12 +39,12 @@ type Candidate struct {
 	// Head is the present desired state, Target the historic one.
 	Head, Target      *gitstate.Snapshot
 	current, historic *observed.State
-	// stacks and templates are the roots that go back with their Units, sorted; none when everything does.
+	// stacks and templates are restored with their Units, sorted. They are empty in a full rollback.
 	stacks, templates []string
 	owned             map[string][]string // the present Units by Stack, see members
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
-	// proof is the observed commit under which the target was clean as a whole, "" when nothing of it is ever observed.
+	// proof is the observed commit at which the whole target was clean, "" if none of its Units has a driver run.
 	proof string
 	// keepWaiting leaves waiting Units and their blocks unchanged, as releases up to 3f76089 did.
 	keepWaiting bool
@@ -55,7 +54,7 @@ func (m Builder) begin(view *environment.View, r Selection) *Candidate {
 	return &Candidate{Builder: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State}
 }
 
-// Prepare makes all the checks, in the order of chapter F, 4.1.
+// Prepare runs the checks in the order of docs/spec/f-promotion-git-action.md, section 4.1.
 func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selection) (*Candidate, error) {
 	b := m.begin(view, r)
 	if err := b.expandStacks(); err != nil {
@@ -78,7 +77,7 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 			return nil, err
 		}
 	}
-	if err := checkInventory(b.historic, "the state to go back to"); err != nil {
+	if err := checkInventory(b.historic, "the target state"); err != nil {
 		return nil, err
 	}
 	if len(r.Units) > 0 {
@@ -95,8 +94,8 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 	return b, b.checkSources(ctx)
 }
 
-// Repeat returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
-func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection) (variants [][]gitstate.Edit, err error) {
+// Replay returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
+func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection) (variants [][]gitstate.Edit, err error) {
 	b := m.begin(view, r)
 	for _, name := range r.Units {
 		if view.State.Unit(name) == nil {
@@ -127,8 +126,8 @@ func (m Builder) Repeat(ctx context.Context, view *environment.View, r Selection
 	return variants, nil
 }
 
-// Worked tells whether a state was the end of a change: no Unit waited, and all were observed together.
-func (m Builder) Worked(ctx context.Context, view *environment.View, at *gitstate.Snapshot) (bool, error) {
+// fullyDeployed reports whether a desired commit was fully deployed: no Unit waited, and all were clean at the same time.
+func (m Builder) fullyDeployed(ctx context.Context, view *environment.View, at *gitstate.Snapshot) (bool, error) {
 	if at.BlobID(resource.BlocksPath) != "" {
 		return false, nil
 	}
@@ -137,7 +136,7 @@ func (m Builder) Worked(ctx context.Context, view *environment.View, at *gitstat
 	var err error
 	if b.historic, err = observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: at.Revision(), Tree: at},
 		view.State.Observed, view.Cache); err != nil {
-		return false, ctx.Err() // of another time, and no state to go back to
+		return false, ctx.Err() // an unreadable state is not a target
 	}
 	if len(b.historic.Names()) == 0 || checkInventory(b.historic, "") != nil {
 		return false, nil
@@ -146,8 +145,8 @@ func (m Builder) Worked(ctx context.Context, view *environment.View, at *gitstat
 	return err == nil, ctx.Err()
 }
 
-// openTarget finds the commit to go back to in the history of the desired ref.
-func (b *Candidate) openTarget(ctx context.Context, p *environment.View) error {
+// openTarget loads the target commit from the history of the desired branch.
+func (b *Candidate) openTarget(ctx context.Context, view *environment.View) error {
 	s := b.scope
 	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
 	if err != nil {
@@ -160,13 +159,13 @@ func (b *Candidate) openTarget(ctx context.Context, p *environment.View) error {
 	if b.Target, err = b.Store.SourceSnapshot(ctx, full); err != nil {
 		return err
 	}
-	b.historic, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, p.State.Observed, p.Cache)
+	b.historic, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, view.State.Observed, view.Cache)
 	return err
 }
 
-// prove finds the observed commit that proves the target: every Unit of it that is ever observed has a valid Receipt of
-// exactly its document (4.1 step 8). The whole target counts, for some Units too.
-func (b *Candidate) prove(ctx context.Context, p *environment.View) error {
+// prove finds an observed commit with valid Receipts for the whole target, even in a partial rollback
+// (docs/spec/f-promotion-git-action.md, section 4.1 step 8).
+func (b *Candidate) prove(ctx context.Context, view *environment.View) error {
 	var reconciled []string
 	for _, name := range b.historic.Names() {
 		if u := b.historic.Unit(name); reconciles(u) {
@@ -177,9 +176,9 @@ func (b *Candidate) prove(ctx context.Context, p *environment.View) error {
 		return nil
 	}
 	unproven := ""
-	if p.Observed.Revision() != "" {
-		proof, err := observed.ProvenAt(ctx, b.Store, p.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
-			unit, err := b.unprovenAt(at, reconciled, p.Cache)
+	if view.Observed.Revision() != "" {
+		proof, err := observed.ProvenAt(ctx, b.Store, view.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
+			unit, err := b.unprovenAt(at, reconciled, view.Cache)
 			if unit != "" && unproven == "" {
 				unproven = unit
 			}
@@ -210,7 +209,7 @@ func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache
 		u := state.Unit(name)
 		receipt, _ := state.Receipt(name) // Deployed returns the same error
 		if deployed, err := state.Deployed(name, u.Blob); err != nil || !deployed {
-			return name, nil //nolint:nilerr // a Receipt of old that cannot be read proves nothing
+			return name, nil //nolint:nilerr // an unreadable Receipt proves nothing
 		}
 		if state.CheckArtifacts(u, receipt) != nil {
 			return name, nil
@@ -219,7 +218,7 @@ func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache
 	return "", nil
 }
 
-// requested are the Units of the request as provenance has them.
+// requested returns the selected Units, sorted and without duplicates.
 func (b *Candidate) requested() []string {
 	names := slices.Clone(b.request.Units)
 	slices.Sort(names)

@@ -16,8 +16,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// checkLeases refuses to roll back while an effect may be under way anywhere in the environment (4.1 step 3).
-func (b *Candidate) checkLeases(ctx context.Context, p *environment.View) error {
+// checkLeases refuses a rollback while any driver may be running in the environment (docs/spec/f-promotion-git-action.md, section 4.1
+// step 3).
+func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) error {
 	s := b.scope
 	leases, err := b.Runner.Leases(ctx, s)
 	if err != nil {
@@ -25,11 +26,11 @@ func (b *Candidate) checkLeases(ctx context.Context, p *environment.View) error 
 	}
 	reasons := map[string]string{}
 	for _, l := range leases {
-		ours, err := b.Runner.LeaseIsOurs(ctx, p.Desired, l)
+		ours, err := b.Runner.LeaseIsOurs(ctx, view.Desired, l)
 		if err != nil {
 			return err
 		}
-		ended, err := b.Runner.EndedByReceipt(ctx, p.Desired, p.Observed, l)
+		ended, err := b.Runner.EndedByReceipt(ctx, view.Desired, view.Observed, l)
 		if err != nil {
 			return err
 		}
@@ -43,8 +44,8 @@ func (b *Candidate) checkLeases(ctx context.Context, p *environment.View) error 
 	return nil
 }
 
-// checkInventory checks that a state can be published as it is: nothing of it is on its way out, unresolved, damaged, made
-// for another version of its driver, or without a Unit that it reads from (4.1 step 6).
+// checkInventory refuses a state with a pending deletion, an unresolved reference, a damaged payload, another driver version or a
+// missing producer (docs/spec/f-promotion-git-action.md, section 4.1 step 6).
 func checkInventory(state *observed.State, what string) error {
 	dependencies, err := teardown.Edges(state)
 	if err != nil {
@@ -75,8 +76,8 @@ func checkInventory(state *observed.State, what string) error {
 	return nil
 }
 
-// checkAggregates checks that a full rollback changes no Stack's identity or membership: what a Stack owns comes and goes
-// with its template only (4.3). Different specs are fine.
+// checkAggregates checks that a full rollback changes no Stack's identity or membership (docs/spec/f-promotion-git-action.md, section
+// 4.3).
 func (b *Candidate) checkAggregates() error {
 	now, then, err := b.roots()
 	if err != nil {
@@ -84,10 +85,10 @@ func (b *Candidate) checkAggregates() error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(then)) {
 		root := then[key]
-		grave := resource.Tombstone{GVK: resource.GVK{APIVersion: resource.CoreAPI, Kind: root.Kind},
+		tombstone := resource.Tombstone{GVK: resource.GVK{APIVersion: resource.CoreAPI, Kind: root.Kind},
 			QualifiedName: root.Name, UID: root.Metadata.UID}
-		if _, buried := b.Head.Blob(grave.Path()); buried {
-			return fmt.Errorf("%s was deleted since, for good: a rollback does not bring it back; apply it again as a new one, or choose a later revision", key)
+		if _, finalized := b.Head.Blob(tombstone.Path()); finalized {
+			return fmt.Errorf("%s has been finalized since: a rollback does not bring it back; apply it again as a new one, or choose a later revision", key)
 		}
 	}
 	if a, c := slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(then)); !slices.Equal(a, c) {
@@ -131,8 +132,8 @@ func (b *Candidate) checkMembers(key, stack string) error {
 	return nil
 }
 
-// selectUnits determines the Units whose documents come from history: all of the target, or the requested ones with every
-// Unit that reads from them, directly or not, in the present state (4.1 step 7).
+// selectUnits chooses the Units to restore: all of the target, or the requested ones and their current transitive consumers
+// (docs/spec/f-promotion-git-action.md, section 4.1 step 7).
 func (b *Candidate) selectUnits() error {
 	if len(b.request.Units) == 0 {
 		b.materialized = b.historic.Names()
@@ -145,7 +146,7 @@ func (b *Candidate) selectUnits() error {
 	for _, name := range slices.Sorted(maps.Keys(selected)) {
 		why := ""
 		if by := selected[name]; by != "" {
-			why = fmt.Sprintf(" (it %s, so it goes back too)", by)
+			why = fmt.Sprintf(" (it %s, so it is rolled back too)", by)
 		}
 		now, then := b.current.Unit(name), b.historic.Unit(name)
 		switch {
@@ -161,7 +162,7 @@ func (b *Candidate) selectUnits() error {
 	return nil
 }
 
-// reconciles tells whether a Unit is ever run and observed.
+// reconciles reports whether a driver deploys the Unit.
 func reconciles(u *observed.Unit) bool {
 	kind, _ := resource.UnitKindOf(u.Kind)
 	return kind.Reconciles(u.Spec)

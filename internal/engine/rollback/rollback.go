@@ -129,8 +129,8 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 // maxReason bounds a rollback's reason, in characters.
 const maxReason = 1000
 
-// rollbackReason makes one line of the reason. The commit message carries it as a trailer: a line of its own could pass for
-// another trailer (chapter F, 4.1).
+// rollbackReason folds the reason into one line, so that it cannot forge another commit trailer (docs/spec/f-promotion-git-action.md,
+// section 4.1).
 func rollbackReason(reason string) (string, error) {
 	if !utf8.ValidString(reason) {
 		return "", fmt.Errorf("the reason is not valid UTF-8 text; write it again")

@@ -13,8 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Stack goes back whole: its document says which Units it has and what they are, so one of them alone would be another Stack. In
-// commits and candidates it is all of its Units, as other implementations know them.
+// A Stack is rolled back as a whole, because its document defines its Units. Commits list those Units, as in the Python implementation.
 
 // expandStacks puts the Units of the requested Stacks into the request.
 func (b *Candidate) expandStacks() error {
@@ -30,7 +29,7 @@ func (b *Candidate) expandStacks() error {
 	return nil
 }
 
-// roots are the Stacks and StackTemplates of the present state and of the historic one.
+// roots returns the current and the historic Stacks and StackTemplates.
 func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
 	if now, err = b.current.Roots(); err == nil {
 		then, err = b.historic.Roots()
@@ -38,7 +37,7 @@ func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
 	return now, then, err
 }
 
-// members are the present Units of a Stack, sorted.
+// members returns the current Units of a Stack, sorted.
 func (b *Candidate) members(stack string) []string {
 	if b.owned == nil {
 		b.owned = map[string][]string{}
@@ -51,8 +50,8 @@ func (b *Candidate) members(stack string) []string {
 	return b.owned[stack]
 }
 
-// closure are the requested Units with all that have to go back with them, and why: who reads from them; the rest of a Stack; and,
-// when its template was another one, the other Stacks of that (chapter E, 7.2: a template and its Stacks change together).
+// closure returns the requested Units and those that must be restored with them, each with its reason: consumers, the rest of a Stack,
+// and the other Stacks of a changed template (docs/spec/e-stacks.md, section 7.2).
 func (b *Candidate) closure() (selected map[string]string, err error) {
 	selected = map[string]string{}
 	for _, name := range b.requested() {
@@ -62,7 +61,7 @@ func (b *Candidate) closure() (selected map[string]string, err error) {
 		of := resource.StackOf(name)
 		if missing := slices.DeleteFunc(slices.Clone(b.members(of)),
 			func(m string) bool { _, in := selected[m]; return in }); len(missing) > 0 {
-			return nil, fmt.Errorf("the Unit %s belongs to the Stack %s and does not go back without %s; roll back the Stack with --stack %s", name, of, wording.List(missing), of)
+			return nil, fmt.Errorf("the Unit %s belongs to the Stack %s and cannot be rolled back without %s; roll back the Stack with --stack %s", name, of, wording.List(missing), of)
 		}
 	}
 	edges, err := teardown.Edges(b.current)
@@ -88,15 +87,15 @@ func (b *Candidate) closure() (selected map[string]string, err error) {
 				}
 			}
 		}
-		if err := b.takeTemplates(selected, add); err != nil {
+		if err := b.addTemplates(selected, add); err != nil {
 			return nil, err
 		}
 	}
 	return selected, nil
 }
 
-// takeTemplates finds the Stacks of the selected Units, and the templates that were others then, with all of their Stacks.
-func (b *Candidate) takeTemplates(selected map[string]string, add func(name, why string)) error {
+// addTemplates adds the Stacks of the selected Units, their changed templates, and all Stacks of those.
+func (b *Candidate) addTemplates(selected map[string]string, add func(name, why string)) error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
@@ -123,7 +122,7 @@ func (b *Candidate) takeTemplates(selected map[string]string, add func(name, why
 		case slices.Contains(b.templates, template):
 			continue
 		case a == nil || c == nil || a.Metadata.UID != c.Metadata.UID || a.Metadata.Deletion != nil:
-			return fmt.Errorf("the StackTemplate %s that the Stack %s was made from then is gone, or another one; apply the Stack with the template that is there", template, of)
+			return fmt.Errorf("the StackTemplate %s that the Stack %s used then was deleted or recreated; apply the Stack with the current template", template, of)
 		case document.Equal(a.Spec.Get("contentDigest"), c.Spec.Get("contentDigest")) &&
 			document.Equal(a.Spec.Get("sourceContext"), c.Spec.Get("sourceContext")):
 			continue
@@ -132,7 +131,7 @@ func (b *Candidate) takeTemplates(selected map[string]string, add func(name, why
 		for _, other := range now {
 			if other.Kind == "Stack" && other.Spec.Path("templateRef", "name").Str() == template {
 				for _, member := range b.members(other.Name) {
-					add(member, fmt.Sprintf("is made from the template %s, which goes back", template))
+					add(member, fmt.Sprintf("is made from the template %s, which is rolled back", template))
 				}
 			}
 		}
@@ -141,7 +140,7 @@ func (b *Candidate) takeTemplates(selected map[string]string, add func(name, why
 	return nil
 }
 
-// replaceRoots takes the documents of the Stacks and templates that go back from history, with the identities that they have now.
+// replaceRoots restores the selected Stacks and templates, keeping their current metadata.
 func (b *Candidate) replaceRoots(t tree) error {
 	now, then, err := b.roots()
 	if err != nil {

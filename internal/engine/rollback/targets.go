@@ -39,7 +39,7 @@ func (svc *Service) Targets(ctx context.Context, t environment.Target, limit int
 		return nil, err
 	}
 	var out []inspect.Event
-	last, at := inspect.Event{}, view.Desired // the change that the steps before it belong to, and the state that it came to
+	last, at := inspect.Event{}, view.Desired // the change being collected, and its final state
 	listed := false
 	finish := func() {
 		if listed {
@@ -54,7 +54,7 @@ func (svc *Service) Targets(ctx context.Context, t environment.Target, limit int
 		}
 		complete := false
 		if i > 0 && !sameUnits(state, at) {
-			if complete, err = svc.Rollbacks.Worked(ctx, view, state); err != nil {
+			if complete, err = svc.Rollbacks.fullyDeployed(ctx, view, state); err != nil {
 				return nil, err
 			}
 		}
@@ -110,7 +110,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 	return fmt.Sprintf("%s (%s)", commit.Subject(), report.Abbreviate(source))
 }
 
-// noTarget returns the error of a rollback that does not say where to.
+// noTarget returns the usage error for a missing target revision, with the possible targets.
 func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
 	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
 	targets, err := svc.Targets(ctx, t, shownTargets)

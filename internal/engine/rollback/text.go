@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Provenance says what was rolled back, from where, and why. It is part of the candidate id, so a rerun finds its own
-// candidate; it is stored nowhere but in the commit message (4.4 and 4.5).
+// Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message
+// (docs/spec/f-promotion-git-action.md, section 4.4 and 4.5).
 func (b *Candidate) Provenance() *document.Node {
 	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
 }
@@ -34,7 +34,7 @@ func (b *Candidate) provenanceOf(from, target string) *document.Node {
 		document.NewField("materializedUnits", document.NewStrings(b.materialized)))
 }
 
-// message is the commit message, byte for byte.
+// message returns the commit message, whose bytes are specified.
 func (b *Candidate) message() string {
 	return publish.Rollback{
 		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
@@ -42,11 +42,11 @@ func (b *Candidate) message() string {
 	}.String()
 }
 
-// review is the pull request's text.
+// review returns the pull request.
 func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State) *forge.PullRequest {
 	proof, requested := b.proof, strings.Join(b.requested(), ", ")
 	if proof == "" {
-		proof = "none: no Unit of it is ever observed"
+		proof = "none: its Units have no Receipts"
 	}
 	if len(b.request.Units) == 0 {
 		requested = "all"
@@ -76,7 +76,7 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 	}
 }
 
-// describeUnits says in a line what becomes of Units.
+// describeUnits lists the changes of Units in one line.
 func describeUnits(units []report.ProposedUnit) string {
 	if len(units) == 0 {
 		return "no Unit changes"

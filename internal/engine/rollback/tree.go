@@ -15,13 +15,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A treeFile is a file of the tree that a rollback publishes: a blob that is there, or new content.
+// A treeFile is an existing blob or new content.
 type treeFile struct {
 	blob    string
 	content []byte
 }
 
-// tree is a tree on its way: path to file.
+// A tree holds the files of the rollback by path.
 type tree map[string]treeFile
 
 func (t tree) copyFrom(s *gitstate.Snapshot, prefix string) {
@@ -38,13 +38,13 @@ func (t tree) removeBelow(prefix string) {
 	}
 }
 
-// replace takes everything at or below prefix from s.
+// replace replaces the files at or below prefix with those of s.
 func (t tree) replace(s *gitstate.Snapshot, prefix string) {
 	t.removeBelow(prefix)
 	t.copyFrom(s, prefix)
 }
 
-// replaceUnit takes a Unit's document and payload from s; what s does not have is removed.
+// replaceUnit replaces a Unit's document and payload with those of s, if any.
 func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
 		t.replace(s, path)
@@ -52,7 +52,7 @@ func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
 	t.replace(s, resource.MaterializedPath+"/"+name)
 }
 
-// keepForeign takes the files that are none of ours from s: they have no part in a rollback.
+// keepForeign copies the user's own files from s, so that a rollback does not change them.
 func (t tree) keepForeign(s *gitstate.Snapshot) {
 	for path := range t {
 		if resource.IsForeign(path) {
@@ -66,7 +66,7 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 	}
 }
 
-// Change builds the tree and the commit of the rollback (4.1 steps 9 to 12).
+// Change builds the rollback's commit (docs/spec/f-promotion-git-action.md, section 4.1 steps 9 to 12).
 func (b *Candidate) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
@@ -81,7 +81,7 @@ func (b *Candidate) Change() (*publish.Change, error) {
 			return nil, err
 		}
 	}
-	delete(t, resource.ApprovalPath) // what goes back is approved by itself
+	delete(t, resource.ApprovalPath) // a rollback ends an approved chain
 	kept := b.keepCleanup(t)
 	if err := b.keepBlocks(t, kept); err != nil {
 		return nil, err
@@ -110,8 +110,7 @@ func (b *Candidate) Change() (*publish.Change, error) {
 	return c, nil
 }
 
-// keepCleanup takes what the present state knows of deletions and leases: history must not undo them (step 10). It returns
-// the Units whose present documents stay.
+// keepCleanup preserves current deletions and leases (step 10). It returns the Units that keep their current documents.
 func (b *Candidate) keepCleanup(t tree) map[string]bool {
 	for _, prefix := range []string{resource.TombstonesPath, resource.CleanupPath, leasesDir} {
 		if prefix == resource.TombstonesPath {
@@ -160,18 +159,17 @@ func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	return err
 }
 
-// adopt gives a historic document the identity that it has now: the present metadata; for a Unit that was finalized since, a
-// new UID, as a new Unit of that source would get; else what it had (step 11).
+// adopt gives a restored Unit its current metadata, or a new UID if it was finalized since (step 11).
 func (b *Candidate) adopt(t tree, name string) error {
 	u := b.historic.Unit(name)
 	metadata := u.Metadata
 	if now := b.current.Unit(name); now != nil && now.Kind != u.Kind {
-		// Under one UID the document would become another resource, and what lives now would be nobody's.
+		// Reusing the UID for another kind would orphan the live resources.
 		return &KindError{Unit: name, Now: now.Kind, Then: u.Kind}
 	} else if now != nil {
 		metadata = now.Metadata
 	} else if finalized := b.current.FinalizedUIDs(u.Kind, name); len(finalized) > 0 {
-		metadata.UID = rebornUID(u, finalized)
+		metadata.UID = recreatedUID(u, finalized)
 	}
 	data, err := u.With(metadata).Encode(document.FormatOf(u.Path))
 	if err != nil {
@@ -181,7 +179,7 @@ func (b *Candidate) adopt(t tree, name string) error {
 	return nil
 }
 
-// A KindError refuses to go back to another kind of a Unit that lives: what it manages has to be torn down first.
+// A KindError refuses to restore another kind of a deployed Unit, which needs a teardown first.
 type KindError struct{ Unit, Now, Then string }
 
 func (e *KindError) Error() string {
@@ -189,8 +187,8 @@ func (e *KindError) Error() string {
 		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", e.Unit, e.Now, e.Then)
 }
 
-// rebornUID is the UID of a Unit that comes back after it was finalized (chapter F, 4.2).
-func rebornUID(u *observed.Unit, finalized []string) string {
+// recreatedUID returns the UID of a Unit that is restored after it was finalized (docs/spec/f-promotion-git-action.md, section 4.2).
+func recreatedUID(u *observed.Unit, finalized []string) string {
 	p := resource.UnitProvenance{Kind: u.Kind, Name: u.Metadata.Name, Source: u.Source(), FinalizedUIDs: finalized}
 	if p.Source != nil {
 		p.SourceRevision = p.Source.Revision
@@ -198,8 +196,7 @@ func rebornUID(u *observed.Unit, finalized []string) string {
 	return p.UID()
 }
 
-// checkTransition checks that nothing that lives now vanishes without being finalized (chapter A, section 7). UIDs are the
-// present ones by construction.
+// checkTransition checks that no current Unit disappears without being finalized (docs/spec/a-documents.md, section 7).
 func (b *Candidate) checkTransition(t tree) error {
 	var lost []string
 	for _, name := range b.current.Names() {
@@ -215,7 +212,7 @@ func (b *Candidate) checkTransition(t tree) error {
 	return nil
 }
 
-// edits are the differences between the head and the tree, sorted by path.
+// edits returns the differences between the head and the tree, sorted by path.
 func (t tree) edits(head *gitstate.Snapshot) []gitstate.Edit {
 	var edits []gitstate.Edit
 	old := map[string]string{}

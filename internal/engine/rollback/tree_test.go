@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// TestRebornUnitHasTheRecordedUID is the UID of a Unit that comes back after it was finalized (chapter F, 4.2).
-func TestRebornUnitHasTheRecordedUID(t *testing.T) {
+// TestRecreatedUnitHasTheRecordedUID is the UID of a Unit that comes back after it was finalized (docs/spec/f-promotion-git-action.md, section 4.2).
+func TestRecreatedUnitHasTheRecordedUID(t *testing.T) {
 	t.Parallel()
 	u, err := resource.DecodeUnit("units/extra.yaml", []byte(`apiVersion: unit.gitopsctr.io/v1
 kind: Terraform
@@ -28,10 +28,10 @@ spec:
 		t.Fatal(err)
 	}
 	unit := &observed.Unit{Unit: u, Name: "extra"}
-	if want, got := "d1-4ea381b1bd6d8b8ac0fab6993b942e23", rebornUID(unit, nil); got != want {
+	if want, got := "d1-4ea381b1bd6d8b8ac0fab6993b942e23", recreatedUID(unit, nil); got != want {
 		t.Errorf("the UID of the first incarnation is %s, want %s", got, want)
 	}
-	if want, got := "d1-af31bb90ba53c37de3a1979f38ac2404", rebornUID(unit, []string{u.Metadata.UID}); got != want {
+	if want, got := "d1-af31bb90ba53c37de3a1979f38ac2404", recreatedUID(unit, []string{u.Metadata.UID}); got != want {
 		t.Errorf("the UID of the second incarnation is %s, want %s", got, want)
 	}
 }
