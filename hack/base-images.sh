@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Makes sure that the Dockerfile's base images are there: present already, pulled, or, where no registry can be
-# reached, made from Debian's packages and this machine's Go under the same name. A stand-in is for tests; never publish
-# an image that was built on one.
+# Pulls the Dockerfile's base images. Without a registry, it builds substitutes from Debian packages and the local Go.
+# Substitutes are for tests: never publish an image that was built on one.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh
@@ -14,12 +13,12 @@ have() { docker image inspect "$1" >/dev/null 2>&1; }
 
 debian_root() { # DIRECTORY SUITE [PACKAGES]
     need debootstrap debootstrap
-    # As in the slim images: packages, also those of later layers, bring no documentation.
+    # Exclude documentation, as the slim images do.
     mkdir -p "$1/etc/dpkg/dpkg.cfg.d"
     printf 'path-exclude /usr/share/%s/*\n' doc info locale man >"$1/etc/dpkg/dpkg.cfg.d/docker"
     debootstrap --variant=minbase ${3:+--include="$3"} "$2" "$1" >"$1.log" 2>&1 || { tail -n 20 "$1.log" >&2; return 1; }
     rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,info,locale,man}/*
-    # Certificates that this machine trusts beyond Debian's own; without them nothing is reached through its proxy.
+    # Copy the host's additional CA certificates, which a proxy may require.
     if compgen -G '/usr/local/share/ca-certificates/*.crt' >/dev/null; then
         mkdir -p "$1/usr/local/share/ca-certificates"
         cp /usr/local/share/ca-certificates/*.crt "$1/usr/local/share/ca-certificates/"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The Action as a whole: builds the image, runs the example workflows in it with act. Arguments go to go test.
+# Builds the image and runs the example workflows in it with act. Arguments go to go test.
 # GITOPSCTR_E2E_IMAGE=NAME tests that image instead of building one.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# The example of a frontend from its source to a browser: installs Node.js 24, Chromium and an S3 server, and runs the test with
-# them. Arguments go to go test.
+# Tests the frontend example with Node.js 24, Chromium and an S3 server, which it installs. Arguments go to go test.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Two weeks of a team on a real forge: gets Gitea, once, and runs the test with it. Arguments go to go test.
-# With GITOPSCTR_SCREENSHOTS=DIRECTORY the pages that people see are kept there, if there is a chromium.
+# Installs Gitea and tests a team's workflow against it. Arguments go to go test.
+# GITOPSCTR_SCREENSHOTS=DIRECTORY saves screenshots, if Chromium is installed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh
@@ -15,12 +15,12 @@ need_terraform
 conda() { (need_conda "$1" "$2" "$3=$2" && command -v "$4"); }
 
 gitea=$(conda gitea "$GITEA_VERSION" gitea gitea || command -v gitea) || {
-    echo "Gitea is missing: install it, or micromamba, which this script gets it by" >&2
+    echo "Gitea is missing: install it or micromamba" >&2
     exit 1
 }
 tofu=$(conda opentofu "$OPENTOFU_VERSION" opentofu tofu || command -v tofu || true)
 
-# A provider as conda-forge packs it, in the layout of a mirror.
+# A provider from conda-forge, as a filesystem mirror.
 providers=
 if need_conda terraform-provider-archive 2.8.0 terraform-provider-archive=2.8.0; then
     providers=$tools_dir/terraform-provider-archive-2.8.0/plugins

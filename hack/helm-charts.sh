@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Holds our rendering of charts against the helm command of the library's version, which it builds: after an upgrade of that library.
-# Writes what helm renders into the charts that the renderer is tested with. DIRECTORY has more charts to compare the two with, such as
-# a clone of a repository of public ones.
+# Run this after upgrading the Helm library. It builds the matching helm command, regenerates the expected output of the test
+# charts and compares our rendering with it. DIRECTORY holds additional charts to compare.
 #
 #   hack/helm-charts.sh [DIRECTORY]
 set -euo pipefail

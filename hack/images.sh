@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Images with the real things: all tests of the driver with Debian's registry, and one image on two new BuildKits. The latter wants
-# root, and builds buildkitd the first time. Arguments go to go test.
+# Tests the image driver with a real registry, and builds one image on two fresh BuildKit daemons. The latter needs root, and
+# compiles buildkitd on first use. Arguments go to go test.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh

@@ -16,7 +16,7 @@ go test -run '^$' "${packages[@]}" >/dev/null # compile before the servers compe
 
 work=$(mktemp -d)
 stop() {
-    # At once: their data goes with them, and a server that shuts down waits a minute for its store.
+    # Kill the servers: their data is discarded, and a graceful shutdown takes a minute.
     # shellcheck disable=SC2046 # one process a word
     kill -KILL $(jobs -p) 2>/dev/null || true
     wait 2>/dev/null || true

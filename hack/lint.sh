@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Everything that is checked without running the program.
+# Runs all static checks.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh

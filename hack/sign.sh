@@ -1,5 +1,5 @@
 #!/bin/sh
-# sign.sh FILE BUNDLE: signs a file of a release as the workflow that runs this. With $COSIGN_KEY it signs with that key, and offline.
+# sign.sh FILE BUNDLE: signs a release file with the workflow's identity, or offline with $COSIGN_KEY.
 if [ -n "$COSIGN_KEY" ]; then
     exec cosign sign-blob --yes --key "$COSIGN_KEY" --tlog-upload=false --use-signing-config=false --bundle "$2" "$1"
 fi

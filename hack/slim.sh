@@ -1,6 +1,6 @@
 #!/bin/sh
-# Removes from the image's system what no run needs: package management and what only that uses, Perl, git's servers, and data for people.
-# It runs in the Dockerfile, in a stage whose files are copied afterwards, so that what it removes is not in the image at all.
+# Removes package management, Perl, Git's servers and documentation from the image.
+# The Dockerfile copies the result into a new stage, so the files are in no layer.
 set -eu
 
 cd /usr/lib/git-core
@@ -21,7 +21,7 @@ xargs rm -f </removed
 rm -rf /removed /var/lib/dpkg /var/lib/apt /var/cache/* /usr/share/debconf /usr/share/doc /usr/share/locale /usr/share/man /usr/share/perl* \
     /usr/lib/*-linux-gnu/gconv /usr/lib/*-linux-gnu/perl*
 
-# Libraries that no program is left for. Those of name services and threads are opened by name.
+# Remove unused libraries, except the name service and thread libraries, which are loaded at run time.
 find /usr/bin /usr/sbin /usr/lib/git-core /usr/lib/openssh -type f -perm /100 -exec ldd {} + 2>/dev/null |
     sed -n 's/.*=> \(\/[^ ]*\) .*/\1/p' | sort -u | xargs readlink -f >/needed
 find /usr/lib/*-linux-gnu -maxdepth 1 -name '*.so*' ! -name 'ld-*' ! -name 'libnss_*' ! -name 'libgcc_s*' ! -name 'libresolv*' | while read -r file; do

@@ -56,8 +56,8 @@ need_go() {
     export PATH="$bin:$PATH"
 }
 
-# need_conda NAME VERSION PACKAGE…: conda-forge's build of programs, in a folder of its own that comes first on PATH. Fails without a
-# word where there is no micromamba: the caller knows another way.
+# need_conda NAME VERSION PACKAGE…: installs packages from conda-forge and puts them first on PATH. Without micromamba it fails
+# silently, so that the caller can fall back.
 need_conda() {
     local dir=$tools_dir/$1-$2
     if [ ! -e "$dir/complete" ]; then
@@ -107,13 +107,13 @@ need_buildkit() {
     export PATH="$bin:$PATH"
 }
 
-# need_node: Node.js 24 and its npm, where the node on PATH is another one.
+# need_node: installs Node.js 24 and npm, unless that version is on PATH.
 need_node() {
     case $(node --version 2>/dev/null) in
     v24.*) command -v npm >/dev/null && return ;;
     esac
     need_conda node "$NODE_VERSION" "nodejs=$NODE_VERSION" && return
-    echo "Node.js 24 is missing: install it, or micromamba, which this script gets it by" >&2
+    echo "Node.js 24 is missing: install it or micromamba" >&2
     return 1
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command with a Docker daemon: with-docker.sh COMMAND [ARGUMENT…]
-# Uses the one that runs, or else starts one and stops it after the command, whatever came of that.
+# If no daemon is running, it starts one and stops it afterwards.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh

@@ -1,8 +1,7 @@
-// Package schemas publishes the JSON Schemas of all documents (Draft 2020-12, specification chapter A, section 9), for
-// editors, for "gitopsctr schemas", and for checking documents of unknown origin.
+// Package schemas embeds the JSON Schemas of all documents (docs/spec/a-documents.md, section 9) and validates values against
+// them.
 //
-// It knows JSON only. The files are self-contained, and nothing is ever loaded from a network. They are written from the
-// shapes in package resource, which checks documents on its own; a test there proves that both accept the same ones.
+// The schemas are generated from the shapes in package resource. They are self-contained, so nothing is downloaded.
 package schemas
 
 import (
@@ -30,8 +29,7 @@ func Names() []string {
 	return names
 }
 
-// Outputs are the schemas of what commands print with --output json, by name: "run" is the outcome of everything that works on an
-// environment. They are written by hand, and a test holds them against what the program prints.
+// Outputs returns the schemas of --output json by name. They are not generated; tests check them against the real output.
 func Outputs() map[string][]byte {
 	all := map[string][]byte{}
 	entries, _ := files.ReadDir("outputs") // embedded: it cannot fail
@@ -81,13 +79,13 @@ var index = sync.OnceValue(func() map[string]string {
 	return catalog.APIs
 })
 
-// A compiled schema, and its text as a tree to word violations from.
+// A compiled schema keeps its decoded source for error messages.
 type compiled struct {
 	schema *jsonschema.Schema
 	tree   any
 }
 
-// compilers compile each schema once, when it is first asked for.
+// compilers compile each schema on first use.
 var compilers = sync.OnceValue(func() map[string]func() (compiled, error) {
 	all := map[string]func() (compiled, error){}
 	for name, path := range index() {
@@ -118,9 +116,8 @@ func compile(path string) (compiled, error) {
 	return compiled{schema, tree}, nil
 }
 
-// Validate checks a JSON value against a schema, and returns all violations in the order of their pointers; none means
-// that it is valid. Numbers are best given as json.Number. The error is about the schema's name, or a value that is no
-// JSON.
+// Validate returns the violations of a schema, sorted by pointer. Pass numbers as json.Number. The error reports an unknown
+// schema or a value that is not JSON.
 func Validate(name string, value any) ([]Violation, error) {
 	once, ok := compilers()[name]
 	if !ok {

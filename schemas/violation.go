@@ -12,11 +12,11 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v5"
 )
 
-// A Violation is one fault of a value.
+// A Violation is one schema error.
 type Violation struct {
-	// Pointer is the JSON Pointer of the faulty value; of an unknown field, that field.
+	// Pointer is the JSON Pointer of the invalid value or unknown field.
 	Pointer string
-	// Message says what is wrong, without a final full stop.
+	// Message describes the problem, without a final full stop.
 	Message string
 }
 
@@ -35,18 +35,17 @@ func (c compiled) violations(value any) ([]Violation, error) {
 	}
 	var all []Violation
 	for _, leaf := range leaves(invalid) {
-		all = append(all, c.word(leaf, value)...)
+		all = append(all, c.describe(leaf, value)...)
 	}
 	slices.SortStableFunc(all, func(a, b Violation) int { return strings.Compare(a.Pointer, b.Pointer) })
 	return slices.Compact(all), nil
 }
 
-// leaves returns the violations that say the most: the deepest ones, and of alternatives those of the one that was meant.
+// leaves returns the most specific errors. For a nullable value, they are those of the other alternative.
 func leaves(e *jsonschema.ValidationError) []*jsonschema.ValidationError {
 	causes := e.Causes
 	if keyword(e) == "anyOf" {
 		causes = slices.DeleteFunc(slices.Clone(causes), func(c *jsonschema.ValidationError) bool {
-			// That a value is not null says nothing, when it is not the alternative that was meant.
 			return keyword(c) == "type" && c.InstanceLocation == e.InstanceLocation &&
 				strings.HasSuffix(c.Message, "expected null, but got "+lastWord(c.Message))
 		})
@@ -70,8 +69,8 @@ func keyword(e *jsonschema.ValidationError) string {
 
 func lastWord(s string) string { return s[strings.LastIndexByte(s, ' ')+1:] }
 
-// word says a violation in the words of the schema.
-func (c compiled) word(e *jsonschema.ValidationError, value any) []Violation {
+// describe converts a validation error into readable messages.
+func (c compiled) describe(e *jsonschema.ValidationError, value any) []Violation {
 	_, fragment, _ := strings.Cut(e.AbsoluteKeywordLocation, "#")
 	parent, _ := at(c.tree, fragment[:max(strings.LastIndexByte(fragment, '/'), 0)]).(map[string]any)
 	here := at(value, e.InstanceLocation)
@@ -104,14 +103,14 @@ func (c compiled) word(e *jsonschema.ValidationError, value any) []Violation {
 	case "const":
 		return one("must be " + literal(parent["const"]))
 	case "pattern":
-		if says, ok := parent["patternErrorMessage"].(string); ok {
-			return one(says)
+		if message, ok := parent["patternErrorMessage"].(string); ok {
+			return one(message)
 		}
 	case "minLength":
 		return one("must not be empty")
 	case "not":
-		if says, ok := parent["errorMessage"].(string); ok {
-			return one(says)
+		if message, ok := parent["errorMessage"].(string); ok {
+			return one(message)
 		}
 	}
 	return one(e.Message)
@@ -142,15 +141,15 @@ func at(v any, pointer string) any {
 
 func escape(key string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(key) }
 
-// alternatives words one value, or a list of them.
-func alternatives(v any, word func(any) string) string {
+// alternatives formats a value, or a list as "a, b or c".
+func alternatives(v any, describe func(any) string) string {
 	list, ok := v.([]any)
 	if !ok {
-		return word(v)
+		return describe(v)
 	}
 	words := make([]string, len(list))
 	for i, x := range list {
-		words[i] = word(x)
+		words[i] = describe(x)
 	}
 	if len(words) < 2 {
 		return strings.Join(words, "")

@@ -33,7 +33,7 @@ func FailureOf(a *resource.Attempt) *Failure {
 		Step: a.Step, Planned: a.Planned, Dirty: a.Dirty, Changed: append([]string{}, a.Changed...), ChangedOmitted: a.ChangedOmitted}
 }
 
-// Headline says in one line how, when and where the run ended.
+// Headline describes how, when and where the run ended.
 func (f *Failure) Headline() string {
 	verb, remark := string(f.Outcome), ""
 	switch f.Outcome {
@@ -59,10 +59,10 @@ func (f *Failure) Headline() string {
 	return text + remark
 }
 
-// shownChanges is how many completed changes a line of text names.
+// shownChanges limits the changes that Impact lists.
 const shownChanges = 10
 
-// Impact says in one line which changes were made since the Unit last succeeded.
+// Impact lists the changes since the Unit last succeeded.
 func (f *Failure) Impact() string {
 	if !f.Dirty {
 		return "nothing"

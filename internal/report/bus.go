@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// A Bus is a Sink that many goroutines may send to at once: it passes every event to all its sinks, one at a time and in
-// the same order. It also knows which drivers run, so that it can tell that long ones are still alive.
+// A Bus serializes events from many goroutines and forwards them to its sinks. It tracks running Units for heartbeats.
 type Bus struct {
 	now func() time.Time
 
@@ -18,12 +17,12 @@ type Bus struct {
 	started map[string]time.Time // running Units
 }
 
-// Serial returns a Bus in front of the sinks.
+// Serial returns a Bus for the sinks.
 func Serial(sinks ...Sink) *Bus {
 	return &Bus{now: time.Now, sinks: sinks, started: map[string]time.Time{}}
 }
 
-// Event passes the event on. It is safe for concurrent use.
+// Event forwards an event. It is safe for concurrent use.
 func (b *Bus) Event(e Event) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -46,8 +45,7 @@ func (b *Bus) Beat() {
 	}
 }
 
-// Heartbeat beats at every interval until the context ends or the returned function is called; that function returns
-// after the last beat.
+// Heartbeat calls Beat at every interval until ctx ends or stop is called. stop waits for the last beat.
 func (b *Bus) Heartbeat(ctx context.Context, every time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Cause is the one line of a failure that says why: what went wrong and, of a tool's own words below it, the error that it names first.
+// Cause reduces a failure to its first line and the first error in the tool's output.
 func Cause(failure string) string {
 	lines := sanitize.Lines(strings.TrimSpace(failure))
 	head := strings.TrimSuffix(strings.TrimSpace(lines[0]), ":")
@@ -16,8 +16,8 @@ func Cause(failure string) string {
 	}
 	last := ""
 	for _, line := range lines[1:] {
-		if said, ok := wording.ToolError(line); ok {
-			return head + ": " + said
+		if message, ok := wording.ToolError(line); ok {
+			return head + ": " + message
 		}
 		if line = strings.TrimSpace(strings.TrimLeft(line, "│╷╵ ")); line != "" {
 			last = line

@@ -9,10 +9,10 @@ type Sink interface {
 	Event(Event)
 }
 
-// An Event is one of the types below.
+// An Event reports the progress of a run.
 type Event interface{ event() }
 
-// State is a Unit's reconciliation state (chapter D, 2.1).
+// State is a Unit's reconciliation state (docs/spec/d-reconcile.md, section 2.1).
 type State string
 
 // The states.
@@ -24,7 +24,7 @@ const (
 	Invalid      State = "INVALID" // its evidence was changed
 )
 
-// An Action is what a driver is asked to do.
+// An Action is a driver operation.
 type Action string
 
 // The actions.
@@ -49,28 +49,28 @@ type RunStarted struct {
 	Unit        string // for operations on one Unit
 }
 
-// RefRead tells which commit of a ref the run works on. Revision is "" when the ref does not exist.
+// RefRead reports the commit of a ref that the run uses. Revision is "" for a missing ref.
 type RefRead struct {
 	Plane    string // "desired" or "observed"
 	Ref      string // short branch name
 	Revision string
 	Subject  string // first line of the commit message
-	// NotFetched tells that nobody asked the remote, and the clone does not know the ref.
+	// NotFetched reports an offline run in a clone that lacks the ref.
 	NotFetched bool
 }
 
-// UnitState tells a Unit's state and why.
+// UnitState reports a Unit's state and the reason.
 type UnitState struct {
 	Unit   string
 	State  State
 	Reason string
-	// Position is where the author can act, for a Unit that waits because of a reference.
+	// Position locates the reference that the Unit waits for.
 	Position Position
-	// Details explain a READY state, a line each: what it was, what it is, causes, commits, files, fields.
+	// Details explain a READY state: causes, commits, files and fields.
 	Details []Note
 }
 
-// RefUpdated tells that a commit was published. Old is "" when the ref is new.
+// RefUpdated reports that a commit was published. Old is "" when the ref is new.
 type RefUpdated struct {
 	Plane    string
 	Ref      string
@@ -80,10 +80,10 @@ type RefUpdated struct {
 	Units []string
 }
 
-// RefKept tells that a ref needed no commit.
+// RefKept reports that a ref needed no commit.
 type RefKept struct{ Plane, Ref, Revision string }
 
-// UnitStarted tells that a driver starts.
+// UnitStarted reports that a driver starts.
 type UnitStarted struct {
 	Unit, Kind string
 	Action     Action
@@ -93,25 +93,25 @@ type UnitStarted struct {
 // UnitOutput is one line of a driver's output, without its line break, secrets masked.
 type UnitOutput struct{ Unit, Line string }
 
-// UnitRunning tells that a driver still runs, Elapsed after its start. Bus.Beat sends it, the engine does not.
+// UnitRunning reports that a driver still runs, Elapsed after its start. Bus.Beat sends it, the engine does not.
 type UnitRunning struct {
 	Unit    string
 	Elapsed time.Duration
 }
 
-// UnitFinished tells how a driver run ended.
+// UnitFinished reports the result of a driver run.
 type UnitFinished struct{ Result UnitResult }
 
-// Problem is an error or a warning that a person has to act on.
+// Problem is an error or warning that the user has to act on.
 type Problem struct {
 	Severity Severity
-	Unit     string // "" when it is no single Unit's
+	Unit     string // "" if it concerns no single Unit
 	Position Position
 	Message  string
 	Fix      string
 }
 
-// Note is one status line for the log: a word and a text.
+// Note is one status line of the log.
 type Note struct{ Word, Text string }
 
 // RunFinished closes a run.

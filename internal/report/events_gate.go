@@ -41,7 +41,7 @@ type BranchProtected struct {
 
 func (BranchProtected) event() {}
 func (e BranchProtected) note() Note {
-	return notef("PROTECTED", "%s takes no direct push (%s), so %s of the approved change will be proposed with the proof of its approval",
+	return notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
 		e.Ref, e.Cause, e.Level)
 }
 
@@ -91,7 +91,7 @@ type CandidateVerified struct{ Head, Base, Operation string }
 
 func (CandidateVerified) event() {}
 func (e CandidateVerified) note() Note {
-	return notef("CANDIDATE", "%s stands directly on %s and is %s", Abbreviate(e.Head), Abbreviate(e.Base), e.Operation)
+	return notef("CANDIDATE", "%s is based directly on %s and is %s", Abbreviate(e.Head), Abbreviate(e.Base), e.Operation)
 }
 
 // CandidateRemoved reports the deletion of a candidate branch.
@@ -102,11 +102,11 @@ type CandidateRemoved struct {
 
 func (CandidateRemoved) event() {}
 func (e CandidateRemoved) note() Note {
-	why := e.Successor + " proposes all of its Units anew"
+	why := e.Successor + " supersedes it"
 	if e.Merged {
 		why = "it is merged"
 	} else if e.Outdated {
-		why = "the same is proposed anew on the present state"
+		why = "it was proposed again on the current state"
 	}
 	return notef("REMOVED", "%s, as %s", e.Ref, why)
 }

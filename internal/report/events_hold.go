@@ -37,12 +37,12 @@ func (e DocumentsHeld) note() Note {
 	return notef("HELD", "%s", e.Cause)
 }
 
-// ChangeLocked reports a Unit that was left out of a publication because of its lease.
+// ChangeLocked reports a Unit that was omitted of a publication because of its lease.
 type ChangeLocked struct{ Unit, Holder string }
 
 func (ChangeLocked) event() {}
 func (e ChangeLocked) note() Note {
-	return notef("HELD", "%s: its change is held back, and the next run publishes it: %s", e.Unit, e.Holder)
+	return notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", e.Unit, e.Holder)
 }
 
 // HoldInForce reports the hold of an environment.

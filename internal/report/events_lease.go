@@ -29,7 +29,7 @@ type WaitingForLock struct{ Unit string }
 
 func (WaitingForLock) event() {}
 func (e WaitingForLock) note() Note {
-	return notef("LOCKED", "%s: another process of this machine runs it for this clone, or a tool that a killed run left behind; waiting for its end", e.Unit)
+	return notef("LOCKED", "%s: waiting for another local run in this clone, or for a tool that outlived a killed run", e.Unit)
 }
 
 // RecoveryNeeded reports a Unit that needs state recovery.
@@ -45,7 +45,7 @@ type RecoveryConfirmed struct{ Unit string }
 
 func (RecoveryConfirmed) event() {}
 func (e RecoveryConfirmed) note() Note {
-	return notef("RELEASED", "%s: the next run goes on with it", e.Unit)
+	return notef("RELEASED", "%s: the next run resumes it", e.Unit)
 }
 
 // NotLeased reports that there is no lease to recover.

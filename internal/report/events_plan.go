@@ -37,7 +37,7 @@ func (e WouldPublish) note() Note {
 			parts[i] += " (" + strings.Join(u.Causes, ", ") + ")"
 		}
 	}
-	return notef("DRY", "%s would change: %s", e.Ref, cmp.Or(strings.Join(parts, "; "), "records beside the Units"))
+	return notef("DRY", "%s would change: %s", e.Ref, cmp.Or(strings.Join(parts, "; "), "metadata only"))
 }
 
 // A UnitEdit is a change to a desired Unit.
@@ -137,7 +137,7 @@ type WouldOrphan struct{ Unit, Ref string }
 
 func (WouldOrphan) event() {}
 func (e WouldOrphan) note() Note {
-	return notef("DRY", "%s would be taken from %s; its resources would be kept", e.Unit, e.Ref)
+	return notef("DRY", "%s would be removed from %s; its resources would be kept", e.Unit, e.Ref)
 }
 
 // WouldFinalize describes a dry run of delete --torn-down-by-hand.

@@ -91,7 +91,7 @@ type TeardownRetried struct{ Unit, Pinned, Fallback string }
 
 func (TeardownRetried) event() {}
 func (e TeardownRetried) note() Note {
-	return notef("MENDED", "%s: its teardown failed with the source of %s that it is pinned to, and is tried with that of %s",
+	return notef("MENDED", "%s: its teardown failed with the source of %s and is retried with the source of %s",
 		e.Unit, Abbreviate(e.Pinned), Abbreviate(e.Fallback))
 }
 

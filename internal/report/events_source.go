@@ -76,7 +76,7 @@ type TemplateChanged struct {
 
 func (TemplateChanged) event() {}
 func (e TemplateChanged) note() Note {
-	change, units := "has another source commit", 0
+	change, units := "has a new source commit", 0
 	if e.Content {
 		change = "changes"
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Abbreviate shortens a commit id to 12 digits; the prefix "dry:" of a revision that was not published stays.
+// Abbreviate shortens a commit ID to 12 digits; the prefix "dry:" of a revision that was not published stays.
 func Abbreviate(rev string) string {
 	prefix := ""
 	if rest, dry := strings.CutPrefix(rev, "dry:"); dry {
@@ -14,7 +14,7 @@ func Abbreviate(rev string) string {
 	return prefix + rev[:min(12, len(rev))]
 }
 
-// Duration words a duration for people: "0.4s", "12s", "3m5s", "1h2m".
+// Duration formats a duration: "400ms", "12s", "3m5s", "1h2m".
 func Duration(d time.Duration) string {
 	switch {
 	case d < 0:

@@ -6,27 +6,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// An Intent is what a run is about to do, told before it moves a ref or starts a driver, so that a person can say no.
+// An Intent lists a run's next actions before it moves a ref or starts a driver, so that the user can decline.
 type Intent struct {
 	Operation, Environment string
-	// Acts are in the order in which they are told: publications, then what is destroyed, applied, and what may follow.
+	// Acts are ordered: publications, teardowns, applies, and Units that may follow.
 	Acts []Act
-	// Further tells that the run told an Intent before, and that this is what has come up since.
+	// Further marks an addition to an earlier preview.
 	Further bool
 }
 
-// An Act is one thing that a run is about to do.
+// An Act is one action that a run is about to take.
 type Act struct {
 	Verb Verb
 	// On is the qualified name of a Unit, "Stack NAME" or "StackTemplate NAME", or a ref.
 	On string
-	// Kind is the Unit's kind, "" for what is no Unit.
+	// Kind is set only for a Unit.
 	Kind string
-	// Reason says why; one line.
+	// Reason is a single line.
 	Reason string
 }
 
-// A Verb is what an Act does.
+// A Verb is the type of an action.
 type Verb string
 
 // The verbs.
@@ -37,13 +37,13 @@ const (
 	WillMark     Verb = "MARK"     // a deletion mark; converge tears down later
 	WillDestroy  Verb = "DESTROY"
 	WillApply    Verb = "APPLY"
-	MayApply     Verb = "THEN" // applies when what it reads changes, or is there at last
+	MayApply     Verb = "THEN" // applies if its inputs change or become available
 	WillFinalize Verb = "FINALIZE"
 )
 
 func (Intent) event() {}
 
-// Key identifies what an approval covers: a Unit that may follow is covered when it does.
+// Key identifies the action for confirmation. Confirming MayApply also covers WillApply.
 func (a Act) Key() string {
 	if a.Verb == MayApply {
 		return string(WillApply) + " " + a.On
@@ -51,7 +51,7 @@ func (a Act) Key() string {
 	return string(a.Verb) + " " + a.On
 }
 
-// Question asks for everything that the Intent tells, in one sentence without an answer.
+// Question returns the confirmation prompt.
 func (i Intent) Question() string {
 	n := map[Verb]int{}
 	for _, a := range i.Acts {

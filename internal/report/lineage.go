@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// A Lineage says where an environment's desired state was promoted from, and how the source stands to it now.
+// A Lineage describes where an environment was promoted from, and how far that source has advanced.
 type Lineage struct {
 	// Environment is the promoted one, Source the one it was promoted from.
 	Environment, Source string
@@ -16,11 +16,10 @@ type Lineage struct {
 	SourceHead string
 	// Behind is how many commits the source has made since; -1 when the promoted commit is not in its history any more.
 	Behind int
-	// AtLeast tells that the counting stopped at Behind.
+	// AtLeast reports that the counting stopped at Behind.
 	AtLeast bool
 }
 
-// String is the sentence for people.
 func (l Lineage) String() string {
 	s := fmt.Sprintf("%s was promoted from %s at %s (documents of %s)", l.Environment, l.Source,
 		Abbreviate(l.SourceRevision), Abbreviate(l.SpecificationRevision))

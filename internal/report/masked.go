@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Masked returns the event with every text passed through hide. Names of refs, files and commits stay as they are.
+// Masked redacts an event with hide. Names of refs, files and commits are kept.
 func Masked(e Event, hide func(string) string) Event {
 	switch e := e.(type) {
 	case RefRead:
@@ -35,7 +35,7 @@ func Masked(e Event, hide func(string) string) Event {
 		return e
 	case Problem:
 		return maskedProblem(e, hide)
-	case LogEvent: // secrets are found in text, so it is worded first
+	case LogEvent: // render it first, because redaction works on text
 		return Masked(e.note(), hide)
 	case Note:
 		e.Text = hide(e.Text)
@@ -47,7 +47,7 @@ func Masked(e Event, hide func(string) string) Event {
 	return e
 }
 
-// MaskedRun returns the run with every text passed through hide.
+// MaskedRun redacts a run with hide.
 func MaskedRun(run Run, hide func(string) string) Run {
 	run.Units = masked(run.Units, hide, MaskedResult)
 	run.Problems = masked(run.Problems, hide, maskedProblem)
@@ -74,8 +74,7 @@ func maskedChange(r driver.ResourceChange, hide func(string) string) driver.Reso
 	return r
 }
 
-// MaskedResult returns a Unit's result with every text passed through hide: the addresses of resources too, which hold the
-// keys of a for_each.
+// MaskedResult redacts a Unit's result, including resource addresses, which contain for_each keys.
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
 	u.Details, u.CheckOutput = maskedNotes(u.Details, hide), hide(u.CheckOutput)

@@ -5,39 +5,38 @@ import (
 	"strings"
 )
 
-// Forecast is what the plan of an environment knows of one Unit before anything runs: how far its plan can be relied on,
-// what it waits for, and how its desired document would change.
+// Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
 type Forecast struct {
 	Certainty Certainty
 	// Awaited are the values that the Unit waits for, when it is Deferred, or that are assumed, when it is Approximate.
 	Awaited []Awaited
-	// Fallbacks are the places that hold a dryFallback in this plan instead of the value that they will have.
+	// Fallbacks are the fields that were planned with a dryFallback.
 	Fallbacks []Fallback
-	// Changed tells that the desired document would change; Diff is how, "" when it stays or is not to be shown.
+	// Changed reports that the desired document would change. Diff may be empty even then.
 	Changed bool
 	Diff    string
-	// Teardown tells that the Unit is marked for deletion: everything that it manages will be destroyed.
+	// Teardown reports that the Unit is marked for deletion: everything that it manages will be destroyed.
 	Teardown bool
-	// Remade tells that a Unit of this name is among the documents, and is made anew once the marked one is gone.
+	// Remade reports that the Unit is created again after its teardown.
 	Remade bool
 }
 
-// Certainty says how a Unit's plan came about.
+// Certainty classifies how reliable a plan is.
 type Certainty string
 
 // The certainties.
 const (
-	// Exact plans have inputs that are known and stay as they are.
+	// Exact plans have known, final inputs.
 	Exact Certainty = "exact"
 	// ExactPlanned plans read outputs that the producers' own plans show as known.
 	ExactPlanned Certainty = "exact with planned outputs"
-	// WithFallbacks plans hold values that the author wrote for dry runs; the real ones may differ.
+	// WithFallbacks plans use dryFallback values. The real ones may differ.
 	WithFallbacks Certainty = "with fallback values"
 	// Approximate plans hold the last values of producers in place of those that are known only after an apply.
 	Approximate Certainty = "approximate"
 	// Deferred Units cannot be planned before a producer has run.
 	Deferred Certainty = "deferred"
-	// DocumentOnly Units were compared as documents; their driver was not asked.
+	// DocumentOnly Units were compared without running a driver.
 	DocumentOnly Certainty = "document only"
 )
 
@@ -45,25 +44,25 @@ const (
 type Awaited struct {
 	// Value names it: "infrastructure.api_url".
 	Value string
-	// At is the place in the Unit's document that needs it, a JSON Pointer; Cause says what is missing.
+	// At is the JSON Pointer of the reference, and Cause the reason why it is unresolved.
 	At, Cause string
 }
 
-// A Fallback is one place that holds a dryFallback: a JSON Pointer, and the reference whose value will stand there.
+// A Fallback is a use of dryFallback: its JSON Pointer and its reference.
 type Fallback struct{ At, Reference string }
 
 // Losses counts the resources that the Unit's plan destroys or replaces.
 func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace }
 
-// Teardown tells whether the Unit is marked for deletion by the plan.
+// Teardown reports whether the Unit is marked for deletion by the plan.
 func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
 
-// Approximate tells whether the plan was made with last values in place of those that are known only after an apply.
+// Approximate reports whether the plan was made with last values in place of those that are known only after an apply.
 func (u UnitResult) Approximate() bool {
 	return u.Forecast != nil && u.Forecast.Certainty == Approximate
 }
 
-// Unplanned tells whether the Unit is to run, and no driver said what it would do: it may change nothing, or destroy everything.
+// Unplanned reports whether the Unit will run without a plan, so that its changes are unknown.
 func (u UnitResult) Unplanned() bool {
 	f := u.Forecast
 	if f == nil || f.Teardown {
@@ -72,7 +71,7 @@ func (u UnitResult) Unplanned() bool {
 	return u.Outcome == Planned && f.Certainty == DocumentOnly || u.Outcome == Waiting && f.Certainty == Deferred
 }
 
-// Predicted says what a plan knows of the Unit's changes. What nobody could plan, or only with old values, is never "no changes".
+// Predicted summarizes the planned changes. A missing or approximate plan never yields "no changes".
 func (u UnitResult) Predicted() string {
 	switch {
 	case u.Unplanned():
@@ -83,7 +82,7 @@ func (u UnitResult) Predicted() string {
 	return u.Changes.String()
 }
 
-// Unauthored says that the Unit stays although its authors removed it, and what deletes it; "" for every other Unit.
+// Unauthored returns the notice for a deployed Unit whose document was removed, or "".
 func (u UnitResult) Unauthored() string {
 	if u.DeleteWith == "" {
 		return ""
@@ -93,26 +92,26 @@ func (u UnitResult) Unauthored() string {
 
 // A PlanCount sums up the plan of an environment.
 type PlanCount struct {
-	Change    int // Units that a driver, or their deletion, would change something for
+	Change    int // Units with changes, including deletions
 	Run       int // Units that would run without changing a resource
-	Unplanned int // Units of which no driver said what would change
+	Unplanned int // Units whose changes are unknown
 	Waiting   int // Units that would not run
 	Failed    int
 	Unchanged int
-	Stays     int // Units that are not authored any more, and otherwise unchanged
-	// May counts Units whose approximate plan shows no change: the values that were assumed are the old ones, so nobody knows.
+	Stays     int // unchanged Units whose documents were removed
+	// May counts Units whose approximate plan shows no change.
 	May int
-	// ApproximateChange is how many of Change are so by an approximate plan.
+	// ApproximateChange is the part of Change that has approximate plans.
 	ApproximateChange    int
-	Certain, Approximate Losses // what plans would destroy, by how sure they are
+	Certain, Approximate Losses // destructive changes, by certainty
 	Teardown             int    // Units
 	Unrefreshed          int    // Units whose plan did not read the live infrastructure
 }
 
-// Losses are resources that plans destroy, replace, or leave alone without managing them any more.
+// Losses counts destroyed, replaced and forgotten resources.
 type Losses struct{ Destroy, Replace, Forget int }
 
-// CountPlan counts a plan's Units and what they lose.
+// CountPlan counts a plan's Units and destructive changes.
 func CountPlan(run Run) PlanCount {
 	var c PlanCount
 	for _, u := range run.Units {
@@ -160,7 +159,7 @@ func (c PlanCount) Destroys() int {
 	return c.Certain.Destroy + c.Certain.Replace + c.Approximate.Destroy + c.Approximate.Replace + c.Teardown
 }
 
-// Destructive tells whether anything is lost when the plan is carried out, as far as plans tell.
+// Destructive reports whether the plan destroys or replaces anything.
 func (c PlanCount) Destructive() bool { return c.Destroys() > 0 }
 
 // Forgets counts the resources that are no longer managed, by approximate plans too.
@@ -203,7 +202,7 @@ func (c PlanCount) String() string {
 	return text
 }
 
-// loss says what is lost, "" for nothing. What approximate plans lose may be lost.
+// loss describes the destructive changes, or returns "".
 func (c PlanCount) loss() string {
 	var parts []string
 	add := func(n int, noun, what string) {

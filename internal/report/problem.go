@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// String returns "unit: file:line:column: /pointer: message; fix", leaving out what is unknown.
+// String returns "unit: file:line:column: /pointer: message; fix", omitting unknown parts.
 func (p Problem) String() string {
 	at := p.Position
 	text := (&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
@@ -18,7 +18,7 @@ func (p Problem) String() string {
 	return text
 }
 
-// AllProblems are the run's Problems and, as warnings, what the tools of its Units warned of.
+// AllProblems returns the run's Problems and the warnings of its Units.
 func AllProblems(run Run) []Problem {
 	all := slices.Clone(run.Problems)
 	for _, u := range run.Units {
@@ -30,8 +30,7 @@ func AllProblems(run Run) []Problem {
 	return all
 }
 
-// Problems turns an error into the Problems that a person has to act on: one for each document fault in it, with its
-// position, and one with the whole text for every joined error that holds no such fault.
+// Problems splits an error into one Problem per document error, with its position, and one per other joined error.
 func Problems(err error) []Problem {
 	var inner []Problem
 	switch e := err.(type) { //nolint:errorlint // it walks the chain itself, link by link
@@ -45,7 +44,7 @@ func Problems(err error) []Problem {
 			inner = append(inner, Problems(part)...)
 			texts = append(texts, part.Error())
 		}
-		if err.Error() == strings.Join(texts, "\n") { // errors.Join, document.Errors: the parts are all that it says
+		if err.Error() == strings.Join(texts, "\n") { // a plain join adds no text
 			return inner
 		}
 	case interface{ Unwrap() error }:
@@ -57,12 +56,12 @@ func Problems(err error) []Problem {
 	return []Problem{{Severity: Error, Message: err.Error()}}
 }
 
-func problemOf(fault *document.Error) Problem {
+func problemOf(invalid *document.Error) Problem {
 	return Problem{
 		Severity: Error,
-		Position: Position{File: fault.File, Line: int(fault.Line), Column: int(fault.Column), Pointer: fault.Pointer},
-		Message:  fault.Message,
-		Fix:      fault.Fix,
+		Position: Position{File: invalid.File, Line: int(invalid.Line), Column: int(invalid.Column), Pointer: invalid.Pointer},
+		Message:  invalid.Message,
+		Fix:      invalid.Fix,
 	}
 }
 

@@ -1,16 +1,16 @@
 package report
 
-// A Proposal is what a person needs to know to review a candidate: what it is made of, what it changes, what comes next.
+// A Proposal describes a candidate for its reviewers.
 type Proposal struct {
 	// Lead is the first paragraph; plain text.
 	Lead string
 	// Facts are the revisions that the candidate was made from, in order.
 	Facts []Fact
 	Units []ProposedUnit
-	// Warned are things that a reviewer has to know before all, below the sentence Warning; none: there is no warning.
+	// Warning introduces the findings in Warned. It is shown only if there are any.
 	Warning string
 	Warned  []string
-	// Next says what a merge brings about; plain text.
+	// Next describes the effect of a merge, in plain text.
 	Next string
 }
 
@@ -20,16 +20,16 @@ type Fact struct{ Name, Value string }
 // A ProposedUnit is a Unit whose desired document a candidate changes, or one that waits.
 type ProposedUnit struct {
 	Unit string
-	// Change is what happens to the document: "added", "changed", "removed", "marked for deletion", "waits".
+	// Change is "added", "changed", "removed", "marked for deletion" or "waits".
 	Change string
 	Reason string
 	// Diff compares the accepted document with the proposed one; "" when there is none.
 	Diff string
-	// Level tells when the Unit gets its document, in a change that is approved as a whole: with the merge (1) or after it; 0 in any other.
+	// Level is the Unit's level in an approved chain, where the merge publishes level 1. It is 0 outside a chain.
 	Level int
 }
 
-// A PromotionRecord is what a job summary says of a promotion (chapter F, 8.4).
+// A PromotionRecord describes a promotion for the job summary (docs/spec/f-promotion-git-action.md, section 8.4).
 type PromotionRecord struct {
 	From, To                                     string
 	SourceDesired, SourceObserved, Specification string

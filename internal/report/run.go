@@ -22,28 +22,27 @@ const (
 	Skipped   Outcome = "skipped" // a producer failed, or the run was cancelled before it started
 )
 
-// A UnitResult is everything that a report shows of one Unit.
+// A UnitResult is the result of one Unit in a run.
 type UnitResult struct {
 	Unit, Kind string
 	Outcome    Outcome
 	State      State
-	// Stuck tells of a waiting Unit that no run can go on with it before a person does something: a run that is over, or what a
-	// tool left, holds it.
+	// Stuck marks a waiting Unit that needs an operator, because of an abandoned lease or unsaved state.
 	Stuck bool
-	// Restamped tells of an unchanged Unit that its last result was recorded for a new document which says the same.
+	// Restamped marks an unchanged Unit whose last result was recorded for an equivalent new document.
 	Restamped bool
 	// Deferred reports that the driver succeeded but postponed part of its work, so the Unit stays ready.
 	Deferred bool
-	// Reason says why it ran, waits or failed; one line.
+	// Reason explains in one line why it ran, waits or failed.
 	Reason   string
 	Action   Action // "" when no driver ran
 	Duration time.Duration
 	Changes  driver.Changes
 	// PlanText is the tool's plan or drift text; "" when there is none.
 	PlanText string
-	// Tool is the program that did it, with its version, "terraform 1.11.4"; "" when nobody said.
+	// Tool is the program and its version, such as "terraform 1.11.4", or "".
 	Tool string
-	// Warnings are what the tool warned of, each with its explanation.
+	// Warnings come from the driver and its tool.
 	Warnings []string
 	// Err is the whole error text of a failed Unit.
 	Err string
@@ -56,28 +55,27 @@ type UnitResult struct {
 	LastFailure *Failure
 	// Receipt is the path of the Receipt on the observed ref, ReceiptRevision the commit that holds it; "" without.
 	Receipt, ReceiptRevision string
-	// Position is where the authored Unit is, SourceDir the directory of its files, relative to the repository root; "" for none.
+	// Position locates the authored Unit. SourceDir is its source path in the repository, or "".
 	Position  Position
 	SourceDir string
-	// Remedy is what makes a waiting Unit go on, in a status.
+	// Remedy is set for a waiting Unit in a status.
 	Remedy Remedy
 	// Producers are the qualified names of the Units that it reads from, sorted.
 	Producers []string
 	// Details explain a ready Unit in a status, as those of UnitState.
 	Details []Note
-	// DeleteWith is the command that deletes a Unit which is desired although its authors removed it; "" for every other Unit.
+	// DeleteWith is the command that deletes the Unit, if its document was removed.
 	DeleteWith string
-	// Template is the StackTemplate that the Unit is made from and the beginning of its content's digest, "service@1f7829d19124"; ""
-	// for a Unit that no Stack owns.
+	// Template names the StackTemplate and its abbreviated digest, such as "service@1f7829d19124", for a Unit of a Stack.
 	Template string
-	// Forecast is what a plan knows of the Unit; nil outside of plans.
+	// Forecast is set only in plans.
 	Forecast *Forecast
 }
 
 // Result of a run.
 type Result string
 
-// The results; the exit code is 0 for all but RunFailed, and for RunDrifted as the command says.
+// The results. RunFailed exits with an error, and so does RunDrifted in some commands.
 const (
 	RunClean     Result = "clean"
 	RunWaiting   Result = "waiting"
@@ -85,19 +83,19 @@ const (
 	RunDrifted   Result = "drifted"
 	RunPlanned   Result = "planned"
 	RunPublished Result = "published" // apply changed the desired ref
-	RunProposed  Result = "proposed"  // a candidate stands behind the change gate; the desired ref is as it was
-	RunStale     Result = "stale"     // what the run was to apply is older than what is applied; nothing was changed
-	RunHeld      Result = "held"      // a rollback holds what the documents would change: they were not applied
+	RunProposed  Result = "proposed"  // a candidate awaits review; the desired ref is unchanged
+	RunStale     Result = "stale"     // a newer commit is already applied
+	RunHeld      Result = "held"      // the documents would change Units that are frozen after a rollback
 	RunUnchanged Result = "unchanged" // apply or reconcile had nothing to do
 )
 
-// A Lease tells who holds a Unit.
+// A Lease describes the effect lease of a Unit.
 type Lease struct {
 	Unit, UID, Token, Owner string
-	// Page is that of the holder's workflow run, Since when the lease was taken; "" and the zero time when not known.
+	// Page is the URL of the holder's workflow run, and Since the time of acquisition. Both are zero if unknown.
 	Page  string
 	Since time.Time
-	// Over tells that the holder is known to be gone, Ended that its effect is known to have ended too.
+	// Over reports that the holder's run has finished, and Ended that its driver has too.
 	Over, Ended bool
 }
 
@@ -115,9 +113,9 @@ type Run struct {
 	SourceRevision         string
 	Units                  []UnitResult // sorted by qualified name
 	Problems               []Problem
-	// Leases are the Units that somebody holds, sorted; only reports for programs look for them.
+	// Leases are sorted by Unit, and read only for machine-readable reports.
 	Leases []Lease
-	// Lineage tells where the desired state was promoted from; nil when it was not.
+	// Lineage is set for a promoted environment.
 	Lineage *Lineage
 	// DriversRan are the qualified names of the Units whose driver ran, in order of start.
 	DriversRan []string
@@ -125,15 +123,15 @@ type Run struct {
 	WouldPublish bool
 }
 
-// A Remedy is what makes a waiting Unit go on.
+// A Remedy is the step that unblocks a waiting Unit.
 type Remedy string
 
-// The remedies. The zero value is a Unit that waits for what others do.
+// The remedies. The zero value means that the Unit waits for its producers.
 const (
-	RemedyApply    Remedy = "apply"    // the desired ref does not have what the documents and the evidence make of it
+	RemedyApply    Remedy = "apply"    // the desired document is out of date
 	RemedyMerge    Remedy = "merge"    // the same, behind a change gate
-	RemedyPromote  Remedy = "promote"  // the promotion that it reads from is not there, or does not hold any more
-	RemedyConverge Remedy = "converge" // its deletion has only to be carried out
+	RemedyPromote  Remedy = "promote"  // its promotion is missing or no longer valid
+	RemedyConverge Remedy = "converge" // its teardown is ready to run
 	RemedyConsumer Remedy = "consumer" // its deletion waits for Units that read from it
-	RemedyRecover  Remedy = "recover"  // somebody has to say what became of it
+	RemedyRecover  Remedy = "recover"  // an operator must recover it
 )

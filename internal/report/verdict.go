@@ -8,9 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// NoOp returns the one sentence that a run deserves that had nothing to do, and false for every other run: no driver ran and
-// no ref moved. It says what the state is, "dev: nothing to do, 14 units clean" only when they are, and else what is left:
-// "dev: nothing to publish; 2 units ready (a, b): run converge".
+// NoOp returns a one-line summary if no driver ran and no ref moved, such as "dev: nothing to do, 14 units clean" or "dev:
+// nothing to publish; 2 units ready (a, b): run converge".
 func NoOp(run Run) (string, bool) {
 	moved := run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore
 	if moved || len(run.DriversRan) > 0 || len(Named(run, Applied, Destroyed)) > 0 ||
@@ -29,12 +28,12 @@ func NoOp(run Run) (string, bool) {
 	return fmt.Sprintf("%s: nothing to publish; %s", run.Environment, n.Left()), true
 }
 
-// A Standings is how the Units of an environment stand after a run. Units that are gone are in none of it.
+// Standings groups the remaining Units by their state after a run.
 type Standings struct {
 	Settled       int // clean, or complete without a driver
 	Ready, Waits  []string
 	Invalid       []string // their evidence was changed
-	Failed, Other []string // Other are those of which the state is not known
+	Failed, Other []string // Other have an unknown state
 }
 
 // Standing counts Units by their state after the run.
@@ -45,7 +44,7 @@ func Standing(results []UnitResult) Standings {
 		case r.Outcome == Destroyed && r.State == "":
 		case r.Outcome == Failed:
 			n.Failed = append(n.Failed, r.Unit)
-		case r.Outcome == Waiting || r.State == Wait: // also a clean one whose new document is held back
+		case r.Outcome == Waiting || r.State == Wait: // includes a clean Unit whose new document is not yet published
 			n.Waits = append(n.Waits, r.Unit)
 		case r.State == Clean || r.State == Materialized:
 			n.Settled++
@@ -60,12 +59,12 @@ func Standing(results []UnitResult) Standings {
 	return n
 }
 
-// All is how many Units there are.
+// All returns the number of Units.
 func (n Standings) All() int {
 	return n.Settled + len(n.Ready) + len(n.Waits) + len(n.Invalid) + len(n.Failed) + len(n.Other)
 }
 
-// Left says what is not settled and what to do about it: "2 units ready (a, b): run converge; 1 unit waits (c)".
+// Left describes the pending work: "2 units ready (a, b): run converge; 1 unit waits (c)".
 func (n Standings) Left() string {
 	var parts []string
 	if len(n.Ready) > 0 {
@@ -87,20 +86,20 @@ func (n Standings) Left() string {
 	return strings.Join(parts, "; ")
 }
 
-// tallied is the order in which outcomes are counted: what needs attention first.
+// tallied orders the outcomes by urgency.
 var tallied = [...]Outcome{Failed, Stuck, Drifted, Destroyed, Applied, Planned, Verified, Waiting, Skipped,
 	StillReady, Restamped, Unchanged}
 
-// StillReady is how a Unit is shown that this run left alone although it is to run: "unchanged" would pass for done.
+// StillReady is shown for a ready Unit that this run did not start.
 const StillReady Outcome = "ready"
 
-// Restamped is how a Unit is shown whose last result was recorded for a new document that says the same.
+// Restamped is shown for a result with [UnitResult].Restamped.
 const Restamped Outcome = "re-stamped"
 
-// Stuck is how a Unit is shown that waits until a person does something.
+// Stuck is shown for a Unit that needs an operator.
 const Stuck Outcome = "stuck"
 
-// Shown is the outcome as people read it.
+// Shown refines the outcome for display.
 func (u UnitResult) Shown() Outcome {
 	if u.Outcome == Unchanged && u.State == Ready {
 		return StillReady

@@ -2,9 +2,8 @@ package document
 
 import "fmt"
 
-// Share returns a copy of n in which every list and mapping knows that it is one object: wherever such a node stands more than once
-// in a tree that is written as YAML, the first is written with an anchor and the others as aliases (chapter A 4). A copy of a
-// shared node that is changed with With or Without is an object of its own.
+// Share returns a copy of n whose lists and mappings have an identity. If one occurs several times in a YAML document, it is
+// written with an anchor and aliases (docs/spec/a-documents.md, section 4). With and Without drop the identity.
 func (n *Node) Share() *Node {
 	if n == nil || n.Kind != List && n.Kind != Map {
 		return n
@@ -21,7 +20,7 @@ func (n *Node) Share() *Node {
 	return c
 }
 
-// Unshared returns the list or mapping n as an object of its own; what is in it stays what it is.
+// Unshared drops the identity of n, but not those of its children.
 func (n *Node) Unshared() *Node {
 	if n == nil || n.object() == nil {
 		return n
@@ -29,12 +28,11 @@ func (n *Node) Unshared() *Node {
 	return n.with(parts{items: n.Items(), fields: n.Fields()})
 }
 
-// anchors number the objects that stand more than once below one node. An object gets its number when it is met for the second time,
-// in document order; what is in it is not looked into again.
+// anchors numbers the shared nodes of a document in the order of their second occurrence.
 type anchors struct {
-	ids  map[*Node]int // 0: met once
+	ids  map[*Node]int // 0 if seen once
 	next int
-	// written are the objects whose anchor stands already.
+	// written are the nodes whose anchor has been emitted.
 	written map[*Node]bool
 }
 
@@ -44,7 +42,7 @@ func findAnchors(n *Node) *anchors {
 	return a
 }
 
-// Shares tells whether there is a list or mapping in n that knows that it is one object, see Share.
+// Shares reports whether n contains a node with an identity; see Share.
 func (n *Node) Shares() bool {
 	if n == nil {
 		return false
@@ -87,7 +85,7 @@ func (a *anchors) visit(n *Node) {
 	}
 }
 
-// of returns what to write for a node: the anchor that comes before it, or the alias in its place; "" when it has neither.
+// of returns the anchor to write before n, or the alias to write instead of it, or neither.
 func (a *anchors) of(n *Node) (anchor, alias string) {
 	if n == nil || n.object() == nil || a.ids[n.object()] == 0 {
 		return "", ""

@@ -5,16 +5,14 @@ import (
 	"strings"
 )
 
-// Decode reads one document; the suffix of file selects the format. It is strict (chapter A 2): besides what is not
-// well-formed it refuses duplicate keys, keys that are not strings, numbers that are not finite, dates, binary values, sets,
-// ordered maps, unknown tags, values that contain themselves, several documents, and anything but a mapping at the top.
-// Every plain YAML scalar that remains means what chapter A 2 says. The error is an *Error with position and pointer.
+// Decode reads one mapping in the format of the file's suffix (docs/spec/a-documents.md, section 2). It refuses duplicate keys,
+// unknown tags, several documents and values that JSON cannot represent. The error is an *Error.
 func Decode(file string, data []byte) (*Node, error) {
 	return decode(file, data, false)
 }
 
-// DecodeLenient is Decode for documents that another program may have written: of duplicate keys the last value counts, at
-// the place of the first.
+// DecodeLenient is Decode for stored documents and tool output. It does not limit the number of values, and a duplicate key
+// replaces the earlier value in its place.
 func DecodeLenient(file string, data []byte) (*Node, error) {
 	return decode(file, data, true)
 }
@@ -73,7 +71,7 @@ func withArticle(k Kind) string {
 	return "a " + k.String()
 }
 
-// trail is the way from the root to the value that is being read.
+// trail is the path from the root to the current value.
 type trail []trailStep
 
 // trailStep is one key, or when key is "" and index is at least 0, one list index.
@@ -100,7 +98,7 @@ func (t trail) pointer() string {
 	return b.String()
 }
 
-// fieldBuilder collects the members of a mapping in document order.
+// fieldBuilder collects the fields of a mapping in document order.
 type fieldBuilder struct {
 	fields []Field
 	index  map[string]int

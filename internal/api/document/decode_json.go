@@ -66,7 +66,7 @@ func (d *jsonDecoder) failAt(line, column int32, message, fix string) error {
 	return &Error{File: d.file, Line: line, Column: column, Pointer: d.trail.pointer(), Message: message, Fix: fix}
 }
 
-// unexpected reports that something else should stand at pos.
+// unexpected returns a syntax error at pos.
 func (d *jsonDecoder) unexpected(wanted string) error {
 	if d.pos >= len(d.data) {
 		return d.fail("the document ends where "+wanted+" should be", "")

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// decodeYAML reads a file that holds exactly one YAML document. The engine parses; what a scalar, key or tag means is
-// decided here, by chapter A 2.
+// decodeYAML reads exactly one YAML document. Scalars, keys and tags follow docs/spec/a-documents.md, section 2, not the
+// library.
 func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	var limit parseLimit
 	if !lenient {
@@ -33,7 +33,7 @@ func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	return convertYAML(file, roots[0], lenient)
 }
 
-// convertYAML turns the engine's tree of one document into ours.
+// convertYAML turns the parser's tree of one document into ours.
 func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, error) {
 	d := &yamlDecoder{file: file, lenient: lenient}
 	n, err := d.value(root)
@@ -64,7 +64,7 @@ func height(n *Node, depth int) int {
 	return deepest
 }
 
-// yamlDecoder turns the engine's nodes into ours.
+// yamlDecoder turns the parser's nodes into ours.
 type yamlDecoder struct {
 	file    string
 	lenient bool
@@ -72,13 +72,13 @@ type yamlDecoder struct {
 
 	anchors map[*yaml.Node]*anchored
 	names   map[string]bool
-	// count is the number of values so far, aliased the part of them that aliases stand for.
+	// count is the number of values so far, and aliased the number that came from aliases.
 	count, aliased int
 }
 
-// anchored is a value that aliases may stand for.
+// anchored is the target of aliases.
 type anchored struct {
-	// node is nil while the value is still being read: an alias that meets it then is part of the value itself.
+	// node is nil while the value is being read, which detects recursive aliases.
 	node *Node
 	// size is the number of values in node.
 	size int
@@ -114,7 +114,7 @@ func (d *yamlDecoder) value(y *yaml.Node) (*Node, error) {
 	return n, nil
 }
 
-// alias returns a copy of what the alias stands for, which shares everything below its top and has the alias's position.
+// alias returns a shallow copy of the alias's target, with the alias's position.
 func (d *yamlDecoder) alias(y *yaml.Node) (*Node, error) {
 	a := d.anchors[y.Alias]
 	if a == nil || a.node == nil {
@@ -169,7 +169,7 @@ func (d *yamlDecoder) list(y *yaml.Node) (*Node, error) {
 	return n, nil
 }
 
-// checkFlowColon refuses {a:} and [a:, b]: the engine reads "a:" as text there, YAML as chapter A describes it as a key.
+// checkFlowColon refuses {a:} and [a:, b]. The parser reads "a:" as a string there, and the specification as a key.
 func (d *yamlDecoder) checkFlowColon(parent, child *yaml.Node) error {
 	if parent.Style&yaml.FlowStyle != 0 && child.Kind == yaml.ScalarNode && child.Style&^yaml.TaggedStyle == 0 &&
 		strings.HasSuffix(child.Value, ":") {
@@ -202,8 +202,8 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 	switch tag {
 	case tagString:
 		n.Kind, n.Text = String, y.Value
-		if !d.lenient && hasLoneHalf(y.Value) {
-			return nil, d.loneHalf(y)
+		if !d.lenient && hasLoneSurrogate(y.Value) {
+			return nil, d.loneSurrogate(y)
 		}
 	case tagNull:
 		n.Kind = Null
@@ -234,11 +234,11 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 	return n, nil
 }
 
-func (d *yamlDecoder) loneHalf(y *yaml.Node) error {
+func (d *yamlDecoder) loneSurrogate(y *yaml.Node) error {
 	return d.fail(y, "has half of a surrogate pair, which is not a character", `write the character itself, or an escape such as \U0001F600`)
 }
 
-// scalarTag tells what a scalar is: by its tag, else a string when it is quoted, else by the table of chapter A 2.
+// scalarTag returns a scalar's type, from its tag, its quotes or its text.
 func (d *yamlDecoder) scalarTag(y *yaml.Node) (scalarTag, error) {
 	if !isTagged(y) {
 		if y.Style == 0 {

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// mapping reads a mapping. Members that a merge key brings come first, in order; the mapping's own override them.
+// mapping reads a mapping. Merged fields come first, and the mapping's own fields override them.
 func (d *yamlDecoder) mapping(y *yaml.Node) (*Node, error) {
 	if y.Tag != "!!map" && isTagged(y) {
 		return nil, d.badTag(y)
@@ -62,7 +62,7 @@ func (d *yamlDecoder) mapping(y *yaml.Node) (*Node, error) {
 	return n, nil
 }
 
-// merge returns the members that the value of a merge key brings: of a list of mappings the earlier ones win.
+// merge returns the fields for a merge key. In a list of mappings, earlier ones win.
 func (d *yamlDecoder) merge(y *yaml.Node) ([]Field, error) {
 	n, err := d.value(y)
 	if err != nil {
@@ -106,8 +106,8 @@ func (d *yamlDecoder) key(y *yaml.Node) (key string, isMerge bool, err error) {
 	}
 	switch tag {
 	case tagString, tagValue:
-		if !d.lenient && hasLoneHalf(scalar.Value) {
-			return "", false, d.loneHalf(y)
+		if !d.lenient && hasLoneSurrogate(scalar.Value) {
+			return "", false, d.loneSurrogate(y)
 		}
 		return scalar.Value, false, nil
 	case tagMerge:

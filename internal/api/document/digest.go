@@ -1,7 +1,7 @@
 package document
 
 import (
-	"crypto/sha1" // Git names its objects by SHA-1; it protects nothing here.
+	"crypto/sha1" // for Git object IDs, not for security
 	"crypto/sha256"
 	"encoding/hex"
 	"strconv"
@@ -13,10 +13,10 @@ func SHA256Hex(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Digest returns "sha256:" and the hexadecimal SHA-256 of n's canonical JSON (chapter A 8).
+// Digest returns "sha256:" and the hexadecimal SHA-256 of n's canonical JSON (docs/spec/a-documents.md, section 8).
 func Digest(n *Node) string { return "sha256:" + SHA256Hex(CanonicalJSON(n)) }
 
-// BlobID returns the Git object id (40 hexadecimal digits) that a file with these bytes has.
+// BlobID returns the Git object ID (40 hexadecimal digits) that a file with these bytes has.
 func BlobID(data []byte) string {
 	h := sha1.New()
 	h.Write(append(strconv.AppendInt([]byte("blob "), int64(len(data)), 10), 0))
@@ -24,8 +24,7 @@ func BlobID(data []byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// UID returns the identity that a resource of the given provenance gets: "d1-" and 32 hexadecimal digits (chapter A 8,
-// whose table says which provenance string each kind of resource has).
+// UID derives a resource's UID from its provenance (docs/spec/a-documents.md, section 8).
 func UID(provenance string) string {
 	return "d1-" + SHA256Hex([]byte("gitopsctr/desired-uid/v1\x00" + provenance))[:32]
 }

@@ -8,30 +8,30 @@ import (
 	"unicode/utf16"
 )
 
-// EncodeJSON writes n in the JSON form of chapter A 3: indented by two, keys sorted by code point, ASCII, one trailing
-// line feed. $schema is an ordinary key. Use Encode for documents that are to be stored.
+// EncodeJSON writes n in the JSON form of docs/spec/a-documents.md, section 3: indented by two, keys sorted by code point,
+// ASCII, one trailing line feed. $schema is an ordinary key. Use Encode for documents that are to be stored.
 func EncodeJSON(n *Node) []byte {
 	e := jsonEncoder{indent: true, sort: true}
 	e.value(n, 0)
 	return append(e.out, '\n')
 }
 
-// InspectionJSON writes n for people (chapter H 5.1): as EncodeJSON, but keys stay in the order that they have in n.
+// InspectionJSON is like EncodeJSON, but keeps the order of keys (docs/spec/h-inspection.md, section 5.1).
 func InspectionJSON(n *Node) []byte {
 	e := jsonEncoder{indent: true}
 	e.value(n, 0)
 	return append(e.out, '\n')
 }
 
-// CanonicalJSON writes n in the form that digests are taken of (chapter A 3): no white space, keys sorted by code point,
-// ASCII, no trailing line feed. An integer and a float of the same value stay different ("2" and "2.0").
+// CanonicalJSON writes n in the form that digests are taken of (docs/spec/a-documents.md, section 3): no white space, keys
+// sorted by code point, ASCII, no trailing line feed. An integer and a float of the same value stay different ("2" and "2.0").
 func CanonicalJSON(n *Node) []byte {
 	e := jsonEncoder{sort: true}
 	e.value(n, 0)
 	return e.out
 }
 
-// jsonEncoder writes JSON; its fields are the choices that the three written forms differ in.
+// jsonEncoder writes the stored, inspection and canonical forms.
 type jsonEncoder struct {
 	out          []byte
 	indent, sort bool
@@ -105,8 +105,7 @@ func (e *jsonEncoder) newline(depth int) {
 	}
 }
 
-// appendJSONString appends s quoted and in ASCII: what lies outside U+0020 to U+007E is escaped, beyond U+FFFF as a
-// surrogate pair. "/", "<", ">" and "&" stay raw.
+// appendJSONString appends s as an ASCII-only JSON string. "/", "<", ">" and "&" are not escaped.
 func appendJSONString(b []byte, s string) []byte {
 	b = append(b, '"')
 	start := 0

@@ -5,15 +5,14 @@ import (
 	"strings"
 )
 
-// schemaKey is the member that the YAML form turns into a comment for editors.
+// schemaKey is the field that the YAML form turns into a comment for editors.
 const schemaKey = "$schema"
 
 // schemaDirective starts the first line of a written YAML document that has a $schema.
 const schemaDirective = "# yaml-language-server: $schema="
 
-// EncodeYAML writes n in the YAML form of chapter A 3 and 4, with one trailing line feed. Keys keep their order; a $schema
-// that is a string becomes the directive comment of the first line, raw: use Encode for documents that are to be stored,
-// which refuses a $schema that would break out of the comment.
+// EncodeYAML writes n as YAML (docs/spec/a-documents.md, section 4). $schema becomes a comment without being checked, so use
+// Encode for stored documents.
 func EncodeYAML(n *Node) []byte {
 	schema := n.Get(schemaKey)
 	if schema == nil || schema.Kind != String {
@@ -27,15 +26,14 @@ func EncodeYAML(n *Node) []byte {
 	return e.out
 }
 
-// InspectionYAML writes n for people (chapter H 5.1): as EncodeYAML, but $schema is an ordinary key.
+// InspectionYAML is like EncodeYAML, but $schema is an ordinary key (docs/spec/h-inspection.md, section 5.1).
 func InspectionYAML(n *Node) []byte {
 	var e yamlEncoder
 	e.root(n)
 	return e.out
 }
 
-// yamlEncoder writes block-style YAML byte for byte as chapter A 4 says. Everything that it writes is ASCII, so columns
-// are byte counts.
+// yamlEncoder writes the exact bytes of docs/spec/a-documents.md, section 4. Its output is ASCII, so columns are byte counts.
 type yamlEncoder struct {
 	out []byte
 	// lineStart is the index in out of the current line's first byte.
@@ -67,12 +65,12 @@ func (e *yamlEncoder) root(n *Node) {
 	e.out = append(e.out, '\n')
 }
 
-// isBlock tells whether n is written over several lines: a mapping or list that is not empty.
+// isBlock reports whether n is written over several lines: a mapping or list that is not empty.
 func isBlock(n *Node) bool {
 	return n != nil && (n.Kind == Map && len(n.Fields()) > 0 || n.Kind == List && len(n.Items()) > 0)
 }
 
-// block writes a non-empty mapping or list at the given column, where the current line already stands.
+// block writes a non-empty mapping or list. The current line is already indented to column.
 func (e *yamlEncoder) block(n *Node, column int) {
 	if n.Kind == List {
 		for i, item := range n.Items() {
@@ -96,7 +94,7 @@ func (e *yamlEncoder) block(n *Node, column int) {
 			if anchor, alias := e.anchors.of(f.Value); anchor+alias != "" {
 				e.write(anchor + alias)
 				if alias == "" {
-					e.member(f.Value, column)
+					e.fieldValue(f.Value, column)
 				}
 				continue
 			}
@@ -111,12 +109,12 @@ func (e *yamlEncoder) block(n *Node, column int) {
 				continue
 			}
 		}
-		e.member(f.Value, column)
+		e.fieldValue(f.Value, column)
 	}
 }
 
-// member writes the value of a mapping's member behind its colon or anchor, the mapping being at the given column.
-func (e *yamlEncoder) member(n *Node, column int) {
+// fieldValue writes a value after its colon or anchor. column is that of the mapping.
+func (e *yamlEncoder) fieldValue(n *Node, column int) {
 	switch {
 	case !isBlock(n):
 		e.write(" ")
@@ -130,7 +128,7 @@ func (e *yamlEncoder) member(n *Node, column int) {
 	}
 }
 
-// sameLine writes a value that starts on the current line, at the given column; behind an anchor it starts on the next.
+// sameLine writes a value that starts on the current line, or on the next if it is a block with an anchor.
 func (e *yamlEncoder) sameLine(n *Node, column int) {
 	anchor, alias := e.anchors.of(n)
 	e.write(anchor + alias)

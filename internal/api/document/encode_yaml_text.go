@@ -17,8 +17,8 @@ const (
 	doubleStyle
 )
 
-// text writes a string in the style that chapter A 4 chooses; continuation lines start at the column indent. Without fold
-// (in a simple key) it stays on one line.
+// text writes a string in the style that docs/spec/a-documents.md, section 4 chooses; continuation lines start at the column
+// indent. Without fold (in a simple key) it stays on one line.
 func (e *yamlEncoder) text(s string, indent int, fold bool) {
 	switch styleOf(s) {
 	case plainStyle:
@@ -56,7 +56,7 @@ func styleOf(s string) textStyle {
 	return singleStyle
 }
 
-// startsPlain tells whether the beginning of a non-empty string allows the plain style.
+// startsPlain reports whether the beginning of a non-empty string allows the plain style.
 func startsPlain(s string) bool {
 	switch s[0] {
 	case '#', ',', '[', ']', '{', '}', '&', '*', '!', '|', '>', '\'', '"', '%', '@', '`':

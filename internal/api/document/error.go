@@ -5,21 +5,21 @@ import (
 	"strings"
 )
 
-// An Error is one fault of one document, said so that a person can mend it and an annotation can point at it.
+// An Error is a problem in a document, with its position and remedy.
 type Error struct {
 	// File is the path as the user knows it: relative to the repository, or as given on the command line.
 	File string
 	// Line and Column are 1-based; 0 when unknown.
 	Line, Column int32
-	// Pointer is the JSON Pointer of the faulty value from the document's root; "" is the whole document.
+	// Pointer is the JSON Pointer of the invalid value from the document's root; "" is the whole document.
 	Pointer string
-	// Message says what is wrong, without a final full stop.
+	// Message describes the problem, without a final full stop.
 	Message string
-	// Fix says what to do, "" when the message says it already.
+	// Fix is the remedy, or "" if the message implies it.
 	Fix string
 }
 
-// Error returns "file:line:column: /pointer: message (fix)", leaving out what is unknown.
+// Error returns "file:line:column: /pointer: message; fix", omitting unknown parts.
 func (e *Error) Error() string {
 	var b strings.Builder
 	if e.File != "" {
@@ -42,10 +42,10 @@ func (e *Error) Error() string {
 	return b.String()
 }
 
-// Errors are all faults of one document, in document order; never empty.
+// Errors are all errors of one document, in document order; never empty.
 type Errors []*Error
 
-// Error joins the faults with line breaks.
+// Error joins the errors with line breaks.
 func (e Errors) Error() string {
 	parts := make([]string, len(e))
 	for i, x := range e {
@@ -54,7 +54,7 @@ func (e Errors) Error() string {
 	return strings.Join(parts, "\n")
 }
 
-// Unwrap gives errors.As access to each fault.
+// Unwrap gives errors.As access to each error.
 func (e Errors) Unwrap() []error {
 	out := make([]error, len(e))
 	for i, x := range e {

@@ -15,7 +15,8 @@ const (
 	JSON Format = "json"
 )
 
-// FormatOf returns the format of a file by its suffix: ".json" in any case is JSON, anything else YAML (chapter A 2).
+// FormatOf returns the format of a file by its suffix: ".json" in any case is JSON, anything else YAML
+// (docs/spec/a-documents.md, section 2).
 func FormatOf(file string) Format {
 	if strings.EqualFold(path.Ext(file), ".json") {
 		return JSON
@@ -31,9 +32,8 @@ func (f Format) Suffix() string {
 	return ".yaml"
 }
 
-// Encode writes n in format f, with the trailing line feed. It fails for what could not be read back: n exceeds a limit, is not a mapping, holds
-// a number that is not finite, or has a $schema with a line break or another control character, which the YAML form would
-// put raw into a comment (chapter A 3).
+// Encode writes n in format f. It refuses a document that could not be read back: one that exceeds a limit, is not a mapping,
+// or has a non-finite number or a control character in $schema.
 func Encode(f Format, n *Node) ([]byte, error) {
 	if n == nil || n.Kind != Map {
 		return nil, &Error{Message: "a document must be a mapping"}
@@ -65,7 +65,7 @@ func Encode(f Format, n *Node) ([]byte, error) {
 	return nil, fmt.Errorf("unknown document format %q", string(f))
 }
 
-// isControl tells whether r may not stand in the schema comment: C0, DEL, C1 and the Unicode line separators.
+// isControl reports whether r is unsafe in the schema comment.
 func isControl(r rune) bool {
 	return r < 0x20 || r >= 0x7f && r < 0xa0 || r == '\u2028' || r == '\u2029' || r == '\ufeff' || r == 0xfffe || r == 0xffff
 }

@@ -25,7 +25,7 @@ func CheckSize(file string, size int64) error {
 		return nil
 	}
 	return &Error{File: file, Message: fmt.Sprintf("has %d MiB; a document may have %d", size>>20, MaxSize>>20),
-		Fix: "is it a document at all? Otherwise cut it into several"}
+		Fix: "split it into several documents, or move it if it is not a document"}
 }
 
 // CheckAuthoredLimits returns the first limit for authored documents that n exceeds, or nil. A shared value counts each time it occurs.

@@ -1,8 +1,7 @@
-// Package document holds the ordered tree that every YAML or JSON document of gitopsctr is read into and written from.
+// Package document reads and writes YAML and JSON as ordered trees (docs/spec/a-documents.md, sections 2 to 4 and 8).
 //
-// Key order and source positions are part of a document here: key order decides the written bytes (and so every Git blob
-// id), positions decide where an error or an annotation points. The package knows bytes and trees only: no kinds, no
-// files, no git. Its rules are those of the specification's chapter A, sections 2 to 4 and 8.
+// Key order determines the written bytes, and therefore blob IDs. Source positions locate errors. The package knows nothing
+// about resource kinds.
 package document
 
 import (
@@ -11,7 +10,7 @@ import (
 	"strconv"
 )
 
-// Kind is the JSON type of a Node. Integers and floats are told apart, since 1 and 1.0 have different canonical forms.
+// Kind is the JSON type of a Node. Int and Float are distinct because 1 and 1.0 have different canonical forms.
 type Kind uint8
 
 // The kinds of a Node.
@@ -30,13 +29,12 @@ func (k Kind) String() string {
 	return [...]string{"null", "boolean", "integer", "number", "string", "list", "mapping"}[k]
 }
 
-// A Node is one JSON-compatible value with key order and, when it was read from a file, its position.
-// Nodes are immutable by convention: functions that change one return a copy that shares the unchanged parts. A list or mapping that
-// is being made grows with Append and Add.
+// A Node is a JSON value with key order and source position. It is built with Append and Add, and immutable afterwards: other
+// methods return copies that share the unchanged parts.
 type Node struct {
 	// Text is the text of a String node, or the decimal digits of an Int node (optional "-", no leading zeros, any size).
 	Text string
-	// parts are what a list or mapping has in it, and the value of a Float; nil for the others, which are most: an environment has a million.
+	// parts is nil for most scalars, which keeps them small.
 	parts *parts
 	// Line and Column are the 1-based position of the value's first character, 0 when it was not read from text.
 	Line, Column int32
@@ -51,7 +49,7 @@ type parts struct {
 	float  float64
 	// literal is the source text of an ambiguous plain scalar; see Surprises.
 	literal string
-	// object tells which lists and mappings are one, see Share; nil for those that stand alone.
+	// object is the node's identity, or nil; see Share.
 	object *Node
 }
 
@@ -63,7 +61,7 @@ func (n *Node) Items() []*Node {
 	return n.parts.items
 }
 
-// Fields are the members of a Map node, in document order; keys are unique.
+// Fields returns the fields of a Map node in document order. Keys are unique.
 func (n *Node) Fields() []Field {
 	if n == nil || n.parts == nil {
 		return nil
@@ -79,19 +77,19 @@ func (n *Node) Float() float64 {
 	return n.parts.float
 }
 
-// Append adds elements to a list that is being made.
+// Append adds items to a list under construction.
 func (n *Node) Append(items ...*Node) {
 	p := n.own()
 	p.items = append(p.items, items...)
 }
 
-// Add adds members to a mapping that is being made. Their keys must be new.
+// Add adds fields with new keys to a mapping under construction.
 func (n *Node) Add(fields ...Field) {
 	p := n.own()
 	p.fields = append(p.fields, fields...)
 }
 
-// own are the parts of a value that is being made.
+// own returns n.parts, allocating it if necessary.
 func (n *Node) own() *parts {
 	if n.parts == nil {
 		n.parts = &parts{}
@@ -99,14 +97,13 @@ func (n *Node) own() *parts {
 	return n.parts
 }
 
-// with is n with other parts.
+// with returns a copy of n with other parts.
 func (n *Node) with(p parts) *Node {
 	c := *n
 	c.parts = &p
 	return &c
 }
 
-// object tells which lists and mappings are one.
 func (n *Node) object() *Node {
 	if n.parts == nil {
 		return nil
@@ -114,7 +111,7 @@ func (n *Node) object() *Node {
 	return n.parts.object
 }
 
-// A Field is one member of a mapping.
+// A Field is one entry of a mapping.
 type Field struct {
 	Key   string
 	Value *Node
@@ -157,16 +154,16 @@ func NewStrings(items []string) *Node {
 	return n
 }
 
-// NewMap returns a mapping with the given members in that order.
+// NewMap returns a mapping with the given fields in that order.
 func NewMap(fields ...Field) *Node { return &Node{Kind: Map, parts: &parts{fields: fields}} }
 
-// NewField returns a member without a position.
+// NewField returns a field without a position.
 func NewField(key string, value *Node) Field { return Field{Key: key, Value: value} }
 
-// IsNull tells whether n is absent (nil) or null.
+// IsNull reports whether n is absent (nil) or null.
 func (n *Node) IsNull() bool { return n == nil || n.Kind == Null }
 
-// Get returns the member key of a mapping, or nil when n is no mapping or has no such member.
+// Get returns the value of a key, or nil if n is not a mapping or lacks the key.
 func (n *Node) Get(key string) *Node {
 	if f := n.Field(key); f != nil {
 		return f.Value
@@ -174,7 +171,7 @@ func (n *Node) Get(key string) *Node {
 	return nil
 }
 
-// Field returns the member key of a mapping with the key's own position, or nil.
+// Field is like Get, but includes the key's position.
 func (n *Node) Field(key string) *Field {
 	if n == nil || n.Kind != Map {
 		return nil
@@ -195,7 +192,7 @@ func (n *Node) Path(keys ...string) *Node {
 	return n
 }
 
-// Has tells whether n is a mapping with the member key (its value may be null).
+// Has reports whether n is a mapping with the key, even if its value is null.
 func (n *Node) Has(key string) bool { return n.Field(key) != nil }
 
 // Str returns the text of a string node, or "" for anything else (nil included).
@@ -206,7 +203,7 @@ func (n *Node) Str() string {
 	return n.Text
 }
 
-// Strs returns the texts of a list of strings; nil for anything else.
+// Strs returns a list of strings, or nil if n is not a list.
 func (n *Node) Strs() []string {
 	if n == nil || n.Kind != List {
 		return nil
@@ -232,7 +229,7 @@ func (n *Node) Int64() (int64, bool) {
 	return 0, false
 }
 
-// Equal tells whether a and b are the same JSON value: key order does not matter, 1 and 1.0 differ. nil equals null.
+// Equal reports whether a and b are the same JSON value: key order does not matter, 1 and 1.0 differ. nil equals null.
 func Equal(a, b *Node) bool {
 	if a.IsNull() || b.IsNull() {
 		return a.IsNull() && b.IsNull()
@@ -255,7 +252,7 @@ func Equal(a, b *Node) bool {
 	}
 	for i := range a.Fields() {
 		f, other := &a.Fields()[i], &b.Fields()[i]
-		if other.Key != f.Key { // most have the same order, and looking for each key of a large mapping takes long
+		if other.Key != f.Key { // search only if the order differs, to stay linear
 			other = b.Field(f.Key)
 		}
 		if other == nil || !Equal(f.Value, other.Value) {

@@ -17,7 +17,7 @@ func (n *Node) With(key string, value *Node) *Node {
 	return n.with(parts{fields: fields})
 }
 
-// Without returns a copy of the mapping n without the member key.
+// Without returns a copy of the mapping n without the field key.
 func (n *Node) Without(key string) *Node {
 	fields := make([]Field, 0, len(n.Fields()))
 	for _, f := range n.Fields() {
@@ -28,11 +28,10 @@ func (n *Node) Without(key string) *Node {
 	return n.with(parts{fields: fields})
 }
 
-// WithFields returns a copy of the mapping n with other members.
+// WithFields returns a copy of the mapping n with other fields.
 func (n *Node) WithFields(fields []Field) *Node { return n.with(parts{fields: fields}) }
 
-// Rewritten returns the list or mapping n with what change makes of each item or member's value, by its index; n itself where all of them
-// stay what they are, and for every other kind of value.
+// Rewritten applies change to each child of a list or mapping. It returns n itself if no child changes.
 func (n *Node) Rewritten(change func(i int, child *Node) (*Node, error)) (*Node, error) {
 	if n == nil {
 		return nil, nil
@@ -65,7 +64,7 @@ func (n *Node) Rewritten(change func(i int, child *Node) (*Node, error)) (*Node,
 	return out, nil
 }
 
-// Mapped is Rewritten where nothing can fail.
+// Mapped is Rewritten for a change that cannot fail.
 func (n *Node) Mapped(change func(child *Node) *Node) *Node {
 	out, _ := n.Rewritten(func(_ int, child *Node) (*Node, error) { return change(child), nil })
 	return out

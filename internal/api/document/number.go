@@ -7,8 +7,8 @@ import (
 
 func isFinite(f float64) bool { return !math.IsNaN(f) && !math.IsInf(f, 0) }
 
-// appendFloat appends the shortest digits that read back as f, in the layout of chapter A 3: exponent form if and only if
-// the decimal exponent is below -4 or at least 16, otherwise always with a point. A finite f only.
+// appendFloat appends the shortest digits that read back as f, in the layout of docs/spec/a-documents.md, section 3: exponent
+// form if and only if the decimal exponent is below -4 or at least 16, otherwise always with a point. A finite f only.
 func appendFloat(b []byte, f float64) []byte {
 	if abs := math.Abs(f); f != 0 && (abs < 1e-4 || abs >= 1e16) {
 		return strconv.AppendFloat(b, f, 'e', -1, 64)
@@ -23,8 +23,7 @@ func appendFloat(b []byte, f float64) []byte {
 	return append(b, ".0"...)
 }
 
-// appendJSONFloat appends f as JSON. What is not finite cannot be decoded, so it occurs only in trees built by a program;
-// it is written with the names that the reference uses.
+// appendJSONFloat appends f as JSON. Non-finite numbers are spelled as in the Python implementation.
 func appendJSONFloat(b []byte, f float64) []byte {
 	switch {
 	case math.IsNaN(f):

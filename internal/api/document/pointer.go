@@ -6,15 +6,14 @@ import (
 	"strings"
 )
 
-// A PointerError says which reference token of a JSON Pointer does not lead anywhere, and why.
+// A PointerError reports a JSON Pointer that is malformed or cannot be resolved.
 type PointerError struct {
 	// Pointer is the whole pointer as given.
 	Pointer string
 	// Token is the unescaped token that failed; Index is its place in the pointer (0 is the first), -1 when the pointer as a
 	// whole is malformed.
-	Token string
-	Index int
-	// Reason says why, in the words of an error message.
+	Token  string
+	Index  int
 	Reason string
 }
 
@@ -55,9 +54,9 @@ func unescapeToken(t string) (string, bool) {
 	return strings.ReplaceAll(strings.ReplaceAll(t, "~1", "/"), "~0", "~"), true
 }
 
-// At returns the node below n that a JSON Pointer leads to, by the rules of chapter B 5.3: exact keys (the empty one
-// included), array indexes without sign, leading zero or any other leniency, and no "-". A null that is present is a
-// result. The error is a *PointerError.
+// At returns the node below n that a JSON Pointer leads to, by the rules of docs/spec/b-apply-references.md, section 5.3: exact
+// keys (the empty one included), array indexes without sign, leading zero or any other leniency, and no "-". A null that is
+// present is a result. The error is a *PointerError.
 func (n *Node) At(pointer string) (*Node, error) {
 	tokens, err := ParsePointer(pointer)
 	if err != nil {
@@ -108,8 +107,7 @@ func arrayIndex(token string) (int, bool) {
 	return i, true
 }
 
-// Locate returns the 1-based position of the deepest value on the way along a JSON Pointer that exists and has one: the
-// key of a mapping's member, else the value itself. It returns 0, 0 when nothing on the way was read from text.
+// Locate returns the position of the deepest existing key or list item along a JSON Pointer, or 0, 0 if none has one.
 func (n *Node) Locate(pointer string) (line, column int32) {
 	if n == nil {
 		return 0, 0

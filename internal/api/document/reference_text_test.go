@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// What the reference reads and writes though other readers of YAML refuse it (chapter A, corrections): the value in canonical
+// YAML that only the Python implementation accepts: the value in canonical
 // JSON, and the written YAML.
 func TestReadsWhatTheReferenceReads(t *testing.T) {
 	t.Parallel()
@@ -61,8 +61,8 @@ func TestReadsWhatTheReferenceReads(t *testing.T) {
 func TestRefusesWhatTheReferenceRefuses(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ in, want string }{
-		"glued comment":           {"b: 1\na: |#c\n  x\n", "x.yaml:2:5: a comment needs a blank before it; write a space before the #"},
-		"glued to an indicator":   {"a: >2-#c\n  x\n", "x.yaml:1:7: a comment needs a blank before it"},
+		"glued comment":           {"b: 1\na: |#c\n  x\n", "x.yaml:2:5: a comment needs a space before it; write a space before the #"},
+		"glued to an indicator":   {"a: >2-#c\n  x\n", "x.yaml:1:7: a comment needs a space before it"},
 		"tab indents":             {"a:\n \tb: 1\nc: |\n  \tx\n", "x.yaml:2"},
 		"half of a pair":          {`a: "\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair, which is not a character"},
 		"halves the wrong way":    {`a: "\ude00\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair"},

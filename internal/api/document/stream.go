@@ -2,14 +2,14 @@ package document
 
 import "go.yaml.in/yaml/v3"
 
-// streamName stands for a file name in errors about standard input.
+// streamName is the file name in errors about standard input.
 const streamName = "-"
 
 // Part is one document of a YAML stream.
 type Part struct {
 	Node *Node
 	// Offset and End bound the part's bytes in the stream: the parts are contiguous, the first starts at 0, each later one at
-	// its root value, the last ends with the stream (chapter B 2.1).
+	// its root value, the last ends with the stream (docs/spec/b-apply-references.md, section 2.1).
 	Offset, End int
 }
 

@@ -5,25 +5,24 @@ import (
 	"unicode/utf8"
 )
 
-// The reference reads the YAML escapes "\ud83d\ude00" as two characters, the halves of a surrogate pair, and writes them as two
-// again; written as one they would be other bytes, and digests of other text. So a string may hold halves, each encoded as UTF-8
-// would encode its number (three bytes, ED A0 80 to ED BF BF), which no other text has. Halves that make no pair are refused
-// in what people write.
+// The Python implementation keeps the YAML escapes "\ud83d\ude00" as two characters, and joining them would change stored
+// bytes. Strings may therefore contain surrogates, encoded in three bytes each (ED A0 80 to ED BF BF). Unpaired surrogates are
+// refused in authored documents.
 
-// isHalf tells whether s starts with half of a surrogate pair.
-func isHalf(s string) bool {
+// isSurrogate reports whether s starts with a surrogate.
+func isSurrogate(s string) bool {
 	return len(s) >= 3 && s[0] == 0xed && s[1] >= 0xa0 && s[1] <= 0xbf && s[2]&0xc0 == 0x80
 }
 
-// decodeChar is utf8.DecodeRuneInString that also knows halves.
+// decodeChar is utf8.DecodeRuneInString with support for surrogates.
 func decodeChar(s string) (r rune, size int) {
-	if isHalf(s) {
+	if isSurrogate(s) {
 		return rune(s[0]&0x0f)<<12 | rune(s[1]&0x3f)<<6 | rune(s[2]&0x3f), 3
 	}
 	return utf8.DecodeRuneInString(s)
 }
 
-// appendChar is utf8.AppendRune that also knows halves.
+// appendChar is utf8.AppendRune with support for surrogates.
 func appendChar(b []byte, r rune) []byte {
 	if r >= 0xd800 && r <= 0xdfff {
 		return append(b, 0xe0|byte(r>>12), 0x80|byte(r>>6)&0x3f, 0x80|byte(r)&0x3f)
@@ -31,19 +30,19 @@ func appendChar(b []byte, r rune) []byte {
 	return utf8.AppendRune(b, r)
 }
 
-// countChars is the number of characters, each half being one.
+// countChars counts characters. Each surrogate is one.
 func countChars(s string) int {
 	n := utf8.RuneCountInString(s)
 	for i := strings.IndexByte(s, 0xed); i >= 0 && i < len(s); i++ {
-		if isHalf(s[i:]) {
+		if isSurrogate(s[i:]) {
 			n -= 2 // its three bytes were counted one by one
 		}
 	}
 	return n
 }
 
-// hasLoneHalf tells whether s has a half without its other half behind or before it.
-func hasLoneHalf(s string) bool {
+// hasLoneSurrogate reports whether s has an unpaired surrogate.
+func hasLoneSurrogate(s string) bool {
 	for i := strings.IndexByte(s, 0xed); i >= 0 && i < len(s); {
 		r, size := decodeChar(s[i:])
 		i += size
@@ -61,8 +60,7 @@ func hasLoneHalf(s string) bool {
 	return false
 }
 
-// JoinSurrogates returns s as the UTF-8 that tools take: each pair of halves as the character that it means. Text without
-// halves is returned as it is.
+// JoinSurrogates converts surrogate pairs to standard UTF-8, for passing s to a tool.
 func JoinSurrogates(s string) string {
 	if strings.IndexByte(s, 0xed) < 0 {
 		return s

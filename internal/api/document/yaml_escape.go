@@ -7,14 +7,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// The engine does not know the escape \/ of YAML in JSON's clothes. slashEscape gives it another escape of the same length,
-// one that the document does not use, and takes it back in the parsed values.
+// A slashEscape replaces the JSON escape \/, which the parser lacks, with an escape that the document does not use.
 type slashEscape struct {
-	// letter is the stand-in escape's letter, char the character that it stands for; 0 when nothing was replaced.
+	// letter is the substitute's letter and char its value. Both are 0 if nothing was replaced.
 	letter, char byte
 }
 
-// isUsedIn tells whether data may hold the character of the stand-in, which can only be written as an escape.
+// isUsedIn reports whether data may hold the character of the stand-in, which can only be written as an escape.
 func (s slashEscape) isUsedIn(data []byte) bool {
 	for _, spelling := range []string{`\` + string(rune(s.letter)), `\x0`, `\x1`, `\u000`, `\u001`, `\U0000000`, `\U0000001`} {
 		if bytes.Contains(data, []byte(spelling)) {
@@ -24,7 +23,7 @@ func (s slashEscape) isUsedIn(data []byte) bool {
 	return false
 }
 
-// replaceSlashEscapes returns data without \/ and what is needed to undo that.
+// replaceSlashEscapes substitutes every \/ in data.
 func replaceSlashEscapes(data []byte) ([]byte, slashEscape) {
 	if !bytes.Contains(data, []byte(`\/`)) {
 		return data, slashEscape{}
@@ -38,7 +37,7 @@ func replaceSlashEscapes(data []byte) ([]byte, slashEscape) {
 			if out[i] != '\\' {
 				continue
 			}
-			i++ // whatever the backslash escapes, a backslash included, starts no escape itself
+			i++ // skip the escaped character
 			if out[i] == '/' {
 				out[i] = s.letter
 			}

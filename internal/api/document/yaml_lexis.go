@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// checkLexis refuses what the engine lets pass but YAML as chapter A describes it does not allow: tabs that separate or
-// indent (within strings in quotes, block scalars and comments they are fine), and the escape \' in double quotes.
+// checkLexis refuses text that only the parser allows: tabs as separators or indentation, the escape \', and a comment directly
+// after a block scalar's header.
 func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 	if bytes.IndexByte(data, '\t') < 0 && !bytes.Contains(data, []byte(`\'`)) && !gluedComment.Match(data) {
 		return nil
@@ -23,7 +23,7 @@ func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 		return textError(file, data, s.badEscape, `\' is not a YAML escape`, `write ' without backslash in a string in double quotes`)
 	}
 	if s.badComment >= 0 {
-		return textError(file, data, s.badComment, "a comment needs a blank before it", "write a space before the #")
+		return textError(file, data, s.badComment, "a comment needs a space before it", "write a space before the #")
 	}
 	s.allowComments()
 	for i, c := range data {
@@ -34,7 +34,7 @@ func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 	return nil
 }
 
-// lexisScan marks the bytes of a file in which tabs may stand.
+// lexisScan marks the bytes of a file where tabs are allowed.
 type lexisScan struct {
 	data    []byte
 	lines   []int
@@ -43,15 +43,14 @@ type lexisScan struct {
 	blockStart int
 	// badEscape is the index of the first \', -1 when there is none.
 	badEscape int
-	// badComment is the index of the first # that stands right behind the header of a block scalar, -1 when there is none.
+	// badComment is the index of the first # directly after a block scalar's header, or -1.
 	badComment int
 }
 
-// gluedComment is the header of a block scalar with a comment that no blank separates from it.
+// gluedComment matches a block scalar's header that is directly followed by a comment.
 var gluedComment = regexp.MustCompile(`[|>][-+0-9]*#`)
 
-// markNonSpecific makes plain scalars of those that have the tag "!" alone: YAML 1.1 as the reference reads it then resolves them
-// whatever their style is, so that ! '5' is a number (chapter A, corrections).
+// markNonSpecific treats scalars with the tag "!" as plain. In the Python implementation, ! '5' is a number.
 func markNonSpecific(data []byte, roots []*yaml.Node) {
 	if !nonSpecific.Match(data) {
 		return
@@ -102,7 +101,7 @@ func (s *lexisScan) scalar(style yaml.Style, start int) {
 	default:
 		return
 	}
-	// A tag or an anchor may stand before; neither holds a quote or block indicator at its start.
+	// Skip tags and anchors.
 	for start < len(s.data) && (s.data[start] == '!' || s.data[start] == '&') {
 		start += bytes.IndexAny(append(s.data[start:len(s.data):len(s.data)], ' '), " \t\r\n")
 		for start < len(s.data) && bytes.IndexByte([]byte(" \t\r\n"), s.data[start]) >= 0 {
@@ -174,8 +173,7 @@ func (s *lexisScan) allowComments() {
 	}
 }
 
-// lineStarts returns the index at which each line starts, lines being what the engine counts: they end at LF, CR LF, CR,
-// U+0085, U+2028 and U+2029.
+// lineStarts returns the offset of each line, with the same line breaks as the parser.
 func lineStarts(data []byte) []int {
 	starts := []int{0}
 	if bytes.HasPrefix(data, []byte("\ufeff")) {

@@ -7,75 +7,73 @@ import (
 	"strings"
 )
 
-// placeLimit is the size of a document up to which the line of a fault is looked for.
-const placeLimit = 256 << 10
+// bisectLimit is the size of the largest document that firstBroken searches.
+const bisectLimit = 256 << 10
 
-// place says where a document goes wrong, in a person's words: the engine names the line in which the surrounding mapping or
-// list begins, and speaks of its own tokens.
-func place(fault *Error, text []byte) *Error {
+// locateError improves the position and message of a syntax error. The parser reports the start of the enclosing collection.
+func locateError(invalid *Error, text []byte) *Error {
 	lines := bytes.SplitAfter(text, []byte("\n"))
-	if m := unknownAnchor.FindStringSubmatch(fault.Message); m != nil {
-		return placeAlias(fault, lines, m[1])
+	if m := unknownAnchor.FindStringSubmatch(invalid.Message); m != nil {
+		return locateAlias(invalid, lines, m[1])
 	}
-	named := int(fault.Line)
+	named := int(invalid.Line)
 	if named < 1 || named > len(lines) {
-		return fault
+		return invalid
 	}
-	if strings.HasSuffix(fault.Message, "found character that cannot start any token") || strings.Contains(fault.Message, "tab character") {
-		for i := named - 1; i < min(named+1, len(lines)); i++ { // the engine may name the line before
+	if strings.HasSuffix(invalid.Message, "found character that cannot start any token") || strings.Contains(invalid.Message, "tab character") {
+		for i := named - 1; i < min(named+1, len(lines)); i++ { // the parser may name the line before
 			indent := lines[i][:len(lines[i])-len(bytes.TrimLeft(lines[i], " \t"))]
 			if at := bytes.IndexByte(indent, '\t'); at >= 0 {
-				fault.Line, fault.Column, fault.Message, fault.Fix = int32(i+1), int32(at+1),
+				invalid.Line, invalid.Column, invalid.Message, invalid.Fix = int32(i+1), int32(at+1),
 					"not valid YAML: a tab in the indentation", "use spaces"
 				break
 			}
 		}
-		return fault
+		return invalid
 	}
 	const noKey, noItem = "did not find expected key", "did not find expected '-' indicator"
 	what := "mapping"
 	switch {
-	case strings.HasSuffix(fault.Message, noItem):
+	case strings.HasSuffix(invalid.Message, noItem):
 		what = "list"
-	case !strings.HasSuffix(fault.Message, noKey):
-		return fault
+	case !strings.HasSuffix(invalid.Message, noKey):
+		return invalid
 	}
-	if line := firstBroken(lines, fault); line > named {
-		fault.Message += fmt.Sprintf(": this line does not continue the %s above it", what)
-		fault.Fix = "correct its indentation"
-		fault.Line = int32(line)
+	if line := firstBroken(lines, invalid); line > named {
+		invalid.Message += fmt.Sprintf(": this line does not continue the %s above it", what)
+		invalid.Fix = "correct its indentation"
+		invalid.Line = int32(line)
 	}
-	return fault
+	return invalid
 }
 
 var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced$`)
 
-// placeAlias finds the first alias of an anchor that does not exist.
-func placeAlias(fault *Error, lines [][]byte, name string) *Error {
+// locateAlias finds the first alias of an anchor that does not exist.
+func locateAlias(invalid *Error, lines [][]byte, name string) *Error {
 	alias := regexp.MustCompile(`(?:^|[\s\[{,])(\*` + regexp.QuoteMeta(name) + `)(?:[\s\]},]|$)`)
 	for i, line := range lines {
 		if at := alias.FindSubmatchIndex(line); at != nil {
-			fault.Line, fault.Column = int32(i+1), int32(at[2]+1)
+			invalid.Line, invalid.Column = int32(i+1), int32(at[2]+1)
 			break
 		}
 	}
-	fault.Message = fmt.Sprintf("not valid YAML: no anchor &%s stands before *%s", name, name)
-	fault.Fix = "define it above, or put the text in quotes if it is one"
-	return fault
+	invalid.Message = fmt.Sprintf("not valid YAML: no anchor &%s is defined before *%s", name, name)
+	invalid.Fix = "define it above, or quote the value if it is a string"
+	return invalid
 }
 
-// firstBroken is the number of the first line with which the document fails as the whole of it does, 0 when that is not found.
-// Up to that line it is well formed, or fails in another way.
-func firstBroken(lines [][]byte, fault *Error) int {
+// firstBroken bisects for the first line that causes the error. It returns 0 if the document is too large.
+func firstBroken(lines [][]byte, invalid *Error) int {
 	total := 0
 	for _, line := range lines {
 		total += len(line)
 	}
-	if total > placeLimit {
+	if total > bisectLimit {
 		return 0
 	}
-	_, message, _ := strings.Cut(fault.Message, "not valid YAML: ")
-	low, high := int(fault.Line), len(lines) // fails with high lines, not with low
+	_, message, _ := strings.Cut(invalid.Message, "not valid YAML: ")
+	low, high := int(invalid.Line), len(lines) // fails with high lines, not with low
 	for low+1 < high {
 		middle := (low + high) / 2
 		if failsWith(bytes.Join(lines[:middle], nil), message) {
@@ -93,6 +91,6 @@ func failsWith(text []byte, message string) (fails bool) {
 			fails = false
 		}
 	}()
-	_, err := runEngine(text, parseLimit{})
+	_, err := runParser(text, parseLimit{})
 	return err != nil && strings.HasSuffix(err.Error(), message)
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A fault is placed in the line that goes wrong, not where the mapping around it begins.
+// A invalid is placed in the line that goes wrong, not where the mapping around it begins.
 func TestFaultsAreInTheLineThatGoesWrong(t *testing.T) {
 	t.Parallel()
 	long := "a:\n  b:\n    c: 1\n    d: 2\n    e: 3\n     f: 4\n    g: 5\nh: 6\n"

@@ -52,6 +52,8 @@ func resolvePlain(s string) scalarTag {
 		return tagValue
 	}
 	switch {
+	case !strings.Contains("+-.0123456789", s[:1]):
+		return tagString
 	case floatPattern.MatchString(s):
 		return tagFloat
 	case intPattern.MatchString(s):

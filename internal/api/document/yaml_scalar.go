@@ -54,7 +54,7 @@ func yamlInt(s string) (string, bool) {
 	return sign + value.String(), true
 }
 
-// taggedInt is an integer behind the tag !!int as yamlInt reads it: there the prefix 0o is octal, and blanks around do not count.
+// taggedInt normalizes the value of an !!int tag, which allows surrounding spaces and the prefix 0o.
 func taggedInt(s string) string {
 	s = strings.TrimSpace(s)
 	sign := s[:len(s)-len(trimSign(s))]
@@ -64,8 +64,7 @@ func taggedInt(s string) string {
 	return s
 }
 
-// yamlFloat reads a float scalar, or after a !!float tag any decimal number. The result is not finite when the text says
-// so or when the number is too large.
+// yamlFloat reads a float scalar, or any decimal number after a !!float tag. The result may be infinite or NaN.
 func yamlFloat(s string) (float64, bool) {
 	s = strings.ReplaceAll(s, "_", "")
 	digits := strings.ToLower(trimSign(s))
@@ -106,8 +105,7 @@ func decimalFloat(s string) (float64, bool) {
 	return value, true
 }
 
-// yamlSurprise explains a plain scalar that readers of YAML 1.1 and of YAML 1.2 take for different things; "" when there
-// is nothing to explain.
+// yamlSurprise explains a plain scalar that YAML 1.1 reads unexpectedly, or returns "".
 func yamlSurprise(s string, tag scalarTag) string {
 	switch tag {
 	case tagBool:

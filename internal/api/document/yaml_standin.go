@@ -12,15 +12,12 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// standIns let the engine read what it refuses and the reference takes: escapes of surrogate halves, U+FEFF inside of values,
-// and a tab that begins the first line of a block scalar. In the text that the engine gets, each of them is one character of the
-// private use area that the document does not have, so that lines and columns stay as they are; in the parsed values they are
-// put back.
+// standIns hide text that the parser refuses but the Python implementation accepts: surrogate escapes, U+FEFF in values, and a
+// tab at the start of a block scalar. Each is replaced by an unused private-use character, which preserves positions.
 type standIns struct {
 	used map[rune]bool
 	next rune
-	// escapes are by their spelling behind the backslash ("ud83d"), marks and tab the stand-ins of U+FEFF and of the tab; 0 when
-	// none was needed.
+	// escapes are keyed by spelling, such as "ud83d". mark and tab replace U+FEFF and the tab, and are 0 if unused.
 	escapes   map[string]rune
 	mark, tab rune
 }
@@ -28,21 +25,21 @@ type standIns struct {
 const firstPrivate, lastPrivate = '\ue000', '\uf8ff'
 
 var (
-	halfEscape    = regexp.MustCompile(`\\(?:u|U0000)[dD][89abAB][0-9a-fA-F]{2}|\\(?:u|U0000)[dD][c-fC-F][0-9a-fA-F]{2}`)
-	privateEscape = regexp.MustCompile(`\\(?:u|U0000)([eEfF][0-9a-fA-F]{3})`)
-	byteOrderMark = []byte("\ufeff")
+	surrogateEscape = regexp.MustCompile(`\\(?:u|U0000)[dD][89abAB][0-9a-fA-F]{2}|\\(?:u|U0000)[dD][c-fC-F][0-9a-fA-F]{2}`)
+	privateEscape   = regexp.MustCompile(`\\(?:u|U0000)([eEfF][0-9a-fA-F]{3})`)
+	byteOrderMark   = []byte("\ufeff")
 )
 
-// replaceRefused returns data as the engine can read it, and what is needed to undo that.
+// replaceRefused substitutes surrogate escapes and U+FEFF.
 func replaceRefused(data []byte) ([]byte, *standIns) {
 	s := &standIns{next: firstPrivate}
-	if halfEscape.Match(data) {
+	if surrogateEscape.Match(data) {
 		data = s.replaceEscapes(data)
 	}
 	if i := bytes.LastIndex(data, byteOrderMark); i > 0 {
 		if s.mark = s.choose(data); s.mark != 0 {
 			head := data[:1:1]
-			if bytes.HasPrefix(data, byteOrderMark) { // this one is no part of a value
+			if bytes.HasPrefix(data, byteOrderMark) { // not part of a value
 				head = data[:3:3]
 			}
 			data = slices.Concat(head, bytes.ReplaceAll(data[len(head):], byteOrderMark, utf8.AppendRune(nil, s.mark)))
@@ -51,7 +48,7 @@ func replaceRefused(data []byte) ([]byte, *standIns) {
 	return data, s
 }
 
-// choose returns a private character that data has neither as it is nor as an escape, 0 when there is none left.
+// choose returns a private-use character that data does not contain, even escaped, or 0 if there is none.
 func (s *standIns) choose(data []byte) rune {
 	if s.used == nil {
 		s.used = map[rune]bool{}
@@ -75,7 +72,7 @@ func (s *standIns) choose(data []byte) rune {
 	return 0
 }
 
-// replaceEscapes gives each spelling of a half's escape the escape of a stand-in, of the same length.
+// replaceEscapes substitutes each surrogate escape with an escape of the same length.
 func (s *standIns) replaceEscapes(data []byte) []byte {
 	s.escapes = map[string]rune{}
 	out := bytes.Clone(data)
@@ -83,9 +80,9 @@ func (s *standIns) replaceEscapes(data []byte) []byte {
 		if out[i] != '\\' {
 			continue
 		}
-		m := halfEscape.FindIndex(out[i:min(i+10, len(out))])
+		m := surrogateEscape.FindIndex(out[i:min(i+10, len(out))])
 		if m == nil || m[0] != 0 {
-			i++ // whatever the backslash escapes, a backslash included, starts no escape itself
+			i++ // skip the escaped character
 			continue
 		}
 		spelling := string(out[i+1 : i+m[1]])
@@ -102,11 +99,10 @@ func (s *standIns) replaceEscapes(data []byte) []byte {
 	return out
 }
 
-// blockHeader ends a line that opens a block scalar whose indentation its first line decides.
+// blockHeader matches the start of a block scalar whose content begins with a tab.
 var blockHeader = regexp.MustCompile(`(?:^|[ \t:\-?])[|>][-+]?[ \t]*(?: #[^\n]*)?\r?\n((?:[ \t]*\r?\n)*) +\t`)
 
-// replaceTabs replaces the tabs that begin the first line of a block scalar, behind its indentation. It reports false when
-// there are none.
+// replaceTabs substitutes the tab at the start of each block scalar, and reports whether there was one.
 func (s *standIns) replaceTabs(data []byte) ([]byte, bool) {
 	ends := blockHeader.FindAllIndex(data, -1)
 	if len(ends) == 0 {
@@ -124,13 +120,12 @@ func (s *standIns) replaceTabs(data []byte) ([]byte, bool) {
 	return append(out, data[from:]...), true
 }
 
-// restore puts back in every value what was replaced. It returns the first value that cannot have had it: a tab where the
-// engine was right to refuse one.
+// restore undoes the substitutions. It returns the first node that has a substituted tab outside a block scalar.
 func (s *standIns) restore(y *yaml.Node) (bad *yaml.Node) {
 	if s.mark == 0 && s.tab == 0 && len(s.escapes) == 0 {
 		return nil
 	}
-	var escaped, text []string // old and new values, in strings in double quotes and in all others
+	var escaped, text []string // replacement pairs for double-quoted strings, and for all others
 	for spelling, stand := range s.escapes {
 		digits := len(spelling) - 4
 		half, _ := strconv.ParseUint(spelling[digits:], 16, 32)
@@ -141,17 +136,16 @@ func (s *standIns) restore(y *yaml.Node) (bad *yaml.Node) {
 		escaped = append(escaped, string(s.mark), "\ufeff")
 		text = append(text, string(s.mark), "\ufeff")
 	}
-	r := restoring{tab: s.tab, escaped: strings.NewReplacer(escaped...), text: strings.NewReplacer(text...)}
+	r := restorer{tab: s.tab, escaped: strings.NewReplacer(escaped...), text: strings.NewReplacer(text...)}
 	return r.visit(y)
 }
 
-// restoring is a restore on its way.
-type restoring struct {
+type restorer struct {
 	tab           rune
 	escaped, text *strings.Replacer
 }
 
-func (r restoring) visit(y *yaml.Node) (bad *yaml.Node) {
+func (r restorer) visit(y *yaml.Node) (bad *yaml.Node) {
 	switch {
 	case y.Style&yaml.DoubleQuotedStyle != 0:
 		y.Value = r.escaped.Replace(y.Value)

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// Cycles returns one cycle for every group of nodes that depend on each other in a circle: the shortest through the
-// group's first name, which stands first and again last, each node followed by the producer that it needs. Groups are
-// sorted by that name. Joined by " → " a cycle reads as a sentence.
+// Cycles returns one cycle per strongly connected component, sorted. Each is the shortest path along producers from the
+// component's first name back to that name.
 func (g *Graph) Cycles() [][]string {
 	var cycles [][]string
 	for _, group := range g.groups() {
@@ -22,7 +21,7 @@ func (g *Graph) Cycles() [][]string {
 	return cycles
 }
 
-// shortestCycle finds the way from a node to itself, which must exist, by breadth.
+// shortestCycle finds a path from a node to itself by breadth-first search.
 func (g *Graph) shortestCycle(node string) []string {
 	from := map[string]string{}
 	for front := []string{node}; len(front) > 0; {
@@ -47,8 +46,7 @@ func (g *Graph) shortestCycle(node string) []string {
 	return nil
 }
 
-// groups returns the strongly connected components, by Kosaraju's way: nodes in the order in which a walk along the
-// producers leaves them, then backwards along the consumers, last left first.
+// groups returns the strongly connected components, using Kosaraju's algorithm.
 func (g *Graph) groups() [][]string {
 	order := g.Order()
 	consumers := g.ConsumersOfAll()

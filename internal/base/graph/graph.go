@@ -1,8 +1,4 @@
-// Package graph answers questions about who depends on whom: order, cycles, levels, and what a selection needs.
-//
-// Its central idea: an edge goes from a consumer to its producer, and every answer is in one order that depends on names
-// only, so that the same graph always gives the same text. Nodes are plain names. The package does not know what they
-// stand for, where the edges come from (chapter B, section 9), or how nodes are run.
+// Package graph computes the order, cycles and closures of a dependency graph of names. All results are deterministic.
 package graph
 
 import (
@@ -28,8 +24,7 @@ func New(producers map[string][]string) *Graph {
 	return g
 }
 
-// Add adds a node, and edges from it to its producers. Producers do not become nodes by that. Adding a node again adds to
-// its edges.
+// Add adds a node and its edges, keeping any existing ones. It does not add the producers as nodes.
 func (g *Graph) Add(node string, producers ...string) {
 	if g.producers == nil {
 		g.producers = map[string][]string{}
@@ -39,13 +34,13 @@ func (g *Graph) Add(node string, producers ...string) {
 	g.producers[node] = slices.Compact(all)
 }
 
-// Has tells whether a node was added.
+// Has reports whether a node was added.
 func (g *Graph) Has(node string) bool {
 	_, ok := g.producers[node]
 	return ok
 }
 
-// reads tells whether there is an edge from consumer to producer.
+// reads reports whether there is an edge from consumer to producer.
 func (g *Graph) reads(consumer, producer string) bool {
 	_, ok := slices.BinarySearch(g.producers[consumer], producer)
 	return ok
@@ -87,7 +82,7 @@ func (g *Graph) Edges() []Edge {
 	return edges
 }
 
-// Missing lists the edges to producers that are no nodes, sorted: of the given consumers, or of all when none is given.
+// Missing lists the sorted edges to unknown producers, from the given consumers or by default from all.
 func (g *Graph) Missing(consumers ...string) []Edge {
 	if len(consumers) == 0 {
 		consumers = g.Nodes()
@@ -105,7 +100,7 @@ func (g *Graph) Missing(consumers ...string) []Edge {
 	return edges
 }
 
-// Restrict returns the graph of those of the nodes that g has, and the edges between them.
+// Restrict returns the subgraph of the given nodes.
 func (g *Graph) Restrict(nodes []string) *Graph {
 	out := &Graph{}
 	for _, n := range nodes {

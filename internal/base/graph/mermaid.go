@@ -6,13 +6,11 @@ import (
 	"unicode"
 )
 
-// Mermaid draws the graph as a Mermaid flowchart, arrows from producer to consumer, which is the way that values go. It
-// ends with a line break and has no code fence. Names stand only in quoted labels, with every character that could mean
-// something to Mermaid, HTML or Markdown as a character code. GitHub draws up to 500 edges and 50,000 characters; the
-// caller decides what to show for more.
+// Mermaid renders a flowchart with arrows from producer to consumer, escaped labels and no code fence. GitHub draws at most 500
+// edges and 50,000 characters.
 func (g *Graph) Mermaid() string { return g.MermaidStyled(nil) }
 
-// MermaidStyled is Mermaid with a style for nodes by their names, such as "fill:#dafbe1"; "" leaves one as it is.
+// MermaidStyled is Mermaid with a style per node, such as "fill:#dafbe1", or "" for the default.
 func (g *Graph) MermaidStyled(style func(node string) string) string {
 	var b strings.Builder
 	b.WriteString("flowchart LR\n")

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Order lists the nodes, producers before consumers: depth-first from the names in sorted order, producers sorted,
-// post-order, cycles cut where they come back to a node that is still open (chapter B, section 9; chapter D, 8.2).
+// Order lists producers before consumers, in depth-first post-order over sorted names. Back edges are ignored
+// (docs/spec/b-apply-references.md, section 9).
 func (g *Graph) Order() []string {
 	order := make([]string, 0, len(g.producers))
 	seen := map[string]bool{}
@@ -36,11 +36,11 @@ func (e *UnknownError) Error() string {
 	return "unknown: " + strings.Join(quoted, ", ")
 }
 
-// All is the depth of a Closure without bound.
+// All is the unlimited depth for Closure.
 const All = -1
 
-// Closure lists the targets and their producers up to depth edges away, sorted; depth 0 is the targets only. Targets that
-// are no nodes are an *UnknownError. Missing producers are left out; Missing of the result tells them.
+// Closure returns the targets and their existing producers up to depth edges away, sorted. Unknown targets are an
+// *UnknownError.
 func (g *Graph) Closure(targets []string, depth int) ([]string, error) {
 	if unknown := slices.DeleteFunc(slices.Sorted(slices.Values(targets)), g.Has); len(unknown) > 0 {
 		return nil, &UnknownError{slices.Compact(unknown)}
@@ -48,7 +48,7 @@ func (g *Graph) Closure(targets []string, depth int) ([]string, error) {
 	return spread(targets, depth, g.Producers), nil
 }
 
-// spread lists what is reached from the start in at most depth steps, sorted.
+// spread returns the sorted nodes within depth steps of start.
 func spread(start []string, depth int, next func(string) []string) []string {
 	reached := map[string]bool{}
 	var all []string

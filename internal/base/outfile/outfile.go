@@ -13,11 +13,11 @@ import (
 	"path/filepath"
 )
 
-// A LinkError refuses to write through a symbolic link below a checkout, or over what is no regular file there.
+// A LinkError reports a symbolic link or an unexpected file type on a path below a checkout.
 type LinkError struct {
-	Path string // what was to be written
-	At   string // what is in the way
-	What string // what that is
+	Path string // the file to write
+	At   string // the offending path
+	What string // its type
 }
 
 func (e *LinkError) Error() string {
@@ -28,11 +28,10 @@ func (e *LinkError) Error() string {
 	return fmt.Sprintf("refuse to write %s: %s is %s; remove it from the checkout, or name a path outside of the repository", e.Path, at, e.What)
 }
 
-// Write makes or replaces a file and the directories above it. Below a checkout, or below one of the trees, it is replaced as
-// a whole.
+// Write creates or replaces a file and creates its parents. Below a checkout or one of the trees, the replacement is atomic.
 func Write(path string, data []byte, mode fs.FileMode, trees ...string) error {
-	return in(path, trees, place{
-		free: func(path string) error {
+	return in(path, trees, operation{
+		outside: func(path string) error {
 			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 				return err
 			}
@@ -57,12 +56,11 @@ func Write(path string, data []byte, mode fs.FileMode, trees ...string) error {
 	})
 }
 
-// Create opens an empty file for writing, in the place of one that is there; the directory above must exist. It is for what is
-// too large to hold.
+// Create opens an empty file for writing, replacing any existing one. Its directory must exist.
 func Create(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 	var file *os.File
-	err := in(path, trees, place{
-		free: func(path string) (err error) {
+	err := in(path, trees, operation{
+		outside: func(path string) (err error) {
 			file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 			return err
 		},
@@ -83,11 +81,11 @@ func Create(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 	return file, err
 }
 
-// CreateNew is Create where nothing may be there yet: an error that wraps [fs.ErrExist] tells that something is.
+// CreateNew is like Create, but fails with [fs.ErrExist] if the path exists.
 func CreateNew(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 	var file *os.File
-	err := in(path, trees, place{
-		free: func(path string) (err error) {
+	err := in(path, trees, operation{
+		outside: func(path string) (err error) {
 			file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 			return err
 		},
@@ -102,11 +100,11 @@ func CreateNew(path string, mode fs.FileMode, trees ...string) (*os.File, error)
 	return file, err
 }
 
-// Append adds to a file, which is made when it is missing.
+// Append appends to a file, creating it if necessary.
 func Append(path string, data []byte, mode fs.FileMode, trees ...string) error {
 	const flags = os.O_APPEND | os.O_CREATE | os.O_WRONLY
-	return in(path, trees, place{
-		free: func(path string) error { return add(data)(os.OpenFile(path, flags, mode)) },
+	return in(path, trees, operation{
+		outside: func(path string) error { return add(data)(os.OpenFile(path, flags, mode)) },
 		below: func(root *os.Root, rel string) error {
 			if err := withoutLinks(root, filepath.Dir(rel)); err != nil {
 				return err
@@ -119,23 +117,23 @@ func Append(path string, data []byte, mode fs.FileMode, trees ...string) error {
 	})
 }
 
-// MkdirAll makes a directory and those above it.
+// MkdirAll creates a directory and its parents.
 func MkdirAll(path string, mode fs.FileMode, trees ...string) error {
-	return in(path, trees, place{
-		free:  func(path string) error { return os.MkdirAll(path, mode) },
-		below: func(root *os.Root, rel string) error { return makeDirectories(root, rel, mode) },
+	return in(path, trees, operation{
+		outside: func(path string) error { return os.MkdirAll(path, mode) },
+		below:   func(root *os.Root, rel string) error { return makeDirectories(root, rel, mode) },
 	})
 }
 
-// Remove removes a file; that it is missing is no error.
+// Remove removes a file if it exists.
 func Remove(path string, trees ...string) error {
-	err := in(path, trees, place{
-		free: os.Remove,
+	err := in(path, trees, operation{
+		outside: os.Remove,
 		below: func(root *os.Root, rel string) error {
 			if err := withoutLinks(root, filepath.Dir(rel)); err != nil {
 				return err
 			}
-			return root.Remove(rel) // a link goes itself
+			return root.Remove(rel) // removes a link, not its target
 		},
 	})
 	if errors.Is(err, fs.ErrNotExist) {
@@ -144,13 +142,13 @@ func Remove(path string, trees ...string) error {
 	return err
 }
 
-// A place is one action, on a path that is nobody's and on one below a checkout.
-type place struct {
-	free  func(path string) error
-	below func(root *os.Root, rel string) error
+// An operation has one implementation for paths outside a checkout, and one for paths below it.
+type operation struct {
+	outside func(path string) error
+	below   func(root *os.Root, rel string) error
 }
 
-func in(path string, trees []string, do place) (err error) {
+func in(path string, trees []string, do operation) (err error) {
 	path, err = filepath.Abs(path)
 	if err != nil {
 		return err
@@ -158,10 +156,10 @@ func in(path string, trees []string, do place) (err error) {
 	return InheritOwner(path, func() error { return do.at(path, trees) })
 }
 
-func (do place) at(path string, trees []string) (err error) {
+func (do operation) at(path string, trees []string) (err error) {
 	base := checkoutOf(path, trees)
 	if base == "" {
-		return do.free(path)
+		return do.outside(path)
 	}
 	rel, err := filepath.Rel(base, path)
 	if err != nil {
@@ -180,8 +178,7 @@ func (do place) at(path string, trees []string) (err error) {
 	return err
 }
 
-// checkoutOf is the uppermost directory above a path that is one of the trees, else the nearest that is a clone; "" when there
-// is none.
+// checkoutOf returns the outermost of the trees that contains path, or else the nearest clone, or "".
 func checkoutOf(path string, trees []string) string {
 	var known []fs.FileInfo
 	for _, tree := range trees {
@@ -225,7 +222,7 @@ func withoutLinks(root *os.Root, rel string) error {
 	case info.Mode()&fs.ModeSymlink != 0:
 		return &LinkError{At: rel, What: "a symbolic link"}
 	}
-	return &LinkError{At: rel, What: "no directory"}
+	return &LinkError{At: rel, What: "not a directory"}
 }
 
 func makeDirectories(root *os.Root, rel string, mode fs.FileMode) error {
@@ -238,7 +235,7 @@ func makeDirectories(root *os.Root, rel string, mode fs.FileMode) error {
 	return withoutLinks(root, rel)
 }
 
-// replaceable is an error when something else than a regular file stands where one is to be written.
+// replaceable checks that a path is missing or a regular file.
 func replaceable(root *os.Root, rel string) error {
 	info, err := root.Lstat(rel)
 	switch {
@@ -249,7 +246,7 @@ func replaceable(root *os.Root, rel string) error {
 	case info.Mode()&fs.ModeSymlink != 0:
 		return &LinkError{At: rel, What: "a symbolic link"}
 	case !info.Mode().IsRegular():
-		return &LinkError{At: rel, What: "no regular file"}
+		return &LinkError{At: rel, What: "not a regular file"}
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-// Package parallel does one thing for each of many values, on all CPUs.
+// Package parallel runs a loop on all CPUs.
 package parallel
 
 import (
@@ -7,8 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// Each calls do with 0 to n-1, in no order, and returns when all calls have. There are as many goroutines as CPUs, whatever n is: one a
-// value would grow a stack of its own ten thousand times.
+// Each calls do for 0 to n-1 with one goroutine per CPU, and waits for all calls.
 func Each(n int, do func(i int)) {
 	var next atomic.Int64
 	var group sync.WaitGroup

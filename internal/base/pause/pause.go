@@ -1,5 +1,4 @@
-// Package pause waits for a while, and gives up when the run does. It refuses to know what for: how often something is tried
-// again, and after how long, is the rule of those who try.
+// Package pause provides cancellable waits and grace periods.
 package pause
 
 import (
@@ -7,7 +6,7 @@ import (
 	"time"
 )
 
-// For waits for d. The error is the context's cause when that ended first.
+// For waits for d, or returns the context's cause if it ends first.
 func For(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -19,15 +18,14 @@ func For(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// afterEffect is how long what follows an effect may take once the run was cancelled: the platform kills a cancelled job soon.
-const afterEffect = 20 * time.Second
+// gracePeriod is short, because CI systems soon kill a cancelled job.
+const gracePeriod = 20 * time.Second
 
-// AfterEffect is a context for publishing what has happened: an effect's evidence is worth a moment, so it outlives a cancelled
-// run for a while.
+// AfterEffect returns a context that outlives ctx by a grace period, so that a cancelled run can record its results.
 func AfterEffect(ctx context.Context) (context.Context, context.CancelFunc) {
 	free, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		limited, done := context.WithTimeout(free, afterEffect)
+		limited, done := context.WithTimeout(free, gracePeriod)
 		defer done()
 		<-limited.Done()
 		cancel()

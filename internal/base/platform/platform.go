@@ -1,10 +1,7 @@
-// Package platform has what operating systems do in ways of their own: process groups, file locks, owners of files. It knows nothing of
-// what they are for.
-//
-// On Windows the program reads, publishes and runs drivers as elsewhere. What it cannot do there is said at each function.
+// Package platform wraps process groups, file locks and file ownership for each operating system.
 package platform
 
 import "errors"
 
-// ErrLocked tells that somebody else has a lock.
+// ErrLocked reports that another process holds the lock.
 var ErrLocked = errors.New("locked by another process")

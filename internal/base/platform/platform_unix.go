@@ -15,22 +15,22 @@ import (
 // NoFollow is the flag of os.OpenFile that refuses symbolic links.
 const NoFollow = syscall.O_NOFOLLOW
 
-// Inherits tells whether a tool can inherit open files beside its standard streams.
+// Inherits reports whether child processes can inherit files other than the standard streams.
 const Inherits = true
 
-// ProgramSuffix is what names of programs end with.
+// ProgramSuffix is the file extension of executables.
 const ProgramSuffix = ""
 
-// IsProgram tells whether there is a file that can be run.
+// IsProgram reports whether path is an executable file.
 func IsProgram(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0
 }
 
-// MovesOpenFiles tells whether a file can get another name, or go, while it is open.
+// MovesOpenFiles reports whether an open file can be renamed or deleted.
 const MovesOpenFiles = true
 
-// TryLock locks a whole file for its open description, which children inherit. ErrLocked says that it is taken.
+// TryLock takes an exclusive lock, which child processes inherit, or returns ErrLocked.
 func TryLock(f *os.File) error {
 	for {
 		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
@@ -44,19 +44,19 @@ func TryLock(f *os.File) error {
 	}
 }
 
-// Unlock gives a lock back, also for whoever inherited it.
+// Unlock releases a lock, including its inherited copies.
 func Unlock(f *os.File) { _ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }
 
-// IsLink tells whether NoFollow refused a file because it is a symbolic link.
+// IsLink reports whether NoFollow refused a file because it is a symbolic link.
 func IsLink(err error) bool { return errors.Is(err, syscall.ELOOP) }
 
-// Owned tells whether a file belongs to the user.
+// Owned reports whether a file belongs to the user.
 func Owned(info fs.FileInfo, uid int) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	return ok && int(stat.Uid) == uid
 }
 
-// SetTimes sets when an entry of an open directory was read and changed; "." is the directory itself. No link is followed.
+// SetTimes sets the access and modification times of an entry of dir, without following links.
 func SetTimes(dir *os.File, name string, to time.Time) error {
 	t := unix.NsecToTimespec(to.UnixNano())
 	return unix.UtimesNanoAt(int(dir.Fd()), name, []unix.Timespec{t, t}, unix.AT_SYMLINK_NOFOLLOW)
@@ -65,19 +65,19 @@ func SetTimes(dir *os.File, name string, to time.Time) error {
 // Raise sends a signal to this process.
 func Raise(s syscall.Signal) { _ = syscall.Kill(os.Getpid(), s) }
 
-// Gone tells whether there is certainly no process with this id.
+// Gone reports whether there is certainly no process with this id.
 func Gone(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
 
-// OwnGroup lets a process start a group of its own, which InterruptGroup and KillGroup reach with all that it starts.
+// OwnGroup returns the attributes that start a new process group.
 func OwnGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// InterruptGroup asks the processes of a group to end.
+// InterruptGroup sends SIGINT to a process group.
 func InterruptGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGINT) }
 
-// KillGroup ends the processes of a group.
+// KillGroup sends SIGKILL to a process group.
 func KillGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGKILL) }
 
-// Duplicate is a second descriptor for an open file, which no process inherits by itself.
+// Duplicate duplicates a descriptor and sets close-on-exec.
 func Duplicate(fd uintptr) (uintptr, error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()

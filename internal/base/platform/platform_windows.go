@@ -13,25 +13,25 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// NoFollow is nothing on Windows, where only administrators and developers make symbolic links.
+// NoFollow has no effect on Windows, where creating symbolic links needs privileges.
 const NoFollow = 0
 
-// Inherits is false: a tool gets its standard streams only, so what a killed run's tool still does is not seen by the next run.
+// Inherits is false, so a run cannot detect tools that outlived an earlier, killed run.
 const Inherits = false
 
-// ProgramSuffix is what names of programs end with.
+// ProgramSuffix is the file extension of executables.
 const ProgramSuffix = ".exe"
 
-// IsProgram tells whether there is a file that can be run.
+// IsProgram reports whether path is a regular file.
 func IsProgram(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()
 }
 
-// MovesOpenFiles is false: an open file keeps its name, and its directory.
+// MovesOpenFiles is false: an open file cannot be renamed or deleted.
 const MovesOpenFiles = false
 
-// TryLock locks a whole file. ErrLocked says that it is taken.
+// TryLock takes an exclusive lock, or returns ErrLocked.
 func TryLock(f *os.File) error {
 	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, beyond())
 	if errors.Is(err, windows.ERROR_LOCK_VIOLATION) {
@@ -40,19 +40,19 @@ func TryLock(f *os.File) error {
 	return err
 }
 
-// Unlock gives a lock back.
+// Unlock releases a lock.
 func Unlock(f *os.File) { _ = windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, beyond()) }
 
-// beyond is a place behind what the file holds: a locked byte can be read by nobody else.
+// beyond returns an offset past the end of the file, because other processes cannot read locked bytes.
 func beyond() *windows.Overlapped { return &windows.Overlapped{OffsetHigh: 1} }
 
-// IsLink is for errors of NoFollow, which there are none of.
+// IsLink returns false, because NoFollow has no effect.
 func IsLink(error) bool { return false }
 
-// Owned is true: the directories that we look at are below the user's own.
+// Owned returns true: ownership is not checked on Windows.
 func Owned(fs.FileInfo, int) bool { return true }
 
-// SetTimes sets when an entry of an open directory was read and changed; "." is the directory itself. A link keeps its times.
+// SetTimes sets the access and modification times of an entry of dir. It skips links.
 func SetTimes(dir *os.File, name string, to time.Time) error {
 	path := filepath.Join(dir.Name(), name)
 	if info, err := os.Lstat(path); err != nil || info.Mode()&fs.ModeSymlink != 0 {
@@ -61,10 +61,10 @@ func SetTimes(dir *os.File, name string, to time.Time) error {
 	return os.Chtimes(path, to, to)
 }
 
-// Raise ends this process as a signal does elsewhere.
+// Raise exits with the status that a Unix shell reports for the signal.
 func Raise(s syscall.Signal) { os.Exit(128 + int(s)) }
 
-// Gone tells whether there is certainly no process with this id.
+// Gone reports whether there is certainly no process with this id.
 func Gone(pid int) bool {
 	process, err := windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION, false, uint32(pid))
 	if err == nil {
@@ -73,22 +73,22 @@ func Gone(pid int) bool {
 	return errors.Is(err, windows.ERROR_INVALID_PARAMETER)
 }
 
-// OwnGroup lets a process start a group of its own, which InterruptGroup reaches.
+// OwnGroup returns the attributes that start a new process group.
 func OwnGroup() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP}
 }
 
-// InterruptGroup asks the processes of a group to end: Go programs, terraform among them, take it for an interrupt.
+// InterruptGroup sends Ctrl+Break, which Go programs such as Terraform treat as an interrupt.
 func InterruptGroup(leader int) {
 	_ = windows.GenerateConsoleCtrlEvent(windows.CTRL_BREAK_EVENT, uint32(leader))
 }
 
-// KillGroup ends a process with those that it started.
+// KillGroup kills a process and its descendants.
 func KillGroup(leader int) {
 	_ = exec.Command("taskkill", "/T", "/F", "/PID", strconv.Itoa(leader)).Run()
 }
 
-// Duplicate is for files that a tool inherits, see Inherits.
+// Duplicate is not supported; see Inherits.
 func Duplicate(uintptr) (uintptr, error) { return 0, errors.ErrUnsupported }
 
 // Owner returns -1 for both: Windows has no numeric owners.

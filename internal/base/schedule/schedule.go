@@ -1,9 +1,6 @@
-// Package schedule tells which nodes may start now: those that are ready and depend, directly or not, on nothing that is
-// about to change (chapter D, 8.2).
-//
-// Its central idea is that a change costs what it changes. A Schedule keeps for each node how many of its producers are
-// unsettled; when the state of one node changes, only the nodes behind it whose own standing changes are looked at. It knows
-// names and states, and neither Units nor drivers.
+// Package schedule tracks the nodes that can start: they are ready, and all their transitive producers are settled
+// (docs/spec/d-reconcile.md, section 8.2). Each node counts its unsettled producers, so an update visits only the affected
+// consumers.
 package schedule
 
 import (
@@ -14,30 +11,30 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 )
 
-// A State is how a node stands by itself.
+// A State is a node's own state, regardless of its producers.
 type State uint8
 
-// The states. Whatever is not Settled holds back all nodes behind it.
+// The states. A node that is not Settled blocks its transitive consumers.
 const (
 	Settled State = iota
-	// Ready may start when nothing before it is unsettled.
+	// Ready nodes can start unless they are blocked.
 	Ready
-	// Busy is under way, has failed, or waits for somebody else: it does not start, and what is behind it does not either.
+	// Busy nodes are running, have failed or wait for another run.
 	Busy
 )
 
-// A Schedule is the standing of all nodes. Make it with New. It is for one goroutine.
+// A Schedule holds the states of all nodes. It is not safe for concurrent use.
 type Schedule struct {
 	order     []string // producers first
 	at        map[string]int
-	producers [][]int // that come before in the order: edges that close a cycle hold nothing back
+	producers [][]int // without the edges that close a cycle
 	consumers [][]int
 	states    []State
-	unsettled []int    // how many of the producers are
+	unsettled []int    // the number of blocking producers
 	startable []uint64 // a bit for each node that may start
 }
 
-// New makes the schedule of nodes with their producers; all are Settled. Producers that are no nodes do not count.
+// New returns a schedule in which all nodes are Settled. Unknown producers are ignored.
 func New(producers map[string][]string) *Schedule {
 	g := graph.New(producers)
 	s := &Schedule{order: g.Order(), at: make(map[string]int, len(producers))}
@@ -61,44 +58,43 @@ func New(producers map[string][]string) *Schedule {
 // Order lists the nodes, producers before consumers. The caller must not change the list.
 func (s *Schedule) Order() []string { return s.order }
 
-// Has tells whether there is such a node.
+// Has reports whether there is such a node.
 func (s *Schedule) Has(name string) bool {
 	_, ok := s.at[name]
 	return ok
 }
 
-// Set says how a node stands now. A name that is no node is ignored.
+// Set updates a node's state. Unknown names are ignored.
 func (s *Schedule) Set(name string, state State) {
 	at, ok := s.at[name]
 	if !ok || s.states[at] == state {
 		return
 	}
-	was := s.holds(at)
+	was := s.blocks(at)
 	s.states[at] = state
 	s.mark(at)
-	if s.holds(at) != was {
-		s.pass(at)
+	if s.blocks(at) != was {
+		s.propagate(at)
 	}
 }
 
-// holds tells whether a node holds back those behind it.
-func (s *Schedule) holds(at int) bool { return s.states[at] != Settled || s.unsettled[at] > 0 }
+// blocks reports whether a node blocks its consumers.
+func (s *Schedule) blocks(at int) bool { return s.states[at] != Settled || s.unsettled[at] > 0 }
 
-// pass tells the nodes behind one that it has begun or ceased to hold them back, and goes on from those for which that makes
-// the difference.
-func (s *Schedule) pass(from int) {
+// propagate updates the transitive consumers of a node that started or stopped blocking.
+func (s *Schedule) propagate(from int) {
 	for changed := []int{from}; len(changed) > 0; {
 		at := changed[len(changed)-1]
 		changed = changed[:len(changed)-1]
 		step := -1
-		if s.holds(at) {
+		if s.blocks(at) {
 			step = 1
 		}
 		for _, c := range s.consumers[at] {
-			was := s.holds(c)
+			was := s.blocks(c)
 			s.unsettled[c] += step
 			s.mark(c)
-			if s.holds(c) != was {
+			if s.blocks(c) != was {
 				changed = append(changed, c)
 			}
 		}
@@ -114,7 +110,7 @@ func (s *Schedule) mark(at int) {
 	}
 }
 
-// Startable are the nodes that may start now, in order. Nodes may be set while it is walked.
+// Startable iterates in order over the nodes that can start. Set may be called meanwhile.
 func (s *Schedule) Startable() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for i := range s.startable {
@@ -128,7 +124,7 @@ func (s *Schedule) Startable() iter.Seq[string] {
 	}
 }
 
-// Behind finds for every node the first one, of those that begin something, that it is, or that it is behind.
+// Behind maps each node that satisfies begins to itself, and its transitive consumers to the first such producer.
 func (s *Schedule) Behind(begins func(name string) bool) map[string]string {
 	first := make([]int, len(s.order))
 	out := map[string]string{}
@@ -149,7 +145,7 @@ func (s *Schedule) Behind(begins func(name string) bool) map[string]string {
 	return out
 }
 
-// SameProducers tells whether a node has exactly these producers, as far as they are nodes.
+// SameProducers reports whether a node has exactly these producers, ignoring unknown ones.
 func (s *Schedule) SameProducers(name string, producers []string) bool {
 	at, ok := s.at[name]
 	if !ok {
@@ -158,7 +154,7 @@ func (s *Schedule) SameProducers(name string, producers []string) bool {
 	var known []int
 	for _, p := range producers {
 		if i, ok := s.at[p]; ok {
-			if i >= at { // a cycle: who is cut off may be another one
+			if i >= at { // the order may have to change
 				return false
 			}
 			known = append(known, i)

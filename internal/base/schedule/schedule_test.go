@@ -69,16 +69,16 @@ func TestSetIsAsLookingAtAll(t *testing.T) {
 			states[name] = State(random.IntN(3))
 			s.Set(name, states[name])
 			var want []string
-			holds := map[string]bool{}
+			blocks := map[string]bool{}
 			for i, name := range s.Order() {
 				held := false
 				for _, p := range producers[name] {
-					held = held || slices.Contains(s.Order()[:i], p) && holds[p]
+					held = held || slices.Contains(s.Order()[:i], p) && blocks[p]
 				}
 				if states[name] == Ready && !held {
 					want = append(want, name)
 				}
-				holds[name] = held || states[name] != Settled
+				blocks[name] = held || states[name] != Settled
 			}
 			if diff := cmp.Diff(want, slices.Collect(s.Startable()), cmpopts.EquateEmpty()); diff != "" {
 				t.Fatalf("startable (-want +got):\n%s", diff)

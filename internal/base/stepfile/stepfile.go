@@ -1,8 +1,5 @@
-// Package stepfile writes the files that a workflow's step leaves for later steps and for people: outputs and the job summary.
-//
-// Its central idea: what is written comes from documents and tools, and must not be able to set another output than the one
-// that it is written for. It does not use the Actions toolkit, whose outputs end by a line that is always the same, and which
-// follows links; some runners keep these files in the workspace.
+// Package stepfile writes a workflow step's outputs and job summary. It avoids the Actions toolkit, which follows links and
+// uses a fixed delimiter that would let an untrusted value set other outputs.
 package stepfile
 
 import (
@@ -17,11 +14,10 @@ import (
 // An Output is one line of the output file.
 type Output struct{ Name, Value string }
 
-// A Step is what the runner says about the step by its environment variables. Outside of a workflow nothing is written.
+// A Step finds its files through the runner's environment variables. Outside a workflow it writes nothing.
 type Step struct{ Getenv func(string) string }
 
-// Outputs appends to the step's output file (chapters B 1, D 3.3 and F 8.4), if there is one. A value that is not one line of
-// text is refused, and nothing is written then.
+// Outputs appends to the step's output file. It writes nothing unless every value is a single line of text.
 func (s Step) Outputs(outputs []Output) error {
 	var text strings.Builder
 	for _, o := range outputs {

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// Nearest returns the candidate that a typed name most probably stands for: the one with the fewest letters to change, and
-// none when more than a third of them would have to be; "" then.
+// Nearest returns the candidate closest to a mistyped name, or "" if none is similar.
 func Nearest(typed string, candidates []string) string {
 	if len(typed) > longestName {
 		return ""
@@ -23,7 +22,7 @@ func Nearest(typed string, candidates []string) string {
 	return found
 }
 
-// longestName is more than any name has.
+// longestName bounds the cost of a comparison.
 const longestName = 200
 
 // distance is the Levenshtein distance of two names, in bytes: names are ASCII.

@@ -2,11 +2,10 @@ package wording
 
 import "strings"
 
-// preambles begin errors that only announce the one that says what is wrong.
+// preambles start generic errors that precede the specific one.
 var preambles = []string{"Terraform encountered problems", "OpenTofu encountered problems"}
 
-// ToolError is what a line of a tool's output names as an error: "Error: Unsupported argument", framed or not. An error that announces
-// others is none.
+// ToolError extracts the message from a line such as "│ Error: Unsupported argument". It ignores preambles.
 func ToolError(line string) (message string, ok bool) {
 	message, ok = strings.CutPrefix(strings.TrimSpace(strings.TrimLeft(line, "│╷╵ \t")), "Error: ")
 	for _, p := range preambles {

@@ -1,6 +1,4 @@
-// Package wording puts lists and counts of things into words, in one way for all messages.
-//
-// It refuses to know what the things are, and how a message is shown.
+// Package wording formats lists and counts for messages.
 package wording
 
 import (
@@ -19,7 +17,7 @@ func OrNone(names []string) string {
 	return List(names)
 }
 
-// Some names the first few of a list, and says how many more there are: "a, b and 7 more".
+// Some abbreviates a list: "a, b and 7 more".
 func Some(names []string, most int) string {
 	if len(names) <= most {
 		return List(names)

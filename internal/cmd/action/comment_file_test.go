@@ -27,7 +27,7 @@ func TestCommentFromAFile(t *testing.T) {
 	}{
 		"a plan":                  {planOf("dev", "@everyone"), "c0ffee", "| `@everyone` | 1 to create |", exitOK, true},
 		"another environment":     {planOf("prod", "a"), "c0ffee", "is not of the environment dev", exitFailed, false},
-		"not a plan":              {report.Run{Operation: "converge", Environment: "dev"}, "c0ffee", "the file is no plan", exitFailed, false},
+		"not a plan":              {report.Run{Operation: "converge", Environment: "dev"}, "c0ffee", "the file is not a plan", exitFailed, false},
 		"a pull request moved on": {planOf("dev", "a"), "gone", "a newer run will report", exitOK, false},
 	} {
 		t.Run(name, func(t *testing.T) { //nolint:paralleltest // they share the server

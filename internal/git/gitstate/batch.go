@@ -87,7 +87,7 @@ func (p *Publisher) publishOn(ctx context.Context, ref string, refs []string, he
 		if err != nil {
 			return err
 		}
-		if revision != r.head.Revision() { // another caller published the very same
+		if revision != r.head.Revision() { // another run published the same tree
 			for _, u := range r.open {
 				if n := len(u.result.Commits); n > 0 && u.result.Commits[n-1] == r.head.Revision() {
 					u.result.Commits[n-1] = revision
@@ -111,7 +111,7 @@ func (p *Publisher) publishOn(ctx context.Context, ref string, refs []string, he
 	return nil
 }
 
-// revisionOrNone is the revision of a head, "" for one that is not there.
+// revisionOrNone returns "" for a missing head.
 func (s *Snapshot) revisionOrNone() string {
 	if s == nil {
 		return ""
@@ -128,17 +128,17 @@ func sharing(head *Snapshot, changes int) bool {
 	return changes > 1 && head.root.count() >= separateFiles/changes
 }
 
-// A round is the commits that one attempt makes of the updates, one on top of the other.
+// A round builds the chain of commits for one push attempt.
 type round struct {
 	committer *Committer
 	heads     map[string]*Snapshot
 	head      *Snapshot // with the commits so far
 	sharing   bool
 	cached    bool
-	open      []*update // that are in the commits so far, or in the shared one to come, or need none
+	open      []*update // updates that the push will finish
 
-	shared  []Change  // of the shared commit to come
-	sharers []*update // whose changes those are
+	shared  []Change  // changes of the pending shared commit
+	sharers []*update // their updates
 	paths   map[string]bool
 	parents map[string]bool
 }
@@ -152,7 +152,7 @@ func (r *round) add(u *update) error {
 			if err := r.flush(); err != nil {
 				return err
 			}
-			changes, err = r.build(u) // on what is committed now
+			changes, err = r.build(u) // on the new head
 		}
 		if err == nil && len(changes) == 1 {
 			r.share(u, changes[0])
@@ -189,7 +189,7 @@ func (r *round) build(u *update) ([]Change, error) {
 	return u.build(r.head, r.heads)
 }
 
-// commit makes a commit of a change, unless it changes nothing.
+// commit commits a change unless it is empty.
 func (r *round) commit(c Change, of ...*update) error {
 	if r.head.revision == "" && len(c.Edits) == 0 {
 		return nil
@@ -230,7 +230,7 @@ func (r *round) share(u *update, c Change) {
 	}
 }
 
-// touches reports whether a change edits what the shared commit edits already.
+// touches reports whether a change overlaps the pending shared commit.
 func (r *round) touches(c Change) bool {
 	for _, e := range c.Edits {
 		if r.parents[e.Path] {

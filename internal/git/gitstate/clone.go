@@ -20,8 +20,7 @@ type Clone struct {
 	commonDir  string   // holds config, refs and objects; equals gitDir outside linked worktrees
 	objectDirs []string // the clone's object directory and its alternates, each named "objects"
 	environ    []string // for Git commands; nil means the process's own
-	// untrusted reports that the clone belongs to another user. Then its configuration is read, but nothing that it names runs as
-	// us: no credential helper, no filter, no hook.
+	// untrusted reports that another user owns the clone. Its credential helpers, filters and hooks must not run.
 	untrusted bool
 	partial   bool // objects may be missing because the clone was made with a filter
 }
@@ -93,7 +92,7 @@ func (c *Clone) addObjectDir(dir string, depth int) error {
 	case err != nil && depth == 0:
 		return err
 	case err != nil || !info.IsDir() || depth > maxAlternateDepth || filepath.Base(dir) != "objects":
-		return nil // what is missing there is fetched from the remote
+		return nil // missing objects are fetched from the remote
 	}
 	if slices.Contains(c.objectDirs, dir) {
 		return nil
@@ -127,8 +126,7 @@ func absoluteFrom(base, path string) string {
 	return filepath.Join(base, path)
 }
 
-// remoteURL is the URL of a remote with insteadOf rules applied: by Git when it is installed, since only Git knows the
-// user's and the system's configuration, else from the clone's own configuration file.
+// remoteURL returns a remote's URL with insteadOf rules applied. Without Git, only the clone's own configuration is read.
 func (c *Clone) remoteURL(ctx context.Context, name string) (string, error) {
 	if out, err := c.git(ctx, nil, "remote", "get-url", "--", name); err == nil {
 		if url := strings.TrimSpace(string(out)); url != "" {

@@ -52,7 +52,7 @@ type PushURLError struct {
 
 func (e *PushURLError) Error() string {
 	return fmt.Sprintf("remote.%[1]s.pushurl names another repository (%[3]s) than the one that is read (%[2]s), and state has to be in one; "+
-		"choose it by a remote of its own: git remote add state ADDRESS, and --remote state; or remove the setting: git config --unset-all remote.%[1]s.pushurl",
+		"add a separate remote: git remote add state ADDRESS, and --remote state; or remove the setting: git config --unset-all remote.%[1]s.pushurl",
 		e.Remote, e.Reads, e.Pushes)
 }
 
@@ -77,7 +77,7 @@ func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name,
 	return e
 }
 
-// sameRepository reports whether two addresses are those of one repository, however it is reached.
+// sameRepository reports whether two addresses name one repository, ignoring the protocol.
 func (c *Clone) sameRepository(a, b string) bool {
 	place := func(address string) string {
 		identity, err := c.RepositoryIdentity(address)

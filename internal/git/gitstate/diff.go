@@ -8,9 +8,9 @@ import (
 // A Difference is a path at which two snapshots differ.
 type Difference struct {
 	Path string
-	// Before and After are the Git ids of the file's content; "" where there is no file.
+	// Before and After are the Git IDs of the file's content; "" where there is no file.
 	Before, After string
-	// Mode is that of the file after, see File.
+	// Mode is the new mode; see File.
 	Mode fs.FileMode
 }
 
@@ -37,8 +37,8 @@ func (s *Snapshot) Since(before *Snapshot) []Difference {
 	return out
 }
 
-// differences calls visit for every entry of two directories that is not the same in both, with the zero entry for one that
-// is not there. A file and a directory of one name are two entries.
+// differences visits the entries that differ between two directories. A missing entry is zero, and a file and a directory of
+// the same name are separate entries.
 func differences(before, after *tree, visit func(old, now entry)) {
 	if before.id == after.id && !after.id.IsZero() {
 		return
@@ -67,7 +67,7 @@ func differences(before, after *tree, visit func(old, now entry)) {
 	}
 }
 
-// A cursor goes through the entries of a tree.
+// A cursor iterates over the entries of a tree.
 type cursor struct {
 	chunks [][]entry
 	at     int // in the first of chunks
@@ -86,7 +86,7 @@ func (c *cursor) next() {
 	}
 }
 
-// skipShared goes past the chunks that both trees share.
+// skipShared skips the chunks that both trees share.
 func (c *cursor) skipShared(other *cursor) {
 	for c.at == 0 && other.at == 0 && len(c.chunks) > 0 && len(other.chunks) > 0 &&
 		len(c.chunks[0]) == len(other.chunks[0]) && &c.chunks[0][0] == &other.chunks[0][0] {

@@ -12,7 +12,7 @@ import (
 // A draft records edits to a directory, so that the new tree is encoded once however many files change.
 type draft struct {
 	old *tree
-	// changes are the names that were touched, with what is there now.
+	// changes holds the new state of each edited name.
 	changes map[string]*change
 	live    int // how many entries the directory has now
 }
@@ -67,7 +67,7 @@ func (d *draft) put(names []string, id plumbing.Hash) error {
 	return nil
 }
 
-// open is the draft of a directory that is there.
+// open returns the draft of an existing subdirectory.
 func (d *draft) open(name string) *draft {
 	c := d.changes[name]
 	if c == nil {
@@ -96,7 +96,7 @@ func (d *draft) remove(names []string) {
 	d.live--
 }
 
-// build makes the tree: the old one when nothing differs. A draft without entries makes an empty tree.
+// build returns the edited tree, or the old one if nothing changed.
 func (d *draft) build(o *objects) *tree {
 	edits := d.edits(o)
 	if len(edits) == 0 {
@@ -156,7 +156,7 @@ func (d *draft) edits(o *objects) []edited {
 		if had && !c.gone() && old.id == now.id && old.mode == now.mode {
 			continue
 		}
-		if had && (c.gone() || (old.dir != nil) != (now.dir != nil)) { // another sort has another place
+		if had && (c.gone() || (old.dir != nil) != (now.dir != nil)) { // files and directories sort differently
 			out = append(out, edited{old, true})
 		}
 		if !c.gone() {
@@ -167,7 +167,7 @@ func (d *draft) edits(o *objects) []edited {
 	return out
 }
 
-// merge carries out edits in a chunk; both are in Git's order.
+// merge applies edits to a chunk. Both are in Git's order.
 func merge(chunk []entry, edits []edited) []entry {
 	out := make([]entry, 0, len(chunk)+len(edits))
 	for _, e := range edits {

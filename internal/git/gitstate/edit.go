@@ -11,22 +11,22 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// An Edit changes one path of a tree. Exactly one of Content, Blob and Delete says how; the zero Content is an empty file.
+// An Edit changes one path of a tree. At most one of Content, Blob and Delete is set; with none, it writes an empty file.
 type Edit struct {
 	// Path is slash-separated and relative to the root, without "." and ".." components.
 	Path string
 	// Content is the new content of the file.
 	Content []byte
-	// Blob is the Git id of a blob to put there, instead of Content: one that a snapshot of the same Store has.
+	// Blob is the ID of a blob that the Store already has.
 	Blob string
-	// Delete removes the file, or the directory with everything below it. What does not exist is deleted already.
+	// Delete removes a file or a whole directory. A missing path is ignored.
 	Delete bool
 }
 
 // A Tree is the content of a future commit. Trees with the same files have the same ID.
 type Tree struct{ root *tree }
 
-// ID is the Git id of the tree, 40 hexadecimal digits.
+// ID is the Git ID of the tree, 40 hexadecimal digits.
 func (t Tree) ID() string { return t.root.id.String() }
 
 // BuildTree applies edits, in order, to the tree of a snapshot; nil or the empty snapshot is the tree without files.
@@ -48,7 +48,7 @@ func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 		}
 	}
 	if d.live == 0 {
-		return Tree{}, errors.New("the new tree has no files; a published tree must have one at least")
+		return Tree{}, errors.New("the new tree has no files; a published tree needs at least one")
 	}
 	root = d.build(c.objects)
 	if root.id.IsZero() {
@@ -82,7 +82,6 @@ func (c *Committer) plainTree(t *tree, base string) (*tree, error) {
 	return c.objects.withChunks(newChunks(entries)), nil
 }
 
-// apply carries out one edit in a draft.
 func (c *Committer) apply(d *draft, e Edit) error {
 	if e.Path == "" || path.Clean(e.Path) != e.Path {
 		return fmt.Errorf("%w: the path is not in its shortest form", errUnsafeName)

@@ -34,8 +34,8 @@ type External struct {
 	state  *Remote
 	remote *transport.Remote
 
-	mu    sync.Mutex
-	asked bool // what refs there are
+	mu     sync.Mutex
+	listed bool // the refs have been listed
 }
 
 // A MissingRevisionError reports a revision that is missing from a repository or ambiguous in it.
@@ -102,8 +102,8 @@ func (e *Externals) optionsFor(address string) transport.Options {
 	return options
 }
 
-// Resolve finds the full id of the commit that a branch, a tag, a whole ref name, HEAD or a full id names in the repository
-// . An error is a *[MissingRevisionError] or a *[transport.FetchError].
+// Resolve returns the commit ID for a branch, tag, full ref name, HEAD or full ID. An error is a *[MissingRevisionError] or a
+// *[transport.FetchError].
 func (x *External) Resolve(ctx context.Context, revision string) (string, error) {
 	if plumbing.IsHash(revision) {
 		return revision, nil
@@ -140,12 +140,12 @@ func (x *External) Resolve(ctx context.Context, revision string) (string, error)
 func (x *External) refs(ctx context.Context) (map[string]plumbing.Hash, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if !x.asked && (x.Identity != "." || x.remote.Refs() == nil) {
+	if !x.listed && (x.Identity != "." || x.remote.Refs() == nil) {
 		if _, err := listRefs(ctx, x.remote); err != nil {
 			return nil, err
 		}
 	}
-	x.asked = true
+	x.listed = true
 	return x.remote.Refs(), nil
 }
 
@@ -178,7 +178,7 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	var failed *transport.FetchError
 	switch {
 	case errors.As(err, &failed) && failed.Kind == transport.NotFound && len(x.remote.Refs()) > 0:
-		return nil, missing // the repository answered before
+		return nil, missing // the repository exists, so the commit does not
 	case err != nil:
 		return nil, err
 	}

@@ -218,8 +218,8 @@ func TestKeysOfSSH(t *testing.T) {
 		known, key string
 		says       string // FILE is the known_hosts file
 	}{
-		"changed":   {line(another.PublicKey()), sshKey(t), "the server's host key is another one than FILE:2 has"},
-		"unknown":   {"", sshKey(t), "the server's host key is in no known_hosts file; add the key"},
+		"changed":   {line(another.PublicKey()), sshKey(t), "the server's host key differs from the one at FILE:2"},
+		"unknown":   {"", sshKey(t), "the server's host key is not in any known_hosts file; add the key"},
 		"encrypted": {line(signer.PublicKey()), encryptedKey(t), "is encrypted, and no passphrase is given: set GITOPSCTR_SSH_KEY_PASSPHRASE"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -244,7 +244,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 	gittest.Run(t, clone, "remote", "add", "origin", "ssh://git@"+address+"/x.git")
 	gittest.Run(t, clone, "config", "core.sshCommand", "ssh -i /sesame")
 	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Remote.Fetch(t.Context(), "main")
-	want := "not honoured of Git's settings: GIT_SSH, core.sshCommand (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
+	want := "ignored Git settings: GIT_SSH, core.sshCommand (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "sesame") {
 		t.Errorf("error = %v, want %q", err, want)
 	}
@@ -279,7 +279,7 @@ func TestRepositoryOfAnotherUser(t *testing.T) {
 	gittest.Write(t, known, knownhosts.Line([]string{address}, host)+"\n")
 	for url, says := range map[string]string{
 		remote:                          "that repository belongs to another user; run as that user, or trust it: git config --global --add safe.directory " + remote,
-		"ssh://git@" + address + remote: "on the server, that repository belongs to another user than the one who logs in there",
+		"ssh://git@" + address + remote: "on the server, that repository is not owned by the login user",
 	} {
 		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Remote.Fetch(t.Context(), "main")
 		if err == nil || !strings.Contains(err.Error(), says) {

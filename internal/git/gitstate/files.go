@@ -20,7 +20,7 @@ type File struct {
 	// Mode is 0644 or 0755 for regular files; has fs.ModeSymlink for symbolic links and fs.ModeIrregular for submodules,
 	// which callers must refuse where a file is needed.
 	Mode fs.FileMode
-	// Blob is the Git id of the content, 40 hexadecimal digits; "" in a [Worktree].
+	// Blob is the Git ID of the content, 40 hexadecimal digits; "" in a [Worktree].
 	Blob string
 }
 
@@ -40,8 +40,7 @@ type files struct {
 
 var errNotRegular = errors.New("not a regular file")
 
-// Files lists the files at or below a directory in the byte order of their paths; "" or "." means all.
-// A prefix that names a file gives that file, one that does not exist gives none.
+// Files lists the files at or below a path, sorted by path. "" and "." select all.
 func (f *files) Files(prefix string) []File {
 	prefix = path.Clean("./" + prefix)
 	e, ok := f.root.find(prefix)
@@ -60,7 +59,7 @@ func (f *files) Files(prefix string) []File {
 	return out
 }
 
-// Blob is the Git id of the file at a path; false when there is no file. In a [Worktree] there are not ids.
+// Blob returns the blob ID of a file. It returns false for a missing file, and in a [Worktree].
 func (f *files) Blob(path string) (string, bool) {
 	e, ok := f.root.find(path)
 	if !ok || e.dir != nil || e.id.IsZero() {
@@ -69,13 +68,13 @@ func (f *files) Blob(path string) (string, bool) {
 	return e.id.String(), true
 }
 
-// BlobID is the Git id of a file's content, "" when there is no such file.
+// BlobID is the Git ID of a file's content, "" when there is no such file.
 func (f *files) BlobID(path string) string {
 	id, _ := f.Blob(path)
 	return id
 }
 
-// Open opens a file or directory, as [fs.FS] says. Symbolic links are not followed.
+// Open implements [fs.FS]. Symbolic links are not followed.
 func (f *files) Open(name string) (fs.File, error) {
 	e, err := f.lookup("open", name)
 	if err != nil {
@@ -152,7 +151,7 @@ func (f *files) ReadLink(name string) (string, error) {
 	return text, nil
 }
 
-// lookup finds a path. Names that are not UTF-8 are as good as others: Git has them.
+// lookup finds a path. Unlike io/fs, Git allows names that are not UTF-8.
 func (f *files) lookup(op, name string) (entry, error) {
 	if !fs.ValidPath(strings.ToValidUTF8(name, "?")) {
 		return entry{}, &fs.PathError{Op: op, Path: name, Err: fs.ErrInvalid}

@@ -20,7 +20,7 @@ func (c *Clone) git(ctx context.Context, stdin []byte, args ...string) ([]byte, 
 	safe := ""
 	if c.untrusted {
 		safe = c.root
-		if args[0] == "credential" { // its helpers would run as us; the user's own are asked outside of the clone
+		if args[0] == "credential" { // use the user's credential helpers, not the clone's
 			cmd.Dir, safe = "/", ""
 		}
 	}

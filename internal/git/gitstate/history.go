@@ -47,7 +47,7 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 	})
 }
 
-// newestFirst visits a commit and its ancestors, as load reads them, the one with the latest date first, until visit returns false.
+// newestFirst visits a commit and its ancestors by descending committer date, until visit returns false.
 func newestFirst(
 	ctx context.Context, from plumbing.Hash, load func(plumbing.Hash) (*object.Commit, error),
 	visit func(*object.Commit) (more bool, err error),
@@ -141,7 +141,7 @@ func (h *History) Messages(ctx context.Context, revision string, limit int, visi
 	})
 }
 
-// AuthorOf is the name of a commit's author, "" when the clone does not have the commit: nothing is fetched for it.
+// AuthorOf returns the name of a commit's author, or "" if the commit is not stored. It does not fetch.
 func (h *History) AuthorOf(revision string) string {
 	if !plumbing.IsHash(revision) {
 		return ""

@@ -22,7 +22,7 @@ type objects struct {
 	parsed map[plumbing.Hash]weak.Pointer[tree]
 	// created are the commits that this store made and that the remote is not known to have.
 	created map[plumbing.Hash]bool
-	// imported are the commits that were taken from other repositories than the remote.
+	// imported are the commits from external repositories.
 	imported map[plumbing.Hash]bool
 	// complete are the commits whose complete tree the store is known to have.
 	complete map[plumbing.Hash]bool
@@ -160,7 +160,6 @@ func (o *objects) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbi
 	return obj, nil
 }
 
-// treeObject is the object of a tree that was made here.
 func treeObject(t *tree) plumbing.EncodedObject {
 	obj := &plumbing.MemoryObject{}
 	obj.SetType(plumbing.TreeObject)

@@ -31,7 +31,7 @@ type collector struct {
 	send    []plumbing.Hash
 }
 
-// history collects a created commit after its created ancestors, so that each tree is compared with what comes before it.
+// history collects new commits oldest first, so that each tree is compared with its parent's.
 func (c *collector) history(id plumbing.Hash) error {
 	var chain []plumbing.Hash // newest first
 	for queue := []plumbing.Hash{id}; len(queue) > 0; queue = queue[1:] {

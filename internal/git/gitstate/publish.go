@@ -72,7 +72,7 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 	all := slices.Concat(updates, additional)
 	commands := make([]*packp.Command, len(all))
 	var heads []plumbing.Hash
-	deletes := true // alone: then no pack is sent, else there must be one, even if it is empty
+	deletes := true // only a push of nothing but deletions has no pack
 	for i, u := range all {
 		if commands[i], err = command(u); err != nil {
 			return "", err
@@ -106,7 +106,7 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 	moved = moved || checkErr == nil && p.remote.anyMoved(additional)
 	switch {
 	case checkErr != nil:
-		refusal.Detail += "; the remote could not be asked for the outcome: " + checkErr.Error()
+		refusal.Detail += "; the outcome could not be checked: " + checkErr.Error()
 	case revision != "":
 		p.published(heads)
 		return revision, nil
@@ -214,12 +214,11 @@ func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate
 	return u.New, nil
 }
 
-// A RefUpdate moves one branch, if it still is where it is expected to be.
+// A RefUpdate moves one branch by compare-and-swap.
 type RefUpdate struct {
 	Ref string // short branch name
-	// New is the commit that the branch shall point to; "" deletes it.
+	// New is the target commit; "" deletes the branch.
 	New string
-	// Expected is where the branch must be now; "" means that it must not exist. Expected equal to New moves nothing but
-	// makes the whole push fail when the branch is elsewhere.
+	// Expected is the current head, or "" if the branch must not exist. If it equals New, the update is only a condition.
 	Expected string
 }

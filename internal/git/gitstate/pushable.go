@@ -24,7 +24,7 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 		if s.Remote.conn.HasTip(id) {
 			return true, nil
 		}
-		_, err := s.SourceSnapshot(ctx, revision) // brings it, if the remote or another repository gives it
+		_, err := s.SourceSnapshot(ctx, revision) // fetches it from the remote or an external repository
 		var failed *transport.FetchError
 		switch {
 		case err == nil && s.objects.marked(s.objects.imported, id):

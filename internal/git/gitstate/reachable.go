@@ -34,7 +34,7 @@ func (h *History) IsOnRemote(ctx context.Context, revision string, leave func(br
 	return h.isOn(ctx, id, refs, leave)
 }
 
-// isOn reports whether a commit is on any of the refs but those to leave out.
+// isOn reports whether a commit is reachable from refs, ignoring the branches for which leave returns true.
 func (h *History) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, leave func(branch string) bool) (bool, error) {
 	var tips []plumbing.Hash
 	for name, tip := range refs {

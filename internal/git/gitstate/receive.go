@@ -12,7 +12,7 @@ import (
 )
 
 // errTruncatedPack reports an incomplete or damaged download.
-var errTruncatedPack = errors.New("the connection ended before all objects had come")
+var errTruncatedPack = errors.New("the connection ended before all objects were received")
 
 // memoryPackLimit is the size in bytes of the largest pack that is unpacked into memory.
 const memoryPackLimit = 16 << 20
@@ -46,7 +46,7 @@ type staging struct {
 	received map[plumbing.Hash]plumbing.EncodedObject
 }
 
-// SetEncodedObject takes an object in; the pack parser calls it.
+// SetEncodedObject stages an object for the pack parser.
 func (s *staging) SetEncodedObject(obj plumbing.EncodedObject) (plumbing.Hash, error) {
 	id := obj.Hash()
 	s.received[id] = obj

@@ -23,7 +23,7 @@ type Remote struct {
 	contended map[string]bool          // branches that other runs publish too
 }
 
-// URL is the URL of the remote without user name and password, insteadOf rules applied.
+// URL returns the address without credentials, with insteadOf rules applied.
 func (r *Remote) URL() string { return r.conn.String() }
 
 // DefaultBranch returns the branch of the remote's HEAD. It is "" before the first fetch, and if HEAD is detached or
@@ -187,7 +187,7 @@ func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, err
 	return r.objects.snapshot(id)
 }
 
-// fetchCommit downloads one commit with its tree. Servers that give only branch heads are asked for everything.
+// fetchCommit downloads one commit with its tree, or all refs if the server serves only their tips.
 func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		if a.Serves(id) {

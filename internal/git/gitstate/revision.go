@@ -45,15 +45,15 @@ func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) 
 	return id.String(), nil
 }
 
-// ResolveIn finds the full id of a commit in the history of another one: by its full id, by an abbreviation that is
-// unique there, or by an expression that [Store.Resolve] understands.
+// ResolveIn finds the full ID of a commit in the history of another one: by its full ID, by an abbreviation that is unique
+// there, or by an expression that [Store.Resolve] understands.
 func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, error) {
 	from, err := parseRevision(head)
 	if err != nil {
 		return "", err
 	}
 	if abbreviation.MatchString(revision) {
-		// Looking for a commit that does not exist brings the whole history, without files.
+		// A search that cannot succeed fetches the whole history, without files.
 		if _, err := s.History.reaches(ctx, from, plumbing.ZeroHash, plumbing.ZeroHash); err != nil {
 			return "", fmt.Errorf("revision %q: %w", revision, err)
 		}
@@ -171,7 +171,7 @@ func (o *objects) uniqueCommit(candidates []plumbing.Hash, digits string) (plumb
 			continue
 		}
 		if _, err := o.commit(id); err != nil {
-			continue // another sort of object
+			continue // not a commit
 		}
 		if !found.IsZero() {
 			return plumbing.ZeroHash, errAmbiguous

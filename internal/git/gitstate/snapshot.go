@@ -10,8 +10,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
-// A Snapshot is the immutable tree of one commit. It is an [fs.FS] whose files are read on demand.
-// Snapshots of different commits share what they have in common.
+// A Snapshot is the immutable tree of one commit, as an [fs.FS] that reads files on demand.
 type Snapshot struct {
 	files
 	objects  *objects
@@ -33,10 +32,10 @@ func EmptySnapshot() *Snapshot {
 	return &Snapshot{files: files{root: &tree{plain: true}}}
 }
 
-// Revision is the full commit id, "" for the empty snapshot.
+// Revision is the full commit ID, "" for the empty snapshot.
 func (s *Snapshot) Revision() string { return s.revision }
 
-// Parents are the full ids of the commit's parents.
+// Parents are the full IDs of the commit's parents.
 func (s *Snapshot) Parents() []string { return append([]string(nil), s.parents...) }
 
 // Message is the whole commit message.
@@ -54,7 +53,7 @@ func (s *Snapshot) Subject() string {
 	return subject
 }
 
-// TreeID is the Git id of the tree; "" for the empty snapshot.
+// TreeID is the Git ID of the tree; "" for the empty snapshot.
 func (s *Snapshot) TreeID() string {
 	if s.revision == "" {
 		return ""
@@ -62,7 +61,7 @@ func (s *Snapshot) TreeID() string {
 	return s.root.id.String()
 }
 
-// ReadBlob reads file content by its Git id. The blob need not belong to this snapshot.
+// ReadBlob reads file content by its Git ID. The blob need not belong to this snapshot.
 func (s *Snapshot) ReadBlob(id string) ([]byte, error) {
 	if s.objects == nil || !plumbing.IsHash(id) {
 		return nil, fmt.Errorf("blob %q: %w", id, fs.ErrNotExist)

@@ -142,7 +142,7 @@ func (s *Store) Close() error {
 	return errors.Join(s.objects.disk.close(), os.RemoveAll(s.tempDir))
 }
 
-// SourceSnapshot reads the tree of any commit by its full id: from the clone, or else from the remote.
+// SourceSnapshot reads the tree of any commit by its full ID: from the clone, or else from the remote.
 func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot, error) {
 	id, err := parseRevision(revision)
 	if err != nil {

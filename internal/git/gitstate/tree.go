@@ -3,7 +3,7 @@ package gitstate
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha1" // Git names its objects by SHA-1; it protects nothing here.
+	"crypto/sha1" // for Git object IDs, not for security
 	"errors"
 	"fmt"
 	"iter"
@@ -16,28 +16,27 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A tree is an immutable directory. Versions share unchanged subtrees and chunks, so editing one file does not copy a
-// large directory.
+// A tree is an immutable directory. Versions share unchanged subtrees and chunks, so that memory does not grow with the number
+// of commits times the number of Units.
 type tree struct {
 	id plumbing.Hash
-	// chunks are the entries in Git's order, as if the names of directories ended in "/", in pieces that versions share.
-	// None is empty.
+	// chunks hold the entries in Git's order. No chunk is empty.
 	chunks [][]entry
 	// plain reports that all files at any depth are regular and not executable, as published trees are.
 	plain bool
-	// made reports that the tree was made here: its object is encoded from the entries whenever it is asked for.
+	// made reports that this run created the tree. Its object is encoded on demand.
 	made bool
 }
 
-// chunkSize is how many entries a chunk has when it is made.
+// chunkSize is the initial number of entries in a chunk.
 const chunkSize = 64
 
-// newChunks cuts entries, which must be in Git's order.
+// newChunks splits entries, which must be in Git's order.
 func newChunks(entries []entry) [][]entry {
 	return slices.Collect(slices.Chunk(entries, chunkSize))
 }
 
-// all are the entries in Git's order.
+// all iterates over the entries in Git's order.
 func (t *tree) all() iter.Seq[entry] {
 	return func(yield func(entry) bool) {
 		for _, chunk := range t.chunks {
@@ -74,7 +73,7 @@ func compareEntries(aName string, aDir bool, bName string, bDir bool) int {
 	return cmp.Compare(nameEnd(aName, aDir, n), nameEnd(bName, bDir, n))
 }
 
-// nameEnd is the byte of name at n, or what Git takes for it when the name ends there.
+// nameEnd returns name[n], or the terminator that Git sorts by.
 func nameEnd(name string, dir bool, n int) byte {
 	switch {
 	case n < len(name):
@@ -85,7 +84,7 @@ func nameEnd(name string, dir bool, n int) byte {
 	return 0
 }
 
-// get finds an entry of the given sort.
+// get finds a directory if dir is set, and otherwise a file.
 func (t *tree) get(name string, dir bool) (entry, bool) {
 	at := sort.Search(len(t.chunks), func(i int) bool {
 		first := &t.chunks[i][0]
@@ -102,7 +101,7 @@ func (t *tree) get(name string, dir bool) (entry, bool) {
 	return chunk[i], true
 }
 
-// child finds the entry with a name, be it a file or a directory.
+// child finds a file or directory.
 func (t *tree) child(name string) (entry, bool) {
 	if e, ok := t.get(name, false); ok {
 		return e, true
@@ -129,7 +128,7 @@ func (t *tree) find(path string) (entry, bool) {
 	return e, true
 }
 
-// walk calls visit for each entry below t that is no directory, in the byte order of paths. base is "" or ends in "/".
+// walk visits the files below t, sorted by path. base is "" or ends in "/".
 func (t *tree) walk(base string, visit func(path string, e entry)) {
 	for e := range t.all() {
 		if e.dir != nil {
@@ -196,7 +195,7 @@ func (o *objects) loadTree(id plumbing.Hash, depth int) (*tree, error) {
 }
 
 // errBadTree reports a malformed tree object.
-var errBadTree = errors.New("is cut short or no tree")
+var errBadTree = errors.New("is truncated or malformed")
 
 // decodeEntry reads the first entry of a tree object: mode, space, name, NUL, ID.
 func decodeEntry(raw []byte) (e entry, rest []byte, err error) {

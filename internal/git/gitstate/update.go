@@ -12,21 +12,18 @@ import (
 type Change struct {
 	Message string
 	Edits   []Edit
-	// Together, when set, lets the change share a commit with others that are published at the same time: its text is the
-	// first line of the shared message, with %d for their number, and the changes' own messages follow. Whoever sets it
-	// promises that the change depends on nothing of the tree but the paths that it edits. See sharing.
+	// Together, if set, lets concurrent changes share a commit. It is that commit's subject, with %d for their number. The
+	// change must depend only on the paths that it edits.
 	Together string
 }
 
 // An UpdateResult describes a finished [Publisher.Update].
 type UpdateResult struct {
-	// Before and After are the branch's head as it was read, and as it was left. Before has the revision "" when the
-	// branch did not exist. They are the same snapshot when nothing was to do.
+	// Before and After are the old and the new head. Before is the empty snapshot for a new branch.
 	Before, After *Snapshot
-	// Commits are the full ids of the commits made of this call's changes, oldest first. A change that changes no file
-	// makes none; so does one that an earlier attempt published without our coming to know it.
+	// Commits are the IDs of this call's commits, oldest first. Changes that are empty or already published have none.
 	Commits []string
-	// Attempts is how many pushes were tried; 0 when nothing was to do.
+	// Attempts is the number of pushes that were tried.
 	Attempts int
 }
 
@@ -91,14 +88,14 @@ type queue struct {
 
 	mu      sync.Mutex
 	waiting []*update
-	// hurry is nil as long as nobody gathers, and closed when that ends.
+	// hurry is nil while batching is off, and closed when it is turned off.
 	hurry chan struct{}
-	// ended is when the last publication did, and took how long it went on.
+	// ended and took are the end time and duration of the last publication.
 	ended time.Time
 	took  time.Duration
 }
 
-// gatherShare is how many times longer than the last publication took the next one waits for more updates.
+// gatherShare is the batching delay, as a multiple of the last publication's duration.
 const gatherShare = 3
 
 // Gather turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
@@ -183,7 +180,7 @@ func (q *queue) drain() []*update {
 	return taken
 }
 
-// withdraw removes an update that nobody has taken yet.
+// withdraw removes an update that is not yet part of a batch.
 func (q *queue) withdraw(u *update) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -206,7 +203,7 @@ func (u *update) finish(err error) {
 	close(u.done)
 }
 
-// publishBatch carries out updates until each is published or has failed. It is cancelled when all of them are.
+// publishBatch retries until each update is published or has failed. It is cancelled when all updates are.
 func (p *Publisher) publishBatch(ref string, updates []*update) {
 	ctx, cancel := joinContexts(updates)
 	defer cancel()

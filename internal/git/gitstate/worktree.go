@@ -49,7 +49,7 @@ func (c *Clone) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
 	root, real := &tree{}, map[string]bool{".": true}
 	for _, p := range paths {
 		if !isRealDirectory(dir, path.Dir(p), real) {
-			continue // deleted: something else took the place of its directory
+			continue // its directory was deleted or replaced
 		}
 		info, err := dir.Lstat(p)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -59,7 +59,7 @@ func (c *Clone) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
 		}
 		root.insert(strings.Split(p, "/"), worktreeMode(info.Mode()))
 	}
-	return &Worktree{files: files{root: root, content: disk{dir}}, dir: dir}, nil
+	return &Worktree{files: files{root: root, content: workingFiles{dir}}, dir: dir}, nil
 }
 
 // isRealDirectory reports whether a path is a directory without symbolic links in it. It remembers answers in known.
@@ -105,18 +105,18 @@ func worktreeMode(m fs.FileMode) filemode.FileMode {
 	}
 }
 
-// disk reads content from the working directory.
-type disk struct{ root *os.Root }
+// workingFiles reads content from the working directory.
+type workingFiles struct{ root *os.Root }
 
-func (d disk) read(name string, _ entry) ([]byte, error) {
+func (d workingFiles) read(name string, _ entry) ([]byte, error) {
 	if _, err := d.size(name, entry{}); err != nil {
 		return nil, err
 	}
 	return d.root.ReadFile(name)
 }
 
-// size fails for what is no regular file any more.
-func (d disk) size(name string, _ entry) (int64, error) {
+// size fails if the path is no longer a regular file.
+func (d workingFiles) size(name string, _ entry) (int64, error) {
 	info, err := d.root.Lstat(name)
 	if err != nil {
 		return 0, err
@@ -127,7 +127,7 @@ func (d disk) size(name string, _ entry) (int64, error) {
 	return info.Size(), nil
 }
 
-func (d disk) link(name string, _ entry) (string, error) { return d.root.Readlink(name) }
+func (d workingFiles) link(name string, _ entry) (string, error) { return d.root.Readlink(name) }
 
 // listFiles lists tracked and untracked, not ignored paths, sorted. Paths need not exist.
 func (c *Clone) listFiles(ctx context.Context) ([]string, error) {
@@ -139,7 +139,7 @@ func (c *Clone) listFiles(ctx context.Context) ([]string, error) {
 	}
 	var paths []string
 	for p := range bytes.SplitSeq(out, []byte{0}) {
-		// A path that ends in a slash is a repository of its own inside the working directory.
+		// A trailing slash marks a nested repository.
 		if len(p) > 0 && p[len(p)-1] != '/' {
 			paths = append(paths, string(p))
 		}
@@ -159,7 +159,7 @@ func (c *Clone) Modified(ctx context.Context, dirs []string) (files []string, kn
 	if err != nil {
 		return nil, false
 	}
-	var both []string // in the index another one than in HEAD, and in the directory another one than in the index: maybe HEAD's again
+	var both []string // with staged and unstaged changes, which may cancel out
 	for entry := range bytes.SplitSeq(out, []byte{0}) {
 		if len(entry) < len("XY n") {
 			continue

@@ -50,7 +50,7 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 			return nil
 		case d.IsDir():
 			if _, err := os.Lstat(filepath.Join(p, ".git")); err == nil {
-				return fs.SkipDir // a repository of its own
+				return fs.SkipDir // a nested repository
 			}
 			return nil
 		}

@@ -1,7 +1,5 @@
-// Package gittest makes the repositories that tests work on, with the real Git.
-//
-// Its central idea: a repository is the same on every machine and each time. Nobody's configuration is read, authors and times
-// are fixed, and so are the commits. It is for tests only.
+// Package gittest creates test repositories with real Git. It ignores the user's configuration and fixes authors and dates, so
+// commit IDs are reproducible.
 package gittest
 
 import (
@@ -16,20 +14,20 @@ import (
 // An Author is the name under which Git commits.
 type Author string
 
-// Anybody is the author where it does not matter who it is.
+// Anybody is the default author.
 const Anybody Author = "author"
 
-// Date is when everything is committed.
+// Date is the date of every commit.
 const Date = "2024-01-02T03:04:05Z"
 
-// Command is a call of Git in a directory that has not begun.
+// Command prepares a Git command in dir.
 func (a Author) Command(dir string, args ...string) *exec.Cmd {
 	c := exec.Command("git", args...)
 	c.Dir = dir
 	c.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + os.DevNull, "TZ=UTC", "GIT_CONFIG_GLOBAL=" + os.DevNull,
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_TERMINAL_PROMPT=0",
-		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=safe.directory", "GIT_CONFIG_VALUE_0=*", // a container may own what the test made
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=safe.directory", "GIT_CONFIG_VALUE_0=*", // a container's user may own the files
 		"GIT_AUTHOR_NAME=" + string(a), "GIT_AUTHOR_EMAIL=" + string(a) + "@example.test", "GIT_AUTHOR_DATE=" + Date,
 		"GIT_COMMITTER_NAME=" + string(a), "GIT_COMMITTER_EMAIL=" + string(a) + "@example.test", "GIT_COMMITTER_DATE=" + Date,
 	}
@@ -42,7 +40,7 @@ func (a Author) Run(t testing.TB, dir string, args ...string) string {
 	return strings.TrimSuffix(a.Raw(t, dir, args...), "\n")
 }
 
-// Raw is Run, with the output as it is.
+// Raw is Run without trimming the output.
 func (a Author) Raw(t testing.TB, dir string, args ...string) string {
 	t.Helper()
 	return string(output(t, a.Command(dir, args...)))
@@ -54,13 +52,13 @@ func Run(t testing.TB, dir string, args ...string) string {
 	return Anybody.Run(t, dir, args...)
 }
 
-// Raw is Run as Anybody, with the output as it is.
+// Raw is Run without trimming the output.
 func Raw(t testing.TB, dir string, args ...string) string {
 	t.Helper()
 	return Anybody.Raw(t, dir, args...)
 }
 
-// Input is Run with a text on standard input.
+// Input is Run with standard input.
 func Input(t testing.TB, dir, text string, args ...string) string {
 	t.Helper()
 	c := Anybody.Command(dir, args...)
@@ -79,7 +77,7 @@ func output(t testing.TB, c *exec.Cmd) []byte {
 	return out
 }
 
-// Bare makes an empty bare repository whose branch is main, in a directory of the test.
+// Bare creates an empty, temporary bare repository with the default branch main.
 func Bare(t testing.TB) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "remote.git")
@@ -87,21 +85,21 @@ func Bare(t testing.TB) string {
 	return dir
 }
 
-// Clone makes a repository of dir, which may have files, on a branch main without commits; its origin is remote.
+// Clone initializes dir as a repository on branch main, with remote as its origin.
 func Clone(t testing.TB, dir, remote string) {
 	t.Helper()
 	Run(t, "", "init", "--quiet", "--initial-branch=main", dir)
 	Run(t, dir, "remote", "add", "origin", remote)
 }
 
-// Commit commits everything in dir, also when nothing differs.
+// Commit commits everything in dir, even if nothing changed.
 func Commit(t testing.TB, dir, message string) {
 	t.Helper()
 	Run(t, dir, "add", "--all")
 	Run(t, dir, "commit", "--quiet", "--allow-empty", "--message="+message)
 }
 
-// Write writes a file and makes the directories above it.
+// Write writes a file and creates its parent directories.
 func Write(t testing.TB, path, text string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -112,8 +110,7 @@ func Write(t testing.TB, path, text string) {
 	}
 }
 
-// Program writes a script that tests run. No process starts meanwhile: it would hold the file open, and the system refuses to run what
-// somebody may still write to ("text file busy").
+// Program writes an executable script. It blocks forks meanwhile, because an inherited descriptor causes "text file busy".
 func Program(t testing.TB, path, script string) {
 	t.Helper()
 	syscall.ForkLock.RLock()

@@ -20,7 +20,7 @@ type address struct {
 // A secret is a password or token found in an address, with its user name.
 type secret struct{ user, text string }
 
-// minQuerySecret is the length from which a value in a query counts as a secret; shorter ones would blank out innocent text.
+// minQuerySecret is the minimum length of a query value that is redacted. Shorter ones would garble messages.
 const minQuerySecret = 6
 
 var schemeOf = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
@@ -58,7 +58,7 @@ func parseURL(raw string, authority int) (address, error) {
 	}
 	var a address
 	if rest := raw[authority:]; u.User != nil {
-		// What stands there, and what it means: both may come back in messages.
+		// Messages may contain the encoded or the decoded form.
 		host := rest
 		if end := strings.IndexAny(host, "/?#"); end >= 0 {
 			host = host[:end]

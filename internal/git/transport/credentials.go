@@ -30,12 +30,10 @@ type Credentials struct {
 	// KnownHostsFiles hold the host keys that are accepted; empty means $SSH_KNOWN_HOSTS, or the user's and the system's
 	// files. A host that is in none of them is refused.
 	KnownHostsFiles []string
-	// SSHVariables are the variables that are set for Git to take another ssh program or other options (GIT_SSH_COMMAND). They are
-	// not honoured, and errors name them.
+	// SSHVariables names the SSH variables that are set but ignored, such as GIT_SSH_COMMAND. Errors mention them.
 	SSHVariables []string
-	// GitFallback lets a remote without a token of its own use what Git knows: an authorization in http.extraHeader of the
-	// clone's configuration, and credential helpers once the server asks. They are only read, never told to store or erase.
-	// Other headers in http.extraHeader are sent beside a token too.
+	// GitFallback enables http.extraHeader and credential helpers. A token takes precedence over their authorization, and
+	// helpers are never asked to store or erase.
 	GitFallback bool
 	// Web configures TLS and proxies for HTTP remotes.
 	Web HTTPSettings
@@ -92,7 +90,7 @@ type authenticator struct {
 	mu           sync.Mutex
 	decided      bool
 	chosen       transport.AuthMethod
-	extraHeaders []headerAuth // that Git's configuration sends with every request
+	extraHeaders []headerAuth // from http.extraHeader
 }
 
 func newAuthenticator(

@@ -16,7 +16,7 @@ import (
 // A diagnosis is a specific cause of a failure and its remedy.
 type diagnosis struct {
 	kind Kind
-	// detail replaces what the library or the server said, where that says too little; "" keeps it.
+	// detail, if set, replaces the message of the library or server.
 	detail, fix string
 }
 
@@ -42,13 +42,13 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 			"documents name commits and files by SHA-1; use a repository with SHA-1"}, true
 	case errors.As(err, &key) && len(key.Want) > 0:
 		was := key.Want[0]
-		return diagnosis{Auth, fmt.Sprintf("the server's host key is another one than %s:%d has", was.Filename, was.Line),
+		return diagnosis{Auth, fmt.Sprintf("the server's host key differs from the one at %s:%d", was.Filename, was.Line),
 			"the connection may be intercepted. If the server did get a new key, compare it with what its operator publishes, and replace that line"}, true
 	case errors.As(err, &key):
-		return diagnosis{Auth, "the server's host key is in no known_hosts file",
+		return diagnosis{Auth, "the server's host key is not in any known_hosts file",
 			"add the key that its operator publishes to ~/.ssh/known_hosts or to the file that GITOPSCTR_SSH_KNOWN_HOSTS names; ssh-keyscan shows the one that it has now"}, true
 	case errors.As(err, &wrongHost):
-		return diagnosis{Certificate, "", "write the server's name as its certificate has it"}, true
+		return diagnosis{Certificate, "", "use the host name in the server's certificate"}, true
 	case errors.As(err, &certificate):
 		return diagnosis{Certificate, "", "name the certificate authority of the server in SSL_CERT_FILE (a file in PEM format), in GIT_SSL_CAINFO or in Git's setting http.sslCAInfo"}, true
 	case status == http.StatusProxyAuthRequired, strings.Contains(detail, "Proxy Authentication Required"):
@@ -59,7 +59,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	case dubious.MatchString(detail):
 		trust := "git config --global --add safe.directory " + dubious.FindStringSubmatch(detail)[1]
 		if r.protocol != "file" {
-			return diagnosis{Denied, "", "on the server, that repository belongs to another user than the one who logs in there; give it to that user, or have that user trust it, there: " + trust}, true
+			return diagnosis{Denied, "", "on the server, that repository is not owned by the login user; change its owner, or run as the login user: " + trust}, true
 		}
 		return diagnosis{Denied, "", "that repository belongs to another user; run as that user, or trust it: " + trust}, true
 	case strings.Contains(lower, "must have verified signatures"), strings.Contains(lower, "must have valid signatures"):
@@ -82,7 +82,7 @@ func (r *Remote) proxy() string {
 func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
 	if r.protocol == "ssh" && kind == Auth {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
-			fix += "; not honoured of Git's settings: " + strings.Join(names,
+			fix += "; ignored Git settings: " + strings.Join(names,
 				", ") + " (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 		}
 		return fix
@@ -90,5 +90,5 @@ func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) stri
 	if r.web == nil || len(r.web.unused) == 0 || kind != Certificate && kind != Auth && kind != Unavailable && kind != NotGit {
 		return fix
 	}
-	return fix + "; not honoured of Git's settings: " + strings.Join(r.web.unused, ", ")
+	return fix + "; ignored Git settings: " + strings.Join(r.web.unused, ", ")
 }

@@ -19,21 +19,20 @@ import (
 // A Kind classifies the failure of a remote operation.
 type Kind string
 
-// The kinds. Only Moved is a race that building on the new head solves; Timeout, Unavailable, Limited and, since gateways show
-// pages when they are in trouble, NotGit may pass by themselves.
+// The kinds of failure. NotGit is transient because gateways serve error pages during outages.
 const (
 	Moved        Kind = "moved"         // the ref is not where we expected it
-	Locked       Kind = "locked"        // a lock that a dead process left on the server's disk
+	Locked       Kind = "locked"        // a stale lock file on the server
 	Protected    Kind = "protected"     // a branch protection or ruleset refuses the push
 	Denied       Kind = "denied"        // the credentials are known but not allowed to do this
 	HookDeclined Kind = "hook-declined" // a hook of the server refuses the push
 	Auth         Kind = "auth"          // credentials are missing or wrong
 	NotFound     Kind = "not-found"     // no such repository, or it is hidden from these credentials
-	Quota        Kind = "quota"         // too large, or too much
+	Quota        Kind = "quota"         // a size or storage limit is exceeded
 	Timeout      Kind = "timeout"       // no answer within the time limit
-	Unavailable  Kind = "unavailable"   // the server or the way to it is broken
-	Limited      Kind = "limited"       // too many requests; the server says for how long
-	Certificate  Kind = "certificate"   // the server cannot prove who it is
+	Unavailable  Kind = "unavailable"   // a server or network failure
+	Limited      Kind = "limited"       // a rate limit is exceeded
+	Certificate  Kind = "certificate"   // the server's certificate is not trusted
 	NotGit       Kind = "not-git"       // a web page came instead of Git's protocol
 	Other        Kind = "other"
 )
@@ -55,7 +54,7 @@ type PushError struct {
 	Unconfirmed bool
 
 	cause error
-	after time.Duration // that the server asks to wait, 0 when it does not
+	after time.Duration // the requested wait, or 0
 }
 
 // Error returns the ref, the server's message, and the remedy.
@@ -77,10 +76,10 @@ type FetchError struct {
 	Fix    string
 
 	cause error
-	after time.Duration // that the server asks to wait, 0 when it does not
+	after time.Duration // the requested wait, or 0
 }
 
-// Error returns the remote, what it said, and the remedy.
+// Error returns the remote, its message, and the remedy.
 func (e *FetchError) Error() string {
 	return sentence(fmt.Sprintf("remote %s", e.Remote), e.Detail, e.Fix)
 }
@@ -106,7 +105,7 @@ func (r *Remote) fetchError(ctx context.Context, err error) error {
 	if text := unreachable(err); text != "" {
 		detail = r.redactor.clean(text)
 	}
-	if kind == Moved || kind == Protected || kind == HookDeclined { // words that mean nothing when reading
+	if kind == Moved || kind == Protected || kind == HookDeclined { // these apply only to pushes
 		kind = Other
 	}
 	fix := remedy(readRemedies[kind], kind, detail, err)
@@ -129,7 +128,7 @@ func (r *Remote) pushError(ctx context.Context, ref string, err error, output st
 	if text := unreachable(err); text != "" {
 		detail = r.redactor.clean(text)
 	}
-	if kind == HookDeclined && output != "" { // the hook's own words say most
+	if kind == HookDeclined && output != "" { // the hook's message is the most useful
 		detail = r.redactor.clean(shorten(output))
 	}
 	if strings.Contains(detail, "exists; cannot create") {
@@ -205,7 +204,7 @@ func contextCause(ctx context.Context, err error) error {
 	return nil
 }
 
-// maxDetail bounds what is quoted from a server, in bytes.
+// maxDetail limits quoted server messages, in bytes.
 const maxDetail = 1500
 
 func shorten(text string) string {
@@ -216,8 +215,7 @@ func shorten(text string) string {
 	return text
 }
 
-// classify finds the kind of a failure from the error's type, and where that says too little, from the words of Git,
-// GitHub, GitLab, Gitea and others.
+// classify determines the kind of a failure from the error's type or, failing that, from the server's message.
 func classify(err error, detail string) Kind {
 	var netError net.Error
 	var status *githttp.Err
@@ -244,7 +242,7 @@ func classify(err error, detail string) Kind {
 	case errors.Is(err, transport.ErrAuthenticationRequired):
 		return Auth
 	case strings.Contains(text, "handshake failed") && (strings.Contains(text, "eof") || strings.Contains(text, "connection reset")):
-		return Unavailable // hung up on, not turned away
+		return Unavailable // a dropped connection, not a rejected key
 	}
 	for _, p := range phrases {
 		for _, phrase := range p.any {
@@ -270,7 +268,7 @@ func kindOfStatus(code int) Kind {
 		return Quota
 	case code == http.StatusTooManyRequests:
 		return Limited
-	case code == http.StatusRequestTimeout, code >= http.StatusInternalServerError: // whatever the server waited for, we did not
+	case code == http.StatusRequestTimeout, code >= http.StatusInternalServerError: // 408 is the server's timeout, not ours
 		return Unavailable
 	}
 	return Other

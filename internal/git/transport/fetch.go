@@ -62,9 +62,9 @@ type Request struct {
 	Wants []plumbing.Hash
 	// Depth is how many commits of history to send; 0 means all.
 	Depth int
-	// Haves are commits whose trees we have. Their history we need not have.
+	// Haves are commits whose trees are stored, possibly without their history.
 	Haves []plumbing.Hash
-	// CommitsOnly leaves out trees and files if the server can.
+	// CommitsOnly omits trees and files if the server can.
 	CommitsOnly bool
 }
 
@@ -129,7 +129,7 @@ func download(
 		return err
 	}
 	defer func() {
-		// A server that is still sending would wait for us for ever: read to the end.
+		// Drain the response, or a server that is still sending blocks forever.
 		_, drain := io.Copy(io.Discard, response)
 		if closed := response.Close(); err == nil && drain == nil {
 			err = closed

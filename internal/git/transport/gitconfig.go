@@ -21,7 +21,7 @@ func (git GitCommand) extraHeaders(ctx context.Context, target *url.URL) []heade
 	if err != nil { // none, or no Git
 		return nil
 	}
-	// Git tells one value of a name that is for a URL. So it is asked again, with a name for each of the values.
+	// --get-urlmatch returns only one value per key, so give each value a key of its own.
 	entries := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
 	patterns := make([]string, len(entries))
 	var question strings.Builder

@@ -26,7 +26,7 @@ type HTTPSettings struct {
 	CAFile, CADir string
 	// CertificateFile and KeyFile are a client certificate (GIT_SSL_CERT, GIT_SSL_KEY), in PEM format.
 	CertificateFile, KeyFile string
-	// Unverified reports that Git is told to accept any certificate (GIT_SSL_NO_VERIFY). That is never done; errors say so.
+	// Unverified reports that GIT_SSL_NO_VERIFY is set. It is ignored, and errors mention it.
 	Unverified bool
 
 	// Proxy is the value of remote.NAME.proxy.
@@ -114,7 +114,7 @@ func (x *httpTransport) apply(git map[string]string) error {
 		if u, err := url.Parse(proxy); err != nil || proxy != "" && u.Host == "" {
 			return errors.New("Git's setting http.proxy is not a proxy URL, such as http://proxy.example.com:3128")
 		}
-		c := httpproxy.FromEnvironment() // whom it is not used for
+		c := httpproxy.FromEnvironment() // for NO_PROXY
 		c.HTTPProxy, c.HTTPSProxy = proxy, proxy
 		through := c.ProxyFunc()
 		x.Proxy = func(r *http.Request) (*url.URL, error) { return through(r.URL) }

@@ -27,10 +27,10 @@ type monitor struct {
 
 // A response is an HTTP error, or a web page in place of the Git protocol.
 type response struct {
-	status int           // of HTTP, 0 for none
-	after  time.Duration // that the server asks to wait, 0 when it does not
-	page   string        // the text of a page that came instead of Git's protocol, or of a refusal; short
-	notGit bool          // a page came where Git's protocol was to come
+	status int           // 0 if there is none
+	after  time.Duration // the requested wait, or 0
+	page   string        // the start of the body, as plain text
+	notGit bool          // the body is not in the Git protocol
 }
 
 // An idleTimeoutError ends a session that transferred nothing within the limit.
@@ -121,7 +121,7 @@ func (t monitoredTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	x.transferred(1)
 	body := x.reader(resp.Body)
 	if page := isPage(resp); page || resp.StatusCode >= http.StatusBadRequest {
-		start, _ := io.ReadAll(io.LimitReader(body, maxPage)) // what cannot be read is not quoted
+		start, _ := io.ReadAll(io.LimitReader(body, maxPage)) // a partial body is good enough
 		body = io.MultiReader(strings.NewReader(string(start)), body)
 		x.note(resp, page, string(start))
 	}
@@ -129,7 +129,7 @@ func (t monitoredTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	return resp, nil
 }
 
-// maxPage bounds how much of a page is looked at, in bytes.
+// maxPage limits the bytes that are read from an error page.
 const maxPage = 16 << 10
 
 // isPage reports whether a successful response is HTML or JSON instead of the Git protocol.
@@ -216,7 +216,7 @@ func (e *responseError) Error() string {
 
 func (e *responseError) Unwrap() error { return e.cause }
 
-// maxQuoted bounds what is quoted of a page, in characters.
+// maxQuoted limits the characters that are quoted from an error page.
 const maxQuoted = 200
 
 // withResponse wraps err in a responseError if a response was recorded.

@@ -41,7 +41,7 @@ func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte
 				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, u.Name.Short(), refState(at), refState(u.Old))
 			}
 		}
-		if !server.Capabilities.Supports(capability.Atomic) { // pins were just looked at, more cannot be done
+		if !server.Capabilities.Supports(capability.Atomic) { // the check above has to suffice for pinned refs
 			updates = slices.DeleteFunc(slices.Clone(updates), func(u *packp.Command) bool { return u.Old == u.New })
 		}
 		return send(ctx, session, server.Capabilities, updates, pack, &progress)
@@ -120,7 +120,7 @@ func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) er
 			return errNoReport
 		}
 		if errors.Is(err, transport.ErrAuthorizationFailed) {
-			return err // a 403 is an answer, whatever its text
+			return err // a 403 is a definite result
 		}
 		return fmt.Errorf("%w: %w", errNoReport, err)
 	}

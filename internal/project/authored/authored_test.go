@@ -86,18 +86,18 @@ func TestListRefuses(t *testing.T) {
 		"out and in again":     {map[string]string{"u/a.yaml": "→ ../../001/u/b.yaml", "u/b.yaml": ""}, `u/a.yaml: is a symbolic link to "../../001/u/b.yaml", which leads out`},
 		"through another":      {map[string]string{"u/a.yaml": "→ ../l/x.yaml", "l": "→ /etc"}, `u/a.yaml: l is a symbolic link to "/etc", which leads out of the repository`},
 		"nowhere":              {map[string]string{"u/a.yaml": "→ b.yaml"}, `u/a.yaml: is a symbolic link to "b.yaml", which does not exist`},
-		"round":                {map[string]string{"u/a.yaml": "→ b.yaml", "u/b.yaml": "→ a.yaml"}, "which leads round in a circle"},
+		"round":                {map[string]string{"u/a.yaml": "→ b.yaml", "u/b.yaml": "→ a.yaml"}, "which forms a loop"},
 		"into itself":          {map[string]string{"u/a/b": "→ ../../u"}, "u/a/b: is a symbolic link to its own parent directory"},
 		"not UTF-8":            {map[string]string{"u/caf\xe9.yaml": ""}, `"u/caf\xe9.yaml": has a name that is not UTF-8; rename it`},
 		"directory, not UTF-8": {map[string]string{"u/caf\xe9/x.yaml": ""}, `"u/caf\xe9": has a name that is not UTF-8; rename it`},
-		"nested repository":    {map[string]string{"u/sub/.git/HEAD": "", "u/sub/a.yaml": ""}, "u/sub: is a repository of its own"},
-		"submodule":            {map[string]string{"u/sub/.git": "gitdir: x", "u/sub/a.yaml": ""}, "u/sub: is a repository of its own"},
+		"nested repository":    {map[string]string{"u/sub/.git/HEAD": "", "u/sub/a.yaml": ""}, "u/sub: is a nested repository"},
+		"submodule":            {map[string]string{"u/sub/.git": "gitdir: x", "u/sub/a.yaml": ""}, "u/sub: is a nested repository"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, err := authored.List(tree(t, tc.files), "u")
-			var fault *document.Error
-			if !errors.As(err, &fault) || !strings.Contains(err.Error(), tc.want) {
+			var invalid *document.Error
+			if !errors.As(err, &invalid) || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("want %q, got %v", tc.want, err)
 			}
 			if errors.Is(err, fs.ErrNotExist) {

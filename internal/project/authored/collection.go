@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Collections are the directories with the documents of an environment (chapter B, 2.1).
+// Collections are the directories with the documents of an environment (docs/spec/b-apply-references.md, section 2.1).
 func Collections(environmentsPath, environment string) []string {
 	return []string{UnitsOf(environmentsPath, environment), StacksOf(environmentsPath, environment)}
 }
@@ -23,13 +23,12 @@ func StacksOf(environmentsPath, environment string) string {
 	return path.Join(environmentsPath, environment, "stacks")
 }
 
-// TemplatesOf are the directories with the StackTemplates that Stacks of an environment may name: the environment's own, which go
-// first, and shared, those of the Project.
+// TemplatesOf returns the StackTemplate directories in order of precedence: the environment's, then the Project's.
 func TemplatesOf(environmentsPath, environment, shared string) []string {
 	return []string{path.Join(environmentsPath, environment, "stack-templates"), shared}
 }
 
-// FindTemplate is the file with a StackTemplate in the first of the directories that has one, "" for none.
+// FindTemplate returns a StackTemplate's file from the first directory that has it, or "".
 func FindTemplate(t *Tree, dirs []string, name string) (string, error) {
 	for _, dir := range dirs {
 		if file, err := Find(t, path.Join(dir, name)); file != "" || err != nil {
@@ -62,28 +61,26 @@ func ByName(t *Tree, dir string) (map[string]string, error) {
 	return named, err
 }
 
-// Each reads the documents of a collection, in order, until visit returns an error. unread is why a file could not be read, nil
-// when data is its content; visit decides what that means.
-func Each(t *Tree, dir string, visit func(file string, data []byte, unread error) error) error {
+// Each passes each document of a collection, or the error from reading it, to visit until visit fails.
+func Each(t *Tree, dir string, visit func(file string, data []byte, readErr error) error) error {
 	files, err := Documents(t, dir)
 	if err != nil {
 		return err
 	}
 	for _, file := range files {
-		data, unread := t.ReadFile(file)
-		if err := visit(file, data, unread); err != nil {
+		data, readErr := t.ReadFile(file)
+		if err := visit(file, data, readErr); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Units are the Units of a collection by their names, as far as they can be read: what is wrong with others is for whoever validates
-// or applies them.
+// Units returns the Units of a collection by name. It skips invalid documents, which validate and apply report.
 func Units(t *Tree, dir string) map[string]*resource.AuthoredUnit {
 	units := map[string]*resource.AuthoredUnit{}
-	_ = Each(t, dir, func(file string, data []byte, unread error) error {
-		if unread != nil {
+	_ = Each(t, dir, func(file string, data []byte, readErr error) error {
+		if readErr != nil {
 			return nil
 		}
 		if u, err := resource.DecodeAuthoredUnit(file, data); err == nil {

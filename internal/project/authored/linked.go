@@ -1,9 +1,7 @@
-// Package authored says what an authored document is, for everyone who reads one: validate, apply, plan, promotions and
-// inspection, from the worktree and from commits. It knows names, links and sizes; what stands in a document is for others.
+// Package authored finds and reads the documents that users write, with the same rules for worktrees and commits.
 //
-// Its central idea: a worktree and a commit are the same kind of tree. Symbolic links are followed in it, by one rule, and
-// never out of it: what one reader reads all others read, and what one refuses all others refuse. A document that is there and
-// is not read would count as one that was removed, and its Unit would be destroyed; so nothing is passed over without a word.
+// Symbolic links are followed only within the tree. No document is skipped silently, because it would count as removed and its
+// Unit could be destroyed.
 package authored
 
 import (
@@ -17,21 +15,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// Files are what a tree is made of: a directory opened by [os.OpenRoot], or a commit. Lstat and ReadLink follow no link.
+// Files is a commit, or a directory opened by [os.OpenRoot].
 type Files interface {
 	fs.FS
 	fs.ReadLinkFS
 }
 
-// A Tree reads files through symbolic links that stay within it. It may be used concurrently. A link that leads out, or
-// nowhere, is a *document.Error about the path that was asked for; it never counts as a file that does not exist.
+// A Tree reads files through symbolic links, and is safe for concurrent use. A link that dangles or leaves the tree is a
+// *document.Error, never fs.ErrNotExist.
 type Tree struct {
 	files Files
 	// home is the directory of the Project document.
 	home string
 
 	mu   sync.Mutex
-	dirs map[string]string // directory → the same without links
+	dirs map[string]string // resolved directories; bounds the cost of nested links
 }
 
 var (
@@ -40,12 +38,12 @@ var (
 	_ fs.StatFS     = (*Tree)(nil)
 )
 
-// Follow makes a Tree of files.
+// Follow returns a Tree for files.
 func Follow(files Files) *Tree {
 	return &Tree{files: files, home: ".", dirs: map[string]string{".": "."}}
 }
 
-// Of is the same tree for the Project whose document is in the directory dir.
+// Of returns the same tree with dir as its Home.
 func (t *Tree) Of(dir string) *Tree {
 	return &Tree{files: t.files, home: path.Clean(dir), dirs: map[string]string{".": "."}}
 }
@@ -62,7 +60,7 @@ func (t *Tree) Open(name string) (fs.File, error) {
 	return t.files.Open(at)
 }
 
-// Stat describes what a path leads to.
+// Stat describes a file, following links.
 func (t *Tree) Stat(name string) (fs.FileInfo, error) {
 	_, info, err := t.look(name)
 	return info, err
@@ -78,7 +76,7 @@ func (t *Tree) ReadFile(name string) ([]byte, error) {
 		return nil, &document.Error{File: name, Message: "is " + kindOf(info.Mode()) + " and not a regular file",
 			Fix: "put a file in its place"}
 	}
-	if info.Sys() != nil { // a file on disk: its size costs nothing
+	if info.Sys() != nil { // a file on disk
 		if err := document.CheckSize(name, info.Size()); err != nil {
 			return nil, err
 		}
@@ -86,8 +84,7 @@ func (t *Tree) ReadFile(name string) ([]byte, error) {
 	return fs.ReadFile(t.files, at)
 }
 
-// ReadDir lists a directory, sorted by name. An entry that is a link is described as what it leads to; one that leads nowhere
-// or out of the tree stays a link, and whoever opens it is told why.
+// ReadDir lists a directory, sorted by name. A link is described as its target if it can be followed.
 func (t *Tree) ReadDir(name string) ([]fs.DirEntry, error) {
 	at, err := t.Resolve(name)
 	if err != nil {
@@ -108,7 +105,7 @@ func (t *Tree) ReadDir(name string) ([]fs.DirEntry, error) {
 	return entries, nil
 }
 
-// linkedEntry is what a link leads to, by the name of the link.
+// linkedEntry describes a link's target under the link's name.
 type linkedEntry struct {
 	name string
 	fs.FileInfo
@@ -127,7 +124,7 @@ func (t *Tree) Resolve(name string) (string, error) {
 	return at, err
 }
 
-// look resolves a path and describes what is there.
+// look resolves a path and describes its target.
 func (t *Tree) look(name string) (at string, info fs.FileInfo, err error) {
 	if at, info, err = t.find(name); err == nil && info == nil {
 		info, err = t.files.Lstat(at)
@@ -135,7 +132,7 @@ func (t *Tree) look(name string) (at string, info fs.FileInfo, err error) {
 	return at, info, err
 }
 
-// find resolves a path; info is nil when that needed no look at the files.
+// find resolves a path. info is nil for a cached directory.
 func (t *Tree) find(name string) (at string, info fs.FileInfo, err error) {
 	if !fs.ValidPath(strings.ToValidUTF8(name, "?")) { // Git allows names that are not UTF-8
 		return "", nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrInvalid}
@@ -144,8 +141,7 @@ func (t *Tree) find(name string) (at string, info fs.FileInfo, err error) {
 	return t.resolve(name, name, &links)
 }
 
-// resolve resolves a path that was come to from the path that the caller asked for. What was looked at on the way is info, so that nobody
-// has to look again: the way to a file is opened directory by directory each time.
+// resolve follows and counts the links in name. Errors refer to asked, the caller's original path.
 func (t *Tree) resolve(asked, name string, links *int) (at string, info fs.FileInfo, err error) {
 	if name == "." {
 		return ".", nil, nil
@@ -180,22 +176,22 @@ func (t *Tree) resolve(asked, name string, links *int) (at string, info fs.FileI
 	return at, info, nil
 }
 
-// target is where a link leads, without links.
+// target resolves a link.
 func (t *Tree) target(asked, link string, links *int) (string, error) {
 	text, err := t.files.ReadLink(link)
 	if err != nil {
 		return "", err
 	}
-	fault := func(message, fix string) error {
+	invalid := func(message, fix string) error {
 		shown := ""
 		if link != asked {
 			shown = link + " "
 		}
 		return &document.Error{File: asked, Message: fmt.Sprintf("%sis a symbolic link to %q, which %s", shown, text, message), Fix: fix}
 	}
-	leaves := fault("leads out of the repository", "replace the link with its target, or with a relative link within the repository")
+	leaves := invalid("leads out of the repository", "replace the link with its target, or with a relative link within the repository")
 	if *links++; *links > maxLinks {
-		return "", fault("leads round in a circle", "correct or remove the link")
+		return "", invalid("forms a loop", "correct or remove the link")
 	}
 	if path.IsAbs(text) {
 		return "", leaves
@@ -213,7 +209,7 @@ func (t *Tree) target(asked, link string, links *int) (string, error) {
 			continue
 		}
 		if at, _, err = t.resolve(asked, path.Join(at, part), links); errors.Is(err, fs.ErrNotExist) {
-			return "", fault("does not exist", "correct or remove the link")
+			return "", invalid("does not exist", "correct or remove the link")
 		} else if err != nil {
 			return "", err
 		}
@@ -221,7 +217,7 @@ func (t *Tree) target(asked, link string, links *int) (string, error) {
 	return at, nil
 }
 
-// kindOf names what is no regular file.
+// kindOf names the type of an irregular file.
 func kindOf(mode fs.FileMode) string {
 	switch {
 	case mode.IsDir():

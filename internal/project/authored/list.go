@@ -14,14 +14,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// IsDocument tells whether a file name is that of a document: its suffix is .yaml, .yml or .json in any spelling (chapter
-// B, 2.1).
+// IsDocument reports whether a name ends in .yaml, .yml or .json, ignoring case (docs/spec/b-apply-references.md, section 2.1).
 func IsDocument(name string) bool {
 	_, ok := Stem(name)
 	return ok
 }
 
-// Stem is the name of a document's file without directory and suffix; false when it is none.
+// Stem returns a document's file name without directory and suffix, or false for other files.
 func Stem(name string) (string, bool) {
 	base, suffix := path.Base(name), path.Ext(name)
 	switch strings.ToLower(suffix) {
@@ -31,20 +30,19 @@ func Stem(name string) (string, bool) {
 	return "", false
 }
 
-// A Listing is what stands at or below a path.
+// A Listing holds the files at or below a path.
 type Listing struct {
 	// Documents are the files, in the order in which they are read: by the components of their paths.
 	Documents []string
-	// Skipped are the other files, but for hidden ones and Markdown.
+	// Skipped are the other files, except hidden ones and Markdown.
 	Skipped []string
 }
 
-// ErrNoDocument is for a file that is named as a document and has another suffix.
+// ErrNoDocument reports a file argument with an unsupported suffix.
 var ErrNoDocument = errors.New("is not a document: its name must end in .yaml, .yml or .json")
 
-// List finds the documents at or below a path, in directories of any depth and through links. All faults come joined:
-// links that cannot be followed, names that are not UTF-8, repositories within the repository. A path that does not exist
-// is fs.ErrNotExist.
+// List finds the documents at or below a path, following links. It joins the errors for broken links, names that are not UTF-8
+// and nested repositories. A missing path is fs.ErrNotExist.
 func List(t *Tree, at string) (Listing, error) {
 	info, err := t.Stat(at)
 	if err != nil {
@@ -60,7 +58,7 @@ func List(t *Tree, at string) (Listing, error) {
 	l.directory(at, nil)
 	slices.SortFunc(l.Documents, source.ComparePaths)
 	slices.SortFunc(l.Skipped, source.ComparePaths)
-	return l.Listing, errors.Join(l.faults...)
+	return l.Listing, errors.Join(l.errs...)
 }
 
 // maxLinkedDirectories bounds how many directories one listing enters through links: links to directories of links multiply.
@@ -71,27 +69,27 @@ type lister struct {
 	tree   *Tree
 	root   string
 	linked int
-	faults []error
+	errs   []error
 }
 
-func (l *lister) fault(file, message, fix string) {
-	l.faults = append(l.faults, &document.Error{File: file, Message: message, Fix: fix})
+func (l *lister) invalid(file, message, fix string) {
+	l.errs = append(l.errs, &document.Error{File: file, Message: message, Fix: fix})
 }
 
-// directory lists a directory; above are the directories that it was entered from, without links.
+// directory lists dir. above holds its resolved ancestors, to detect loops.
 func (l *lister) directory(dir string, above []string) {
 	at, err := l.tree.Resolve(dir)
 	if err != nil {
-		l.faults = append(l.faults, err)
+		l.errs = append(l.errs, err)
 		return
 	}
 	if slices.Contains(above, at) {
-		l.fault(dir, "is a symbolic link to its own parent directory", "remove the link")
+		l.invalid(dir, "is a symbolic link to its own parent directory", "remove the link")
 		return
 	}
 	entries, err := l.tree.ReadDir(dir)
 	if err != nil {
-		l.faults = append(l.faults, err)
+		l.errs = append(l.errs, err)
 		return
 	}
 	if above != nil && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ".git" }) {
@@ -105,7 +103,7 @@ func (l *lister) directory(dir string, above []string) {
 }
 
 func (l *lister) submodule(dir string) {
-	l.fault(dir, "is a repository of its own, whose files are not in this one's commits",
+	l.invalid(dir, "is a nested repository, whose files are not committed here",
 		"copy its documents into this repository, or move it to another directory")
 }
 
@@ -114,12 +112,12 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	switch mode := entry.Type(); {
 	case entry.Name() == ".git", l.isToolFile(file, entry):
 	case !utf8.ValidString(entry.Name()) && (entry.IsDir() || isDocument):
-		l.fault(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
+		l.invalid(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
 	case entry.IsDir():
 		if _, through := entry.(linkedEntry); through {
 			if l.linked++; l.linked > maxLinkedDirectories {
 				if l.linked == maxLinkedDirectories+1 {
-					l.fault(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories),
+					l.invalid(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories),
 						"link to fewer directories")
 				}
 				return
@@ -128,12 +126,12 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 		l.directory(file, above)
 	case mode&fs.ModeSymlink != 0:
 		if _, err := l.tree.Resolve(file); err != nil { // why it could not be followed
-			l.faults = append(l.faults, err)
+			l.errs = append(l.errs, err)
 		}
 	case mode&fs.ModeIrregular != 0:
 		l.submodule(file)
 	case isDocument && !mode.IsRegular():
-		l.fault(file, "is "+kindOf(mode)+" and not a regular file", "put a file in its place")
+		l.invalid(file, "is "+kindOf(mode)+" and not a regular file", "put a file in its place")
 	case isDocument:
 		l.Documents = append(l.Documents, file)
 	case !strings.HasPrefix(entry.Name(), ".") && !strings.EqualFold(path.Ext(entry.Name()), ".md"):

@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
-// Read finds and decodes the documents of a Selection, on all CPUs: there may be thousands. admit makes of each document what the
-// caller wants; file is the path as people know it, and data are the bytes that the document is of (chapter E, 4.2). All faults come joined, in file order. ownOnly tells that the request named
-// nothing but the environment's own collections, so that no documents are no mistake.
+// Read decodes the documents of a Selection in parallel, and converts each with admit, which also gets its display path and
+// bytes. Errors are joined in file order. ownOnly reports that only the environment's own collections were selected, which may
+// be empty.
 func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.Node, data []byte) (T,
 	error)) (admitted []T, ownOnly bool, err error) {
 	from := selector{Selection: s}
@@ -21,9 +21,9 @@ func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.
 	if err != nil {
 		return nil, false, err
 	}
-	documents, faults := make([][]T, len(files)), make([]error, len(files))
-	parallel.Each(len(files), func(i int) { documents[i], faults[i] = read(files[i], in, admit) })
-	if err := errors.Join(faults...); err != nil {
+	documents, errs := make([][]T, len(files)), make([]error, len(files))
+	parallel.Each(len(files), func(i int) { documents[i], errs[i] = read(files[i], in, admit) })
+	if err := errors.Join(errs...); err != nil {
 		return nil, false, err
 	}
 	return slices.Concat(documents...), ownOnly, nil

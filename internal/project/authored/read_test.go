@@ -76,7 +76,7 @@ func TestReadStandardInputFirst(t *testing.T) {
 	}
 }
 
-func TestReadTellsAllFaultsInOrder(t *testing.T) {
+func TestReadReportsAllErrorsInOrder(t *testing.T) {
 	t.Parallel()
 	s, _ := repository(t, map[string]string{"d/1.yaml": "name: [\n", "d/2.yaml": "bad: 1\n", "d/3.yaml": "name: ok\n", "d/4.yaml": "bad: 1\n"})
 	s.Files = []string{"d"}

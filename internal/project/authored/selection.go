@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Selection says which documents a request is about (chapter B, section 2.1).
+// A Selection names the documents of a request (docs/spec/b-apply-references.md, section 2.1).
 type Selection struct {
 	// Root is the absolute directory of the repository, and Tree its files: those of the worktree or, when Committed is set,
 	// those of a commit. Relative paths start at the absolute Directory.
@@ -24,30 +24,30 @@ type Selection struct {
 	Files       []string
 	Own         bool
 	Collections []string
-	// Skipped is told which files among the documents of a directory are none; it is called with an empty list too.
+	// Skipped is called for each directory with the files that are not documents, even if there are none.
 	Skipped func(dir string, skipped []string)
 }
 
-// A SelectionError is a Selection that nothing can be read by, whatever the files hold.
+// A SelectionError reports a usage error in a Selection.
 type SelectionError struct{ Message string }
 
 func (e *SelectionError) Error() string { return e.Message }
 
-// stdin is the argument and the path that stand for standard input.
+// stdin is the path of standard input.
 const stdin = "-"
 
 // A selected file is one file to read.
 type selected struct {
-	shown string // for people: relative to the repository where possible
+	shown string // the display path, relative to the repository if possible
 	tree  *Tree
 	path  string // in the tree; "-" is standard input
 }
 
-// placed names a file as people know it in an error about it.
+// placed puts the display path into an error.
 func (f selected) placed(err error) error {
-	var fault *document.Error
-	if errors.As(err, &fault) {
-		shown := *fault
+	var invalid *document.Error
+	if errors.As(err, &invalid) {
+		shown := *invalid
 		shown.File = f.shown
 		return &shown
 	}
@@ -66,9 +66,7 @@ func (s *selector) close() {
 	}
 }
 
-// expand turns the file arguments into files, in order: an argument's own files sorted by path components. ownOnly tells that all
-// paths are the environment's own collections, which may be empty: an environment is made before its first Unit, and outlives
-// its last.
+// expand lists the files of all arguments in order. For ownOnly, see Read.
 func (s *selector) expand() (out []selected, ownOnly bool, err error) {
 	if slices.Contains(s.Files, stdin) {
 		if s.Committed {
@@ -119,34 +117,34 @@ func (s *selector) argument(arg string) (selected, []selected, error) {
 	files, err := s.list(at)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && s.Committed:
-		err = notThere(at.shown, "file does not exist in the source revision")
+		err = missingPath(at.shown, "file does not exist in the source revision")
 	case errors.Is(err, fs.ErrNotExist):
-		err = notThere(at.shown, "file does not exist")
+		err = missingPath(at.shown, "file does not exist")
 	case errors.Is(err, ErrNoDocument):
 		err = &document.Error{File: at.shown, Message: err.Error(), Fix: "name a document or a directory of documents"}
 	}
 	return at, files, err
 }
 
-// A missingPathError is a file argument that does not exist: fs.ErrNotExist, told as a *document.Error.
-type missingPathError struct{ fault *document.Error }
+// A missingPathError is a *document.Error that matches fs.ErrNotExist.
+type missingPathError struct{ invalid *document.Error }
 
-func (e missingPathError) Error() string { return e.fault.Error() }
+func (e missingPathError) Error() string { return e.invalid.Error() }
 
 func (e missingPathError) Is(target error) bool { return target == fs.ErrNotExist }
 
-func (e missingPathError) Unwrap() error { return e.fault }
+func (e missingPathError) Unwrap() error { return e.invalid }
 
-func notThere(shown, message string) error {
+func missingPath(shown, message string) error {
 	return missingPathError{&document.Error{File: shown, Message: message, Fix: "name a document or a directory of documents"}}
 }
 
-// place finds the tree that a path is in: the repository's, or, for one outside, a tree of that file or directory alone.
+// place finds the tree of a path. A path outside the repository gets its own.
 func (s *selector) place(arg, absolute string) (selected, error) {
 	real := absolute
 	rel, inside := Within(s.Root, absolute)
 	if !inside {
-		// The working directory, or the repository, may have been come to through a link.
+		// The path of the working directory or repository may contain a link.
 		if resolved, err := filepath.EvalSymlinks(absolute); err == nil {
 			real = resolved
 		} else if dir, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
@@ -162,7 +160,7 @@ func (s *selector) place(arg, absolute string) (selected, error) {
 	}
 	info, err := os.Stat(real)
 	if err != nil {
-		return selected{}, notThere(arg, "file does not exist")
+		return selected{}, missingPath(arg, "file does not exist")
 	}
 	dir, file := real, "."
 	if !info.IsDir() {
@@ -180,7 +178,7 @@ func (s *selector) place(arg, absolute string) (selected, error) {
 	return selected{shown: arg, tree: Follow(files), path: file}, nil
 }
 
-// Within is a path relative to a directory that it lies in, with slashes; false when it does not.
+// Within returns a slash-separated path relative to dir, or false if it is outside dir.
 func Within(dir, absolute string) (string, bool) {
 	rel, err := filepath.Rel(dir, absolute)
 	if err != nil || !filepath.IsLocal(rel) {
@@ -189,7 +187,7 @@ func Within(dir, absolute string) (string, bool) {
 	return filepath.ToSlash(rel), true
 }
 
-// list finds the documents at or below a path, and tells what else is there.
+// list finds the documents at or below a path, and reports the skipped files.
 func (s *selector) list(at selected) ([]selected, error) {
 	listing, err := List(at.tree, at.path)
 	if err != nil {
@@ -214,7 +212,7 @@ func (s *selector) list(at selected) ([]selected, error) {
 	return out, nil
 }
 
-// relocated names the files of a tree outside of the repository as people know them.
+// relocated puts display paths into errors from a tree outside the repository.
 func relocated(err error, shown string) error {
 	var several interface{ Unwrap() []error }
 	if errors.As(err, &several) {
@@ -224,11 +222,11 @@ func relocated(err error, shown string) error {
 		}
 		return errors.Join(out...)
 	}
-	var fault *document.Error
-	if !errors.As(err, &fault) {
+	var invalid *document.Error
+	if !errors.As(err, &invalid) {
 		return err
 	}
-	moved := *fault
-	moved.File = path.Join(shown, fault.File)
+	moved := *invalid
+	moved.File = path.Join(shown, invalid.File)
 	return &moved
 }

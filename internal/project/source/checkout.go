@@ -111,12 +111,12 @@ func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name 
 	if base := path.Base(name); parent.child(base) == nil {
 		err = dir.RemoveAll(base)
 	} else {
-		err = c.resetEntry(ctx, x, dir, handle, member{base, parent.child(base)})
+		err = c.resetEntry(ctx, x, dir, handle, namedEntry{base, parent.child(base)})
 	}
 	return errors.Join(err, setFileTime(handle, "."))
 }
 
-func (c *checkout) resetEntry(ctx context.Context, x *Index, dir *os.Root, handle *os.File, m member) error {
+func (c *checkout) resetEntry(ctx context.Context, x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
 	switch m.file.Mode {
 	case ModeDir, ModeSubmodule:
 		if err := ensureDir(dir, m.name); err != nil {
@@ -180,7 +180,7 @@ func ensureDir(parent *os.Root, name string) error {
 	return parent.Chmod(name, 0o755)
 }
 
-func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link member) error {
+func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link namedEntry) error {
 	_, err := x.follow(link.entry)
 	switch external := errors.Is(err, ErrLeavesTree); {
 	case external && !c.externalLinks:
@@ -200,7 +200,7 @@ func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link membe
 	return setFileTime(handle, link.name)
 }
 
-func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m member) error {
+func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
 	last := c.written[m.file.Path]
 	info, err := dir.Lstat(m.name)
 	exists := err == nil
@@ -237,7 +237,7 @@ func equalStatus(a, b fs.FileInfo) bool {
 		platform.ChangeTime(a).Equal(platform.ChangeTime(b))
 }
 
-func createFile(dir *os.Root, m member, data []byte) error {
+func createFile(dir *os.Root, m namedEntry, data []byte) error {
 	perm := os.FileMode(0o644)
 	if m.file.Mode&0o111 != 0 {
 		perm = 0o755

@@ -6,15 +6,14 @@ import (
 	"strings"
 )
 
-// Unlike names what a checkout of git would have and a checkout of an Index has not: files of submodules, files that Git LFS keeps, and
-// conversions that a .gitattributes file asks for. Each is a part of a sentence, in the order of the paths.
+// Unlike describes how a checkout of the Index differs from Git's: submodules, LFS and .gitattributes conversions.
 func (x *Index) Unlike() []string {
 	var out []string
 	x.unlike(x.root, &out)
 	return out
 }
 
-// conversions are attributes by which git writes another content than the commit has.
+// conversions are the attributes that change a file's content on checkout.
 var conversions = []string{"filter=", "eol=crlf", "working-tree-encoding=", "ident"}
 
 func (x *Index) unlike(e *entry, out *[]string) {
@@ -27,7 +26,7 @@ func (x *Index) unlike(e *entry, out *[]string) {
 		case child.name == ".gitattributes" && !child.file.Symlink():
 			data, err := x.tree.ReadFile(child.file.Path)
 			if err != nil {
-				continue // whoever needs the file is told
+				continue // reported if the file is an input
 			}
 			for line := range strings.Lines(string(data)) {
 				fields := strings.Fields(line)

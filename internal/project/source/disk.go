@@ -6,14 +6,13 @@ import (
 	"os"
 )
 
-// A Disk is a Tree of the files below a directory, listed once when it is made. It is for checkouts and work trees that
-// nobody changes meanwhile. A .git file or directory is left out, and so are sockets and devices.
+// A Disk is a Tree of a directory that does not change while in use. It omits .git, sockets and devices.
 type Disk struct {
 	root  *os.Root
 	files []File
 }
 
-// NewDisk lists a directory, which stays the caller's to close. Links are listed, never followed.
+// NewDisk lists a directory without following links. The caller closes root.
 func NewDisk(root *os.Root) (*Disk, error) {
 	d := &Disk{root: root}
 	if err := fs.WalkDir(root.FS(), ".", d.list); err != nil {

@@ -12,8 +12,7 @@ import (
 	"time"
 )
 
-// A FileSystem is an Index as an [fs.FS] in which symbolic links are followed as a checkout would follow them: within the
-// tree only. A link that leads out of the tree, or nowhere, is a file that does not exist.
+// A FileSystem is an Index as an [fs.FS] that follows symbolic links. A link that dangles or leaves the tree does not exist.
 type FileSystem struct{ index *Index }
 
 var (
@@ -24,11 +23,11 @@ var (
 // FileSystem returns the tree as a file system.
 func (x *Index) FileSystem() FileSystem { return FileSystem{x} }
 
-// ID names the content at a path, with all that its symbolic links lead to: equal ids mean equal content, in any tree. It
-// is "" when the tree has no blob ids, and "missing" when there is nothing at the path.
+// ID identifies the content at a path, including link targets, across trees. It is "" if the tree has no blob IDs, and
+// "missing" for a missing path.
 func (f FileSystem) ID(name string) string { return f.index.ID(name) }
 
-// Real is the path of what is at a path once all links are followed; false when nothing is there.
+// Real resolves the links in a path. It returns false for a missing path.
 func (f FileSystem) Real(name string) (string, bool) { return f.index.Real(name) }
 
 // Open implements fs.FS.
@@ -50,7 +49,7 @@ func (f FileSystem) Open(name string) (fs.File, error) {
 func (f FileSystem) ReadFile(name string) ([]byte, error) {
 	e, err := f.entry("read", name)
 	if err == nil && (e.dir() || e.file.Mode == ModeSubmodule) {
-		err = &fs.PathError{Op: "read", Path: name, Err: errors.New("is no file")}
+		err = &fs.PathError{Op: "read", Path: name, Err: errors.New("is not a file")}
 	}
 	if err != nil {
 		return nil, err
@@ -58,11 +57,11 @@ func (f FileSystem) ReadFile(name string) ([]byte, error) {
 	return f.index.tree.ReadFile(e.file.Path)
 }
 
-// ReadDir implements fs.ReadDirFS. An entry that is a link is shown as what it leads to; one that leads nowhere is left out.
+// ReadDir implements fs.ReadDirFS. Links are described as their targets, and broken ones are omitted.
 func (f FileSystem) ReadDir(name string) ([]fs.DirEntry, error) {
 	e, err := f.entry("readdir", name)
 	if err == nil && !e.dir() {
-		err = &fs.PathError{Op: "readdir", Path: name, Err: errors.New("is no directory")}
+		err = &fs.PathError{Op: "readdir", Path: name, Err: errors.New("is not a directory")}
 	}
 	if err != nil {
 		return nil, err
@@ -87,7 +86,7 @@ func (f FileSystem) entry(op, name string) (*entry, error) {
 	return e, nil
 }
 
-// missing is the id of what is not there.
+// missing is the ID of a missing path.
 const missing = "missing"
 
 // ID is FileSystem.ID.
@@ -111,8 +110,7 @@ func (x *Index) Real(name string) (string, bool) {
 	return e.file.Path, true
 }
 
-// contentID hashes an entry with everything below it. A link counts with its text and, where links are followed, with what it
-// leads to; links in there count with their text, so that there are no circles.
+// contentID hashes an entry recursively. Links inside a link's target are not followed, which prevents loops.
 func (x *Index) contentID(e *entry, follow bool) string {
 	key := contentKey{e, follow}
 	x.mu.Lock()

@@ -6,10 +6,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// OfCommit is a commit as a Tree.
+// OfCommit returns the Tree of a commit.
 func OfCommit(s *gitstate.Snapshot) Tree { return gitTree{s} }
 
-// OfWorktree is what is not ignored of a worktree as a Tree.
+// OfWorktree returns the Tree of a worktree, without ignored files.
 func OfWorktree(w *gitstate.Worktree) Tree { return gitTree{w} }
 
 // gitFiles is a commit or a worktree.

@@ -12,8 +12,7 @@ const maxSteps = 400_000
 
 // A Match is one path that a pattern selects.
 type Match struct {
-	// Path is relative to the directory that the pattern starts from, "." for that directory itself. Its components are
-	// those that the pattern went through, also where one of them is a symbolic link to a directory.
+	// Path is relative to the pattern's base directory, with links unresolved.
 	Path string
 	// File is the entry of the tree: ModeDir for a directory. A symbolic link is not followed.
 	File File
@@ -21,10 +20,9 @@ type Match struct {
 	entry *entry
 }
 
-// Glob returns what a pattern selects below a directory of the tree, sorted by path (chapter B, 3.2; chapter G, 5.4):
-// wildcards match leading dots, "**" as a whole component means zero or more directories and does not pass through
-// symbolic links, other components do, and a trailing slash restricts to directories. A pattern without wildcard is
-// matched in the same way. No match is no error; an unsafe pattern is an *InputError.
+// Glob returns the sorted matches of a pattern below dir, which may be none (docs/spec/b-apply-references.md, section 3.2).
+// Wildcards match leading dots, "**" matches any number of directories without following links, and a trailing slash matches
+// only directories. An unsafe pattern is an *InputError.
 func (x *Index) Glob(dir, pattern string) ([]Match, error) {
 	if err := CheckPath(pattern); err != nil {
 		return nil, err
@@ -44,7 +42,7 @@ func (x *Index) lookup(path string) (*entry, error) {
 
 func (x *Index) glob(start *entry, pattern string) ([]Match, error) {
 	g := globber{index: x, seen: map[visit]bool{}, steps: maxSteps}
-	if err := g.match(place{entry: start, named: true}, splitPattern(pattern)); err != nil {
+	if err := g.match(cursor{entry: start, named: true}, splitPattern(pattern)); err != nil {
 		return nil, inputError(pattern, err)
 	}
 	slices.SortFunc(g.found, func(a, b Match) int { return strings.Compare(a.Path, b.Path) })
@@ -54,34 +52,33 @@ func (x *Index) glob(start *entry, pattern string) ([]Match, error) {
 type globber struct {
 	index *Index
 	seen  map[visit]bool
-	found []Match // a path may come twice, always with the same entry
+	found []Match // may contain duplicates
 	steps int
 }
 
-// A visit is a path together with how much of the pattern is left: never worth doing twice.
+// A visit is a path and the number of remaining pattern components. Each is tried once.
 type visit struct {
 	path string
 	left int
 }
 
-// A place is where the matching of a pattern has come to.
-type place struct {
+// A cursor is the matcher's position in the tree.
+type cursor struct {
 	entry *entry
 	path  string // "" is the start
 	named bool   // whether the pattern spells out the last component
 }
 
-// child is the place of a member of the directory that p is.
-func (p place) child(m member, named bool) place {
+func (p cursor) child(m namedEntry, named bool) cursor {
 	path := m.name
 	if p.path != "" {
 		path = p.path + "/" + m.name
 	}
-	return place{entry: m.entry, path: path, named: named}
+	return cursor{entry: m.entry, path: path, named: named}
 }
 
-// match goes on from a place with the rest of the pattern.
-func (g *globber) match(at place, parts []string) error {
+// match matches the remaining components of the pattern.
+func (g *globber) match(at cursor, parts []string) error {
 	v := visit{at.path, len(parts)}
 	if g.seen[v] {
 		return nil
@@ -95,7 +92,7 @@ func (g *globber) match(at place, parts []string) error {
 	if err != nil || dir == nil {
 		return err
 	}
-	inside := place{entry: dir, path: at.path}
+	inside := cursor{entry: dir, path: at.path}
 	part, rest := parts[0], parts[1:]
 	switch {
 	case part == "":
@@ -126,11 +123,11 @@ func (g *globber) match(at place, parts []string) error {
 	if child == nil {
 		return nil
 	}
-	return g.match(inside.child(member{part, child}, true), rest)
+	return g.match(inside.child(namedEntry{part, child}, true), rest)
 }
 
-// descend matches the rest of the pattern in every directory below a directory; without a rest, all below it matches.
-func (g *globber) descend(at place, rest []string) error {
+// descend matches rest in every subdirectory. An empty rest matches everything.
+func (g *globber) descend(at cursor, rest []string) error {
 	for _, m := range at.entry.children {
 		if g.steps--; g.steps < 0 {
 			return ErrTooBroad
@@ -153,9 +150,8 @@ func (g *globber) descend(at place, rest []string) error {
 	return nil
 }
 
-// directory returns the directory that a place is or links to, or nil. A link that leads out of the tree is passed over
-// where a wildcard found it, and an error where the pattern names it.
-func (g *globber) directory(at place) (*entry, error) {
+// directory resolves a position to a directory, or nil. A link out of the tree is an error only if the pattern names it.
+func (g *globber) directory(at cursor) (*entry, error) {
 	target, err := g.index.follow(at.entry)
 	if errors.Is(err, ErrLeavesTree) && !at.named {
 		return nil, nil
@@ -169,7 +165,7 @@ func (g *globber) directory(at place) (*entry, error) {
 	return target, nil
 }
 
-func (g *globber) emit(at place) {
+func (g *globber) emit(at cursor) {
 	path := at.path
 	if path == "" {
 		path = "."

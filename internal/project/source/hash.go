@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// An InputFile is one entry of the input hash (chapter B, 3.3 step 1).
+// An InputFile is one entry of the input hash (docs/spec/b-apply-references.md, section 3.3 step 1).
 type InputFile struct {
 	// Path is relative to source.path when the Unit has inputs, else to the root of the repository.
 	Path string
@@ -19,13 +19,12 @@ type InputFile struct {
 	SHA256 string
 }
 
-// A Hasher hashes the content of files. It remembers blobs, so that Units that share files hash each of them once. The
-// zero value is ready; it may be used concurrently.
+// A Hasher hashes files and caches the digests, because Units share files. The zero value is ready for concurrent use.
 type Hasher struct {
 	digests sync.Map // by blob ID
 }
 
-// Hash returns the entries of the input hash for what Select chose, in the same order, which is that of the input hash.
+// Hash returns the entries of the input hash for the result of Select, in the same order.
 func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]InputFile, error) {
 	files := make([]InputFile, 0, len(inputs))
 	for _, in := range inputs {
@@ -68,7 +67,7 @@ func readDigest(t Tree, path string) (string, error) {
 	return hex.EncodeToString(sum[:]), nil
 }
 
-// hashMode writes a mode as the input hash has it: any execute bit counts.
+// hashMode normalizes a mode for the input hash. Any execute bit counts.
 func hashMode(mode uint32) string {
 	switch {
 	case mode == ModeSymlink:

@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// An Index is a Tree made ready for questions. It is made once per tree and may be used concurrently.
+// An Index is a Tree prepared for lookups. It is safe for concurrent use.
 type Index struct {
 	tree Tree
 	root *entry
@@ -24,19 +24,19 @@ type Index struct {
 // An entry is a file or directory of the index. It is not changed after NewIndex.
 type entry struct {
 	file     File
-	parent   *entry   // nil for the root
-	children []member // sorted by name
+	parent   *entry       // nil for the root
+	children []namedEntry // sorted by name
 }
 
-// A member is an entry of a directory, which need not know its name there.
-type member struct {
+// A namedEntry is a child of a directory.
+type namedEntry struct {
 	name string
 	*entry
 }
 
 // child returns the entry of a directory that has the name, or nil.
 func (e *entry) child(name string) *entry {
-	at, found := slices.BinarySearchFunc(e.children, name, func(m member, name string) int { return strings.Compare(m.name, name) })
+	at, found := slices.BinarySearchFunc(e.children, name, func(m namedEntry, name string) int { return strings.Compare(m.name, name) })
 	if !found {
 		return nil
 	}
@@ -49,7 +49,6 @@ func (e *entry) dir() bool { return e.file.Mode == ModeDir }
 func NewIndex(t Tree) (*Index, error) {
 	x := &Index{tree: t, root: &entry{file: File{Mode: ModeDir}},
 		links: map[string]string{}, pointers: map[string]bool{}, ids: map[contentKey]string{}}
-	// Sorted, so that of several faults always the same is told.
 	files := slices.SortedFunc(slices.Values(t.Files("")), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	for _, f := range files {
 		if !validTreePath(f.Path) {
@@ -61,7 +60,7 @@ func NewIndex(t Tree) (*Index, error) {
 	return x, x.root.sort()
 }
 
-// add puts a file below a directory. Files come sorted by their paths, so that those of one directory follow each other.
+// add inserts a file. Files must be added in the order of their paths.
 func (e *entry) add(f File, rest string) {
 	at := e
 	for {
@@ -74,7 +73,7 @@ func (e *entry) add(f File, rest string) {
 		if more {
 			child.file = File{Path: f.Path[:len(f.Path)-len(below)-1], Mode: ModeDir}
 		}
-		at.children = append(at.children, member{name, child})
+		at.children = append(at.children, namedEntry{name, child})
 		if !more {
 			return
 		}
@@ -82,16 +81,16 @@ func (e *entry) add(f File, rest string) {
 	}
 }
 
-// sort puts the children into the order of their names, in which "a" comes before "a-b", while "a-b" comes before "a/b".
+// sort orders children by name, which differs from path order: "a" < "a-b" < "a/b".
 func (e *entry) sort() error {
-	slices.SortStableFunc(e.children, func(a, b member) int { return strings.Compare(a.name, b.name) })
+	slices.SortStableFunc(e.children, func(a, b namedEntry) int { return strings.Compare(a.name, b.name) })
 	kept := e.children[:0]
 	for _, child := range e.children {
 		if last := len(kept) - 1; last >= 0 && kept[last].name == child.name {
 			if !kept[last].dir() || !child.dir() {
-				return fmt.Errorf("the source tree has %q as a file and once more as something else", child.file.Path)
+				return fmt.Errorf("the source tree has %q more than once", child.file.Path)
 			}
-			for _, below := range child.children { // an empty directory was listed by itself
+			for _, below := range child.children { // the directory also had an entry of its own
 				below.parent = kept[last].entry
 				kept[last].children = append(kept[last].children, below)
 			}
@@ -111,8 +110,7 @@ func (e *entry) sort() error {
 // maxLinks is how many symbolic links one path may pass, as in Linux.
 const maxLinks = 40
 
-// follow returns what the entry is once its symbolic links are followed: itself when it is none, nil when the link
-// dangles. The error is an *InputError of ErrLeavesTree with the link's path, or that of reading the link.
+// follow resolves an entry, and returns nil for a dangling link. A link out of the tree is an *InputError.
 func (x *Index) follow(e *entry) (*entry, error) {
 	links := 0
 	return x.followCounted(e, &links)
@@ -135,7 +133,7 @@ func (x *Index) followCounted(e *entry, links *int) (*entry, error) {
 	} else {
 		target, err = x.walk(e.parent, text, links)
 	}
-	// An error that names a link already is about one further on.
+	// Keep the name of a later link in the chain.
 	var named *InputError
 	if errors.Is(err, ErrLeavesTree) && !errors.As(err, &named) {
 		err = &InputError{Index: NoIndex, File: e.file.Path, Err: ErrLeavesTree}
@@ -143,7 +141,7 @@ func (x *Index) followCounted(e *entry, links *int) (*entry, error) {
 	return target, err
 }
 
-// walk goes from a directory along a path as the operating system would, but never out of the tree.
+// walk resolves a relative path without leaving the tree.
 func (x *Index) walk(from *entry, path string, links *int) (*entry, error) {
 	at := from
 	parts := strings.Split(path, "/")
@@ -177,7 +175,7 @@ func (x *Index) walk(from *entry, path string, links *int) (*entry, error) {
 	return at, nil
 }
 
-// danglingWithin returns ErrLeavesTree when the rest of a path that does not exist would, read as text, leave the tree.
+// danglingWithin returns ErrLeavesTree if the missing rest of a path would lexically leave the tree.
 func danglingWithin(at *entry, rest []string) error {
 	depth := 0
 	for e := at; e.parent != nil; e = e.parent {

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// ErrLFS is for a file that Git LFS stores elsewhere: a commit has only a pointer to it.
+// ErrLFS reports a Git LFS pointer in place of a file.
 var ErrLFS = errors.New("is a Git LFS pointer, not the file itself")
 
-// maxPointer is how long a Git LFS pointer may be, as its specification says.
+// maxPointer is the size limit in the Git LFS specification.
 const maxPointer = 1024
 
-// isPointer tells whether content is a Git LFS pointer.
+// isPointer reports whether content is a Git LFS pointer.
 func isPointer(data []byte) bool {
 	if len(data) >= maxPointer {
 		return false
@@ -26,8 +26,7 @@ func isPointer(data []byte) bool {
 	return false
 }
 
-// UsesLFS tells whether a .gitattributes file of the tree hands files to Git LFS, so that a worktree may have other content
-// than its commit.
+// UsesLFS reports whether any .gitattributes file enables Git LFS.
 func (x *Index) UsesLFS() bool { return x.root.usesLFS(x.tree) }
 
 func (e *entry) usesLFS(t Tree) bool {
@@ -75,12 +74,11 @@ func pointerError(in Input) error {
 	return &InputError{Index: in.Index, Extra: in.Extra, Pattern: in.Pattern, File: in.File.Path, Err: ErrLFS}
 }
 
-// lfsRemedy says how to get rid of a pointer.
 func lfsRemedy(file string) string {
-	return "; sources come from commits, and no LFS store is asked: put it into Git itself (git lfs migrate export --include=" + shellWord(path.Clean(file)) + "), or leave it out of the inputs"
+	return "; LFS objects are not downloaded: store the file in Git (git lfs migrate export --include=" + shellWord(path.Clean(file)) + "), or leave it out of the inputs"
 }
 
-// shellWord is a word as a shell takes it.
+// shellWord quotes s for a shell.
 func shellWord(s string) string {
 	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-") == "" {
 		return s

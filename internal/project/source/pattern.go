@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// isGlob tells whether a pattern, or one component of it, has a wildcard.
+// isGlob reports whether a pattern, or one component of it, has a wildcard.
 func isGlob(pattern string) bool { return strings.ContainsAny(pattern, "*?[") }
 
 // splitPattern returns the components of a pattern without empty and "." ones. A trailing slash shows as a last "".
@@ -22,9 +22,9 @@ func splitPattern(pattern string) []string {
 	return parts
 }
 
-// matchName tells whether one file name matches one component of a pattern: "*" any characters, "?" one, "[abc]",
-// "[a-z]", "[!x]" one of a set. There is no escape character, an unclosed "[" is an ordinary character, and a leading
-// dot is nothing special (chapter B, 3.2). "**" inside a longer component is as "*".
+// matchName reports whether one file name matches one component of a pattern: "*" any characters, "?" one, "[abc]", "[a-z]",
+// "[!x]" one of a set. There is no escape character, an unclosed "[" is an ordinary character, and a leading dot is nothing
+// special (docs/spec/b-apply-references.md, section 3.2). "**" inside a longer component is as "*".
 func matchName(pattern, name string) bool {
 	// The usual two-pointer walk: on a mismatch, let the last star take one character more.
 	star, starName := -1, 0
@@ -71,7 +71,7 @@ func matchOne(pattern, raw string, c rune) (width int, ok bool) {
 	return width, raw == pattern[:width]
 }
 
-// cutSet returns what stands between the brackets that open the pattern. A "]" that comes first is a member.
+// cutSet returns the content of a leading bracket expression. An initial "]" is literal.
 func cutSet(pattern string) (set string, width int, closed bool) {
 	i := 1
 	if i < len(pattern) && pattern[i] == '!' {
@@ -87,7 +87,7 @@ func cutSet(pattern string) (set string, width int, closed bool) {
 	return pattern[1 : i+end], i + end + 1, true
 }
 
-// matchSet tells whether the set has the character. A range whose end is before its start has no members.
+// matchSet reports whether the set contains c. A reversed range is empty.
 func matchSet(set string, c rune) bool {
 	members, negated := strings.CutPrefix(set, "!")
 	runes := []rune(members)

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Why a path or pattern selects nothing usable. An *InputError wraps one of them.
+// The causes of an *InputError.
 var (
 	// ErrUnsafePath is for a path that is empty, absolute or has a ".." component.
 	ErrUnsafePath = errors.New("unsafe path")
@@ -26,14 +26,14 @@ var (
 	ErrSubmodule = errors.New("is a git submodule")
 	// ErrNotUTF8 is for a file whose name is not UTF-8: the input hash cannot have it.
 	ErrNotUTF8 = errors.New("has a name that is not UTF-8")
-	// ErrTooBroad is for a pattern that goes in circles through symbolic links.
+	// ErrTooBroad is for a pattern that loops through symbolic links.
 	ErrTooBroad = errors.New("visits too many paths")
 )
 
 // NoIndex is the Index of an InputError about source.path.
 const NoIndex = -1
 
-// An InputError tells which path or pattern of a Unit's source is at fault.
+// An InputError reports an invalid path or pattern in a Unit's source.
 type InputError struct {
 	// Index is the position in source.inputs, or NoIndex for source.path.
 	Index int
@@ -41,13 +41,13 @@ type InputError struct {
 	Extra bool
 	// Pattern is the path or pattern as authored.
 	Pattern string
-	// File is the path in the source tree that is at fault, "" when none is.
+	// File is the offending path in the source tree, if any.
 	File string
 	// Err is one of the errors above, or that of reading the tree.
 	Err error
 }
 
-// Error says what is wrong and what to do, without the place in the document: that is Pointer's.
+// Error returns the problem and its remedy. Pointer returns its location.
 func (e *InputError) Error() string {
 	file := ""
 	if e.File != "" && e.File != e.Pattern {
@@ -77,7 +77,7 @@ func (e *InputError) Error() string {
 
 func (e *InputError) Unwrap() error { return e.Err }
 
-// Pointer is the JSON Pointer of the faulty value from the Unit's spec: "/source/path" or "/source/inputs/2".
+// Pointer is the JSON Pointer of the invalid value from the Unit's spec: "/source/path" or "/source/inputs/2".
 func (e *InputError) Pointer() string {
 	if e.Extra {
 		return fmt.Sprintf("/source/extraInputs/%d", e.Index)
@@ -88,8 +88,8 @@ func (e *InputError) Pointer() string {
 	return fmt.Sprintf("/source/inputs/%d", e.Index)
 }
 
-// CheckPath tells whether source.path or an entry of source.inputs is safe: not empty, not absolute, and without a ".."
-// component (chapter B, 3.1). The error is an *InputError without index.
+// CheckPath reports whether source.path or an entry of source.inputs is safe: not empty, not absolute, and without a ".."
+// component (docs/spec/b-apply-references.md, section 3.1). The error is an *InputError without index.
 func CheckPath(path string) error {
 	if path == "" || strings.HasPrefix(path, "/") || slices.Contains(strings.Split(path, "/"), "..") {
 		return &InputError{Index: NoIndex, Pattern: path, Err: ErrUnsafePath}
@@ -101,9 +101,9 @@ func CheckPath(path string) error {
 type Input struct {
 	// Path is as in the input hash: relative to source.path when the Unit has inputs, else to the root of the tree.
 	Path string
-	// File is where the content is; its path differs from Path also where Path goes through a symbolic link.
+	// File is the entry of the tree, with linked directories resolved.
 	File File
-	// Index, Extra and Pattern are those of an InputError about the file: of the first pattern that selects it.
+	// Index, Extra and Pattern identify the first pattern that selects the file, as in InputError.
 	Index   int
 	Extra   bool
 	Pattern string
@@ -173,7 +173,7 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) 
 type selection struct {
 	index  *Index
 	inputs map[string]Input // by path; the first pattern wins
-	at     Input            // the pattern that is looked at
+	at     Input            // the current pattern
 }
 
 func (s *selection) add(root *entry, index int, pattern string) error {
@@ -193,7 +193,7 @@ func (s *selection) add(root *entry, index int, pattern string) error {
 func (s *selection) matches(root *entry, pattern string) ([]Match, error) {
 	glob := isGlob(pattern)
 	if !glob {
-		pattern = strings.TrimRight(pattern, "/") // Even behind a file's name it means nothing here.
+		pattern = strings.TrimRight(pattern, "/") // ignored, even after a file name
 	}
 	matches, err := s.index.glob(root, pattern)
 	switch {
@@ -241,7 +241,7 @@ func (s *selection) sorted() []Input {
 	return slices.SortedFunc(maps.Values(s.inputs), func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
 }
 
-// inputError makes an error one about a pattern, keeping what is known of the faulty file.
+// inputError attributes an error to a pattern, keeping its file.
 func inputError(pattern string, err error) *InputError {
 	out := &InputError{Index: NoIndex, Pattern: pattern, Err: err}
 	var inner *InputError

@@ -1,11 +1,6 @@
-// Package source chooses the files that a Unit is made of, hashes them, and checks them out (specification, chapter B,
-// section 3).
+// Package source selects, hashes and checks out the files of a Unit (docs/spec/b-apply-references.md, section 3).
 //
-// Its central idea: a Unit's inputs are a function of one immutable tree of files. An Index of that tree answers which
-// files a path and its patterns select, a Hasher turns them into the entries of the input hash, and a checkout writes
-// the same tree to a disk. Nothing here reads outside the tree: symbolic links are followed in the tree only.
-//
-// The package knows no git, no documents and no drivers; whoever has files offers them as a Tree.
+// A Unit's inputs are a function of one immutable Tree. Symbolic links are never followed out of it.
 package source
 
 import (
@@ -26,14 +21,13 @@ const (
 type File struct {
 	// Path is relative to the root of the tree, with slashes.
 	Path string
-	// Mode is one of the Mode constants. Directories need no entry; ModeDir is for an empty one, which git has not but a
-	// disk has.
+	// Mode is one of the Mode constants. Only empty directories need an entry.
 	Mode uint32
-	// Blob is the git blob id, "" when unknown. It names the content: equal ids are hashed once.
+	// Blob is the Git blob ID, or "" if unknown.
 	Blob string
 }
 
-// Symlink tells whether the file is a symbolic link.
+// Symlink reports whether the file is a symbolic link.
 func (f File) Symlink() bool { return f.Mode == ModeSymlink }
 
 // A Tree is an immutable set of files.
@@ -45,8 +39,8 @@ type Tree interface {
 	ReadFile(path string) ([]byte, error)
 }
 
-// ComparePaths orders paths component by component, so that "a/b" comes before "a-b". It is the order of a
-// materialized payload's digest (chapter B, section 8); input hashes use the plain order of strings instead.
+// ComparePaths orders paths component by component, so that "a/b" comes before "a-b". It is the order of a materialized
+// payload's digest (docs/spec/b-apply-references.md, section 8); input hashes use the plain order of strings instead.
 func ComparePaths(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		switch x, y := a[i], b[i]; {
@@ -62,9 +56,7 @@ func ComparePaths(a, b string) int {
 	return cmp.Compare(len(a), len(b))
 }
 
-// validTreePath tells whether a path may stand in a tree that we trust with a disk: relative, clean, and never into a
-// .git directory, whose hooks and configuration would be run by tools. Names that are not UTF-8 are refused only where they are
-// a Unit's inputs.
+// validTreePath reports whether a path is safe to check out: relative, clean and outside .git, whose hooks tools would run.
 func validTreePath(path string) bool {
 	for part := range strings.SplitSeq(path, "/") {
 		if part == "" || part == "." || part == ".." || strings.ContainsRune(part, 0) || strings.EqualFold(part, ".git") {

@@ -14,8 +14,8 @@ import (
 // ContextsPath is the directory of projection context records on a desired ref.
 const ContextsPath = ".gitopsctr/projection-contexts"
 
-// A Context is the configuration in which a Stack was projected: the very bytes of the project and environment files. It goes
-// to the desired ref as it is, so these files must hold no secrets (chapter E, 7.1).
+// A Context holds the exact Project and Environment files with which a Stack was projected (docs/spec/e-stacks.md, section
+// 7.1). It is stored on the desired branch, so they must not contain secrets.
 type Context struct {
 	Environment string
 	// ProjectFile and EnvironmentFile are base names; the bytes are those of the files.
@@ -54,7 +54,7 @@ func (c Context) Record() (*document.Node, error) {
 	return record.With("digest", document.NewString(resource.ProjectionContextDigest(record))), nil
 }
 
-// ContextPath is where the record with a digest lies on a desired ref.
+// ContextPath returns the path of a record on the desired branch.
 func ContextPath(digest string) string {
 	return ContextsPath + "/" + strings.TrimPrefix(digest, "sha256:") + ".json"
 }
@@ -67,25 +67,24 @@ func EncodeContext(record *document.Node) ([]byte, error) {
 var contextKeys = []string{"schema", "kind", "environment", "projectFile", "environmentFile", "projectDocument",
 	"environmentDocument", "projectBytes", "environmentBytes", "digest"}
 
-// DecodeContext reads a record of an environment and verifies it: its keys, that its digest is that of its content and of its
-// name, and that bytes and documents say the same.
+// DecodeContext reads a record and verifies its keys, its digest, and that its bytes match its documents.
 func DecodeContext(file, environment string, data []byte) (*Context, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
 		return nil, err
 	}
-	fault := func(key, message string) error {
+	invalid := func(key, message string) error {
 		return &document.Error{File: file, Pointer: "/" + key, Message: message,
 			Fix: "restore the file from the ref's history; a record is never changed"}
 	}
 	for _, key := range contextKeys {
 		if !n.Has(key) {
-			return nil, fault(key, "is missing")
+			return nil, invalid(key, "is missing")
 		}
 	}
 	for _, f := range n.Fields() {
 		if f.Key != "promotionDocument" && !slices.Contains(contextKeys, f.Key) {
-			return nil, fault(f.Key, "is not a field of a projection context")
+			return nil, invalid(f.Key, "is not a field of a projection context")
 		}
 	}
 	c := &Context{Environment: n.Get("environment").Str(), ProjectFile: n.Get("projectFile").Str(),
@@ -94,15 +93,15 @@ func DecodeContext(file, environment string, data []byte) (*Context, error) {
 	digest := resource.ProjectionContextDigest(n)
 	switch {
 	case schema != 1:
-		return nil, fault("schema", "is not 1")
+		return nil, invalid("schema", "is not 1")
 	case n.Get("kind").Str() != "ProjectionContext":
-		return nil, fault("kind", "is not ProjectionContext")
+		return nil, invalid("kind", "is not ProjectionContext")
 	case c.Environment != environment:
-		return nil, fault("environment", fmt.Sprintf("is %q, not %q", c.Environment, environment))
+		return nil, invalid("environment", fmt.Sprintf("is %q, not %q", c.Environment, environment))
 	case n.Get("digest").Str() != digest:
-		return nil, fault("digest", "is not that of the record")
+		return nil, invalid("digest", "does not match the record")
 	case path.Base(file) != path.Base(ContextPath(digest)):
-		return nil, fault("digest", "is not that of the file's name")
+		return nil, invalid("digest", "does not match the file name")
 	}
 	for _, part := range []struct {
 		key, file string
@@ -110,14 +109,14 @@ func DecodeContext(file, environment string, data []byte) (*Context, error) {
 	}{{"project", c.ProjectFile, &c.ProjectBytes}, {"environment", c.EnvironmentFile, &c.EnvironmentBytes}} {
 		bytes, err := base64.StdEncoding.Strict().DecodeString(n.Get(part.key + "Bytes").Str())
 		if err != nil {
-			return nil, fault(part.key+"Bytes", "is not base64")
+			return nil, invalid(part.key+"Bytes", "is not base64")
 		}
 		parsed, err := document.Decode(part.file, bytes)
 		if err != nil {
-			return nil, fault(part.key+"Bytes", "holds no document: "+err.Error())
+			return nil, invalid(part.key+"Bytes", "holds no document: "+err.Error())
 		}
 		if string(document.CanonicalJSON(parsed)) != string(document.CanonicalJSON(n.Get(part.key+"Document"))) {
-			return nil, fault(part.key+"Document", "is not what the bytes say")
+			return nil, invalid(part.key+"Document", "does not match the recorded bytes")
 		}
 		*part.bytes = bytes
 	}

@@ -10,34 +10,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// An Expansion is what the Units of a Stack are made from.
+// An Expansion holds the inputs for expanding a Stack into Units.
 type Expansion struct {
 	Template *Template
 	// File is the Stack's document, Parameters and Units its spec.parameters and spec.units (null: all).
 	File       string
 	Parameters *document.Node
 	Units      *document.Node
-	// Revision is the commit of the template's source context, "" when it has none: then sources stay as they are.
+	// Revision is the commit of the template's source context. If it is "", sources are not pinned.
 	Revision string
-	// Within tells whether a commit that a Unit template names itself is in the history of Revision; nil takes it for granted.
+	// Within reports whether a revision is in the history of Revision. If it is nil, the check is skipped.
 	Within func(revision string) (bool, error)
 }
 
-// Expand returns the declarations of a Stack's Units in the order of the template (chapter E, section 6). Faults come joined,
-// each with its place in the template or in the Stack.
+// Expand returns a Stack's Units in template order (docs/spec/e-stacks.md, section 6), or all errors.
 func (e Expansion) Expand() ([]Unit, error) {
-	faults := faultList{file: e.Template.File}
+	errs := errorList{file: e.Template.File}
 	if err := e.Template.CheckValues(e.File, e.Parameters); err != nil {
-		faults.addAll(err)
+		errs.addAll(err)
 	}
-	selected := e.selection(&faults)
+	selected := e.selection(&errs)
 	var out []Unit
 	for _, f := range e.Template.UnitTemplates.Fields() {
 		at := "/spec/unitTemplates/" + document.PointerToken(f.Key)
 		u := Unit{Name: f.Key, APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str(),
 			DependsOn: f.Value.Get("dependsOn").Strs()}
 		if _, installed := resource.UnitKindOf(u.Kind); u.APIVersion != resource.UnitAPI || !installed {
-			faults.add(f.Value.Get("kind"), at+"/kind",
+			errs.add(f.Value.Get("kind"), at+"/kind",
 				fmt.Sprintf("this version has no Unit kind %s %s", u.APIVersion, u.Kind), "correct apiVersion and kind")
 			continue
 		}
@@ -46,36 +45,36 @@ func (e Expansion) Expand() ([]Unit, error) {
 		}
 		for i, d := range u.DependsOn {
 			if selected != nil && !selected[d] {
-				faults.add(f.Value.Get("dependsOn").Items()[i], fmt.Sprintf("%s/dependsOn/%d", at, i),
+				errs.add(f.Value.Get("dependsOn").Items()[i], fmt.Sprintf("%s/dependsOn/%d", at, i),
 					fmt.Sprintf("the Unit %q depends on %q, which %s does not select", f.Key, d, e.File),
 					fmt.Sprintf("add %s to spec.units of the Stack", d))
 			}
 		}
 		if exceeded := document.CheckAuthoredLimits("", shareParameters(f.Value.Get("spec"), e.Parameters)); exceeded != nil {
-			faults.add(f.Value, at, fmt.Sprintf("with the parameters of %s: %s", e.File, exceeded.Message), exceeded.Fix)
+			errs.add(f.Value, at, fmt.Sprintf("with the parameters of %s: %s", e.File, exceeded.Message), exceeded.Fix)
 			continue
 		}
 		u.Spec = replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) {
-			e.undeclared(&faults, f.Key, n, name)
+			e.undeclared(&errs, f.Key, n, name)
 		})
-		e.normalizeSource(&u, at, &faults)
+		e.normalizeSource(&u, at, &errs)
 		out = append(out, u)
 	}
-	if err := faults.err(); err != nil {
+	if err := errs.err(); err != nil {
 		return nil, err
 	}
 	for _, u := range out {
 		if n := leftParameter(u.Spec); n != nil {
-			faults.add(n, "/spec/unitTemplates/"+document.PointerToken(u.Name)+"/spec",
+			errs.add(n, "/spec/unitTemplates/"+document.PointerToken(u.Name)+"/spec",
 				"the value of a parameter holds a fromParameter expression, which nothing replaces", "write the value itself in the Stack")
 		}
 	}
-	return out, faults.err()
+	return out, errs.err()
 }
 
-func (e Expansion) undeclared(faults *faultList, unit string, n *document.Node, name string) {
+func (e Expansion) undeclared(errs *errorList, unit string, n *document.Node, name string) {
 	if !e.Template.declares(name) {
-		faults.add(n, UnitTemplate(unit)+"/spec",
+		errs.add(n, UnitTemplate(unit)+"/spec",
 			fmt.Sprintf("fromParameter names %q, which the template does not declare", name), "declare it in spec.parameters")
 	}
 }
@@ -84,15 +83,15 @@ func (t *Template) declares(name string) bool {
 	return slices.ContainsFunc(t.Parameters.Items(), func(p *document.Node) bool { return p.Get("name").Str() == name })
 }
 
-// selection is what spec.units selects, nil for all.
-func (e Expansion) selection(faults *faultList) map[string]bool {
+// selection returns the names in spec.units, or nil for all.
+func (e Expansion) selection(errs *errorList) map[string]bool {
 	if e.Units.IsNull() {
 		return nil
 	}
 	selected := map[string]bool{}
 	for i, n := range e.Units.Items() {
 		if !e.Template.UnitTemplates.Has(n.Str()) {
-			faults.all = append(faults.all, &document.Error{File: e.File, Line: n.Line, Column: n.Column,
+			errs.all = append(errs.all, &document.Error{File: e.File, Line: n.Line, Column: n.Column,
 				Pointer: fmt.Sprintf("/spec/units/%d", i),
 				Message: fmt.Sprintf("StackTemplate %s has no Unit %q", e.Template.Name, n.Str()), Fix: "correct the name"})
 		}
@@ -101,8 +100,8 @@ func (e Expansion) selection(faults *faultList) map[string]bool {
 	return selected
 }
 
-// normalizeSource writes the commit into a Unit's source (chapter E, 6.1).
-func (e Expansion) normalizeSource(u *Unit, at string, faults *faultList) {
+// normalizeSource writes the commit into a Unit's source (docs/spec/e-stacks.md, section 6.1).
+func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 	source := u.Spec.Get("source")
 	if e.Revision == "" || source == nil || source.Kind != document.Map || source.Get("path") == nil ||
 		source.Get("path").Kind != document.String {
@@ -114,7 +113,7 @@ func (e Expansion) normalizeSource(u *Unit, at string, faults *faultList) {
 		u.Spec = u.Spec.With("source", source.With("revision", document.NewString(e.Revision)))
 		return
 	case !resource.IsRevision(own.Str()):
-		faults.add(own, at+"/spec/source/revision", "is not a full commit id: 40 lower-case hexadecimal digits", "write the commit's id")
+		errs.add(own, at+"/spec/source/revision", "is not a full commit id: 40 lower-case hexadecimal digits", "write the commit's id")
 		return
 	case own.Str() == e.Revision || e.Within == nil:
 		return
@@ -122,9 +121,9 @@ func (e Expansion) normalizeSource(u *Unit, at string, faults *faultList) {
 	within, err := e.Within(own.Str())
 	switch {
 	case err != nil:
-		faults.add(own, at+"/spec/source/revision", fmt.Sprintf("the commit %s cannot be looked at: %v", own.Str(), err), "")
+		errs.add(own, at+"/spec/source/revision", fmt.Sprintf("the commit %s cannot be read: %v", own.Str(), err), "")
 	case !within:
-		faults.add(own, at+"/spec/source/revision",
+		errs.add(own, at+"/spec/source/revision",
 			fmt.Sprintf("the commit %s is not in the history of %s, the source commit of the template", own.Str(),
 				e.Revision), "name an ancestor of that commit")
 	}
@@ -141,8 +140,8 @@ func leftParameter(n *document.Node) *document.Node {
 	return found
 }
 
-// Concrete returns the authored document of one Unit of a Stack: the declared spec, in which references to the Stack's own
-// Units have the qualified name (chapter E, 6.2). Names of others stay, and so does what fallbacks and parameter values say.
+// Concrete returns the authored document of a Stack's Unit, with references to its siblings qualified (docs/spec/e-stacks.md,
+// section 6.2). Fallbacks are left unchanged.
 func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 	return document.NewMap(
 		document.NewField("apiVersion", document.NewString(unit.APIVersion)),
@@ -202,13 +201,13 @@ func qualify(n *document.Node, stack string, own []Unit) *document.Node {
 	return n.Mapped(func(child *document.Node) *document.Node { return qualify(child, stack, own) })
 }
 
-// A faultList collects faults of a template.
-type faultList struct {
+// An errorList collects the errors of a file.
+type errorList struct {
 	file string
 	all  document.Errors
 }
 
-func (l *faultList) add(n *document.Node, pointer, message, fix string) {
+func (l *errorList) add(n *document.Node, pointer, message, fix string) {
 	e := &document.Error{File: l.file, Pointer: pointer, Message: message, Fix: fix}
 	if n != nil {
 		e.Line, e.Column = n.Line, n.Column
@@ -216,14 +215,14 @@ func (l *faultList) add(n *document.Node, pointer, message, fix string) {
 	l.all = append(l.all, e)
 }
 
-func (l *faultList) addAll(err error) {
+func (l *errorList) addAll(err error) {
 	var several document.Errors
 	if errors.As(err, &several) {
 		l.all = append(l.all, several...)
 	}
 }
 
-func (l *faultList) err() error {
+func (l *errorList) err() error {
 	if len(l.all) == 0 {
 		return nil
 	}

@@ -8,16 +8,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// CheckValues checks the parameter values of a Stack against what the template declares (chapter E, section 6): exactly the
-// declared names, exactly the declared types, finite numbers. All faults come joined, with their places in the Stack's file.
+// CheckValues checks a Stack's parameters against the template's declarations (docs/spec/e-stacks.md, section 6), and returns
+// all errors.
 func (t *Template) CheckValues(file string, values *document.Node) error {
-	faults := faultList{file: file}
+	errs := errorList{file: file}
 	types := map[string]string{}
 	for _, p := range t.Parameters.Items() {
 		name, kind := p.Get("name").Str(), p.Get("type").Str()
 		types[name] = kind
 		if !values.Has(name) {
-			faults.add(values, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name,
+			errs.add(values, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name,
 				t.Name), fmt.Sprintf("add a value of type %s", kind))
 		}
 	}
@@ -26,15 +26,15 @@ func (t *Template) CheckValues(file string, values *document.Node) error {
 		kind, declared := types[f.Key]
 		switch {
 		case !declared:
-			faults.add(f.Value, pointer, fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key), "correct the name, or remove it")
+			errs.add(f.Value, pointer, fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key), "correct the name, or remove it")
 		case !hasType(f.Value, kind):
-			faults.add(f.Value, pointer, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", f.Value.Kind, t.Name,
+			errs.add(f.Value, pointer, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", f.Value.Kind, t.Name,
 				kind), "write a value of that type; nothing is converted")
 		case !finite(f.Value):
-			faults.add(f.Value, pointer, "holds a number that is not finite", "write a finite number")
+			errs.add(f.Value, pointer, "holds a number that is not finite", "write a finite number")
 		}
 	}
-	return faults.err()
+	return errs.err()
 }
 
 func hasType(n *document.Node, kind string) bool {
@@ -75,7 +75,7 @@ func finite(n *document.Node) bool {
 	return true
 }
 
-// parameterName is the parameter that a node stands for, "" for any other node.
+// parameterName returns the name in a fromParameter expression, or "" for other nodes.
 func parameterName(n *document.Node) string {
 	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 {
 		return ""
@@ -83,15 +83,14 @@ func parameterName(n *document.Node) string {
 	return n.Get(string(expression.FromParameter)).Get("name").Str()
 }
 
-// CheckUses finds parameters that Units of the template use and that it does not declare, at any depth and in fallbacks too: a Stack
-// of it would be refused.
+// CheckUses reports uses of undeclared parameters, including those in fallbacks.
 func (t *Template) CheckUses() error {
-	faults := faultList{file: t.File}
+	errs := errorList{file: t.File}
 	for _, f := range t.UnitTemplates.Fields() {
 		e := Expansion{Template: t, Parameters: document.NewMap()}
-		replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) { e.undeclared(&faults, f.Key, n, name) })
+		replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) { e.undeclared(&errs, f.Key, n, name) })
 	}
-	return faults.err()
+	return errs.err()
 }
 
 // shareParameters substitutes values without copying them, so that an expansion can be measured before it is built.
@@ -102,8 +101,8 @@ func shareParameters(n, values *document.Node) *document.Node {
 	return n.Mapped(func(child *document.Node) *document.Node { return shareParameters(child, values) })
 }
 
-// replaceParameters puts the values in the places of the fromParameter expressions, at any depth and in fallbacks too. What a
-// value holds is not looked into. The copy has the expression's position: a fault of what came of it lies in the template.
+// replaceParameters substitutes fromParameter expressions, but not those inside the values. A value gets the position of its
+// expression, so errors point into the template.
 func replaceParameters(n *document.Node, values *document.Node, missing func(at *document.Node, name string)) *document.Node {
 	if n == nil {
 		return nil

@@ -7,12 +7,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// An Identity is what a structural projection was made from.
+// An Identity identifies the inputs of a structural projection.
 type Identity struct {
 	StackUID, TemplateUID, TemplateContentDigest, ContextDigest string
 }
 
-// Structural returns structuralProjection of a Stack (chapter E, 7.2).
+// Structural returns structuralProjection of a Stack (docs/spec/e-stacks.md, section 7.2).
 func Structural(id Identity, units []Unit) *document.Node {
 	declared := document.NewMap()
 	for _, u := range units {
@@ -44,8 +44,7 @@ func Declared(structural *document.Node) []Unit {
 	return out
 }
 
-// Binding returns the entry of an active projection for a Unit that stands for a declaration of the structural projection
-// (chapter E, 7.3).
+// Binding returns the entry of the active projection that binds a declaration to a Unit (docs/spec/e-stacks.md, section 7.3).
 func Binding(structural *document.Node, declared Unit, u *resource.Unit) *document.Node {
 	id := structural.Get("identity")
 	return document.NewMap(
@@ -69,8 +68,7 @@ func Active(structural *document.Node, bindings []document.Field) *document.Node
 	return projection.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(projection)))
 }
 
-// DropUnbound removes bindings whose dependencies are not bound, until none is left: a first apply binds a closed part of the
-// Stack (chapter E, 7.5). It returns the rest and the names of those removed.
+// DropUnbound transitively removes bindings whose dependencies are unbound (docs/spec/e-stacks.md, section 7.5).
 func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []string) {
 	rest = slices.Clone(bindings)
 	for {

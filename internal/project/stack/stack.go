@@ -1,8 +1,5 @@
-// Package stack makes Units of StackTemplates and Stacks (specification, chapter E).
-//
-// Its central idea is that a projection is a value: from a template, parameters and a selection come the declarations of
-// Units, always the same ones, and from the desired Units that stand for them come the bindings. The package reads no files,
-// asks no Git repository and publishes nothing; where history or evidence is asked for, the caller brings the answer.
+// Package stack expands StackTemplates and Stacks into Units and their projections (docs/spec/e-stacks.md). Expansion is
+// deterministic and does no I/O.
 package stack
 
 import (
@@ -29,25 +26,24 @@ type Template struct {
 
 // A Unit is one declaration of a Stack.
 type Unit struct {
-	// Name is the local one.
+	// Name does not include the Stack.
 	Name, APIVersion, Kind string
-	// Spec has its parameters replaced and its source normalized; other references stand as in the template, with local names.
+	// Spec has its parameters substituted and its source normalized. References still use local names.
 	Spec *document.Node
 	// DependsOn are local names in authored order.
 	DependsOn []string
 }
 
-// UnitTemplate is where the template of a Unit is in a StackTemplate, a JSON Pointer.
+// UnitTemplate returns the JSON Pointer of a Unit in a StackTemplate.
 func UnitTemplate(unit string) string { return "/spec/unitTemplates/" + document.PointerToken(unit) }
 
-// NewTemplate reads the content of a StackTemplate and checks it in itself (chapter E, 2.1): parameters are declared once, and
-// dependencies name other Units of the template, without a cycle. All faults come joined.
+// NewTemplate reads a StackTemplate's spec and checks its parameters and dependencies (docs/spec/e-stacks.md, section 2.1).
 func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
-	faults := faultList{file: file}
+	errs := errorList{file: file}
 	declared := map[string]bool{}
 	for i, p := range spec.Get("parameters").Items() {
 		if declared[p.Get("name").Str()] {
-			faults.add(p, fmt.Sprintf("/spec/parameters/%d/name", i),
+			errs.add(p, fmt.Sprintf("/spec/parameters/%d/name", i),
 				fmt.Sprintf("the parameter %q is declared twice", p.Get("name").Str()), "remove one of them")
 		}
 		declared[p.Get("name").Str()] = true
@@ -63,9 +59,9 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 		for i, d := range dependsOn.Items() {
 			switch pointer := fmt.Sprintf("%s/dependsOn/%d", at, i); {
 			case d.Str() == f.Key:
-				faults.add(d, pointer, "a Unit cannot depend on itself", "remove it")
+				errs.add(d, pointer, "a Unit cannot depend on itself", "remove it")
 			case !spec.Get("unitTemplates").Has(d.Str()):
-				faults.add(d, pointer, fmt.Sprintf("the template has no Unit %q", d.Str()), "correct the name")
+				errs.add(d, pointer, fmt.Sprintf("the template has no Unit %q", d.Str()), "correct the name")
 			default:
 				edges[f.Key] = append(edges[f.Key], d.Str())
 			}
@@ -73,11 +69,11 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 		g.Add(f.Key, edges[f.Key]...)
 		normal, err := expression.Normal(f.Value.Get("spec"), false)
 		if err != nil {
-			var fault *document.Error
-			if errors.As(err, &fault) {
-				placed := *fault
-				placed.File, placed.Pointer = file, at+fault.Pointer
-				faults.all = append(faults.all, &placed)
+			var invalid *document.Error
+			if errors.As(err, &invalid) {
+				placed := *invalid
+				placed.File, placed.Pointer = file, at+invalid.Pointer
+				errs.all = append(errs.all, &placed)
 				continue
 			}
 			return nil, err
@@ -87,22 +83,21 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 			document.NewField("spec", normal), document.NewField("dependsOn", dependsOn))})
 	}
 	for _, cycle := range g.Cycles() {
-		faults.add(spec.Get("unitTemplates").Get(cycle[0]), "/spec/unitTemplates/"+cycle[0]+"/dependsOn",
+		errs.add(spec.Get("unitTemplates").Get(cycle[0]), "/spec/unitTemplates/"+cycle[0]+"/dependsOn",
 			"the Units depend on each other: "+strings.Join(cycle, ", "), "remove one of the dependencies")
 	}
-	if err := faults.err(); err != nil {
+	if err := errs.err(); err != nil {
 		return nil, err
 	}
 	return &Template{File: file, Name: name, Parameters: spec.Get("parameters"), UnitTemplates: templates}, nil
 }
 
-// ContentDigest identifies what the template says, whatever the order of its parts (chapter E, 4.1).
+// ContentDigest identifies the template's content, regardless of order (docs/spec/e-stacks.md, section 4.1).
 func (t *Template) ContentDigest() string {
 	return resource.TemplateContentDigest(t.Parameters, t.UnitTemplates)
 }
 
-// HasRepositorySource tells whether a Unit takes files of a repository, so that the template needs a source context
-// (chapter E, 4.4).
+// HasRepositorySource reports whether the template needs a source context (docs/spec/e-stacks.md, section 4.4).
 func (t *Template) HasRepositorySource() bool {
 	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool { return hasSource(f.Value.Get("spec")) })
 }
@@ -115,7 +110,7 @@ func hasSource(n *document.Node) bool {
 	})
 }
 
-// anywhere tells whether a mapping in n, or n itself, is one that is asked for.
+// anywhere reports whether n or any mapping in it satisfies is.
 func anywhere(n *document.Node, is func(*document.Node) bool) bool {
 	switch {
 	case n == nil:

@@ -2,8 +2,8 @@ package console
 
 import "strings"
 
-// Colour tells whether a stream gets colours (chapter H, 8). getenv looks up environment variables; an empty one counts
-// as unset. FORCE_COLOR=0 means off, as other tools have it (H 13, 10).
+// Colour reports whether a stream should be coloured (docs/spec/h-inspection.md, section 8). Empty variables count as unset,
+// and FORCE_COLOR=0 turns colour off.
 func Colour(getenv func(string) string, isTerminal, isRegularFile bool) bool {
 	switch force := getenv("FORCE_COLOR"); {
 	case getenv("NO_COLOR") != "":
@@ -22,7 +22,7 @@ func Colour(getenv func(string) string, isTerminal, isRegularFile bool) bool {
 	return true
 }
 
-// A role says what a piece of text is, which decides its colour (chapter H, 8). The zero role is plain text.
+// A role determines the colour of a span (docs/spec/h-inspection.md, section 8).
 type role int
 
 const (

@@ -14,18 +14,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Live is the part of a screen that shows what runs now, a line a Unit: what is done, how long it takes, and the last line of its tool.
-// Below stands how many are done and left. It is drawn again with every event, and is gone when nothing runs.
+// Live shows the running Units at the bottom of a terminal, with their elapsed time and last line of output.
 type Live struct {
 	w      io.Writer
 	colour bool
-	// size is that of the screen, asked for each time since people change it.
+	// size is called for every redraw, because the window may be resized.
 	size func() (width, height int)
 	now  func() time.Time
 
 	begun   time.Time
 	running map[string]*liveUnit
-	total   int // Units that the run is to work on, as far as it was told
+	total   int // Units announced so far
 	done    int
 	drawn   int // lines
 }
@@ -55,7 +54,7 @@ func (l *Live) event(e report.Event) {
 		if u := l.running[e.Unit]; u != nil {
 			for _, line := range sanitize.Lines(e.Line) {
 				if line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " ")); strings.ContainsFunc(line,
-					unicode.IsLetter) { // no frames and rules
+					unicode.IsLetter) { // skip box drawing
 					u.last = line
 				}
 			}
@@ -68,7 +67,7 @@ func (l *Live) event(e report.Event) {
 	}
 }
 
-// clear takes the view from the screen, so that lines can be written where it was.
+// clear erases the view.
 func (l *Live) clear() {
 	if l.drawn > 0 {
 		_, _ = fmt.Fprintf(l.w, "\x1b[%dA\x1b[J", l.drawn)
@@ -108,7 +107,7 @@ func (l *Live) draw() {
 	_, _ = io.WriteString(l.w, b.String())
 }
 
-// line writes one line of the view: what it is about, and words that may be cut.
+// line writes head, and as much of rest as fits.
 func (l *Live) line(b *strings.Builder, width int, head, rest string) {
 	head = "  " + head
 	rest = fit(rest, width-1-len([]rune(head)))
@@ -118,7 +117,7 @@ func (l *Live) line(b *strings.Builder, width int, head, rest string) {
 	b.WriteString(strings.TrimRight(head+rest, " ") + "\n")
 }
 
-// fit cuts a text to a width.
+// fit truncates text to a width.
 func fit(text string, width int) string {
 	r := []rune(text)
 	switch {

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// remedied are the remedies in the order of the NEXT line, with their words.
-var remedied = []struct {
+// remedies lists the remedies in the order of the NEXT line.
+var remedies = []struct {
 	remedy report.Remedy
 	words  string
 }{
@@ -17,12 +17,12 @@ var remedied = []struct {
 	{report.RemedyApply, "apply or converge publishes %s"},
 	{report.RemedyMerge, "apply proposes, and merging publishes %s"},
 	{report.RemedyPromote, "promote again for %s"},
-	{report.RemedyConsumer, "what reads from %s has to go or change first"},
+	{report.RemedyConsumer, "delete or change the consumers of %s first"},
 	{report.RemedyRecover, "an operator must recover %s"},
 	{"", "%s waits for upstream observations"},
 }
 
-// next is the text of the NEXT line (H 6, 6): what converge runs first, else what makes the waiting Units go on.
+// next returns the NEXT line (docs/spec/h-inspection.md, section 6): the ready Units, or the remedies for waiting ones.
 func next(run report.Run) string {
 	var ready []string
 	waits := map[report.Remedy][]string{}
@@ -48,7 +48,7 @@ func next(run report.Run) string {
 		return "none ready; waiting for upstream observations"
 	case len(waits) > 0:
 		var parts []string
-		for _, r := range remedied {
+		for _, r := range remedies {
 			if names := waits[r.remedy]; len(names) > 0 {
 				parts = append(parts, fmt.Sprintf(r.words, wording.Some(names, 5)))
 			}

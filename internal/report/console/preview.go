@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// intent words what is about to happen, an Act a line; the Units that may follow share one.
-func (t *Transcript) intent(i report.Intent) []Line {
+// preview renders one line per action. Units that only may run share a line.
+func (t *Transcript) preview(i report.Intent) []Line {
 	if len(i.Acts) == 0 {
 		return nil
 	}
@@ -38,7 +38,7 @@ func (t *Transcript) intent(i report.Intent) []Line {
 	return lines
 }
 
-// listWidth is where a list of names is broken, so that a line with its word fits a terminal of 80 columns.
+// listWidth keeps a wrapped list and its status word within 80 columns.
 const listWidth = 66
 
 // wrapList joins names after a lead, in lines of listWidth.

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// runFinished words the end of a run (D 8.3, H 6 and 8).
+// runFinished renders the result of a run (docs/spec/d-reconcile.md, section 8.3).
 func (t *Transcript) runFinished(run report.Run) []Line {
 	if run.Operation == "status" {
 		if run.Result == report.RunFailed {
@@ -34,7 +34,7 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 func verdict(run report.Run) string {
 	n := report.Standing(run.Units)
 	settled := n.Settled
-	if run.Operation == "verify" { // it looks at the world, not at Receipts
+	if run.Operation == "verify" { // it checks live infrastructure, not Receipts
 		settled = len(report.Named(run, report.Verified))
 	}
 	tally := fmt.Sprintf("%d/%d units", settled, n.All())
@@ -91,5 +91,5 @@ func verdict(run report.Run) string {
 	return strings.ToUpper(string(run.Result))
 }
 
-// many names those that a line has room for.
+// many abbreviates a long list.
 func many(names []string) string { return wording.Some(names, 30) }

@@ -10,14 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Terminal writes events as the aligned lines of a terminal or a plain log (chapter H, 8). Driver lines are prefixed by
-// "    | "; where it is not plain whose they are, by the Unit's name as well.
-//
-// Status, plan and verify are called for their report: see ReportTo.
+// Terminal writes events as aligned lines (docs/spec/h-inspection.md, section 8). Tool output is prefixed with "|", and with
+// the Unit's name where that is ambiguous.
 type Terminal struct {
-	// Quiet leaves out everything but results, warnings and faults.
+	// Quiet omits everything but results, warnings and errors.
 	Quiet bool
-	// Verbose shows what tools write while they plan and verify.
+	// Verbose shows the tool output of plans and drift checks.
 	Verbose bool
 
 	progress, report stream
@@ -26,10 +24,9 @@ type Terminal struct {
 	transcript       Transcript
 	running          map[string]*activity
 	printed          printed
-	spoken           string // the Unit that the last lines are about, "" for none
+	lastUnit         string // the Unit that the last lines are about, "" for none
 }
 
-// A stream is where lines go.
 type stream struct {
 	w      io.Writer
 	colour bool
@@ -42,16 +39,16 @@ func (s stream) paint(r role, text string) string {
 	return r.paint(text)
 }
 
-// activity is what a terminal knows of a running Unit.
+// activity is the state of a running Unit.
 type activity struct {
-	spoke, heard bool     // since the last heartbeat, and at all, on the screen
-	opening      []Line   // what is told of its start, as long as that was not written
-	said         []string // the last lines of its tool, as long as they were not written
-	last         []string // the last lines of its tool in any case, without blanks around
+	shownRecently, shown bool     // output was shown since the last heartbeat, and at all
+	opening              []Line   // heading lines that are not yet written
+	buffered             []string // tool output that is not yet written
+	last                 []string // the tail of the tool output, trimmed
 }
 
-// mostSaid is how many lines of a tool are kept for the case that it fails.
-const mostSaid = 200
+// maxBuffered limits the lines of tool output that are kept for a failure.
+const maxBuffered = 200
 
 // NewTerminal returns a Terminal that writes to w, usually stderr; see Colour for colour.
 func NewTerminal(w io.Writer, colour bool) *Terminal {
@@ -59,8 +56,7 @@ func NewTerminal(w io.Writer, colour bool) *Terminal {
 	return &Terminal{progress: to, report: to, running: map[string]*activity{}, printed: printed{}}
 }
 
-// ReportTo has the report of status, plan and verify written to w, usually stdout, and only their progress to the terminal's own
-// writer. Each Unit is a block of the report, written whole when it ends.
+// ReportTo sends the report of status, plan and verify to w, usually stdout. Each Unit is written as a block when it ends.
 func (t *Terminal) ReportTo(w io.Writer, colour bool) { t.report, t.reports = stream{w, colour}, true }
 
 // Watch shows running Units in a live view below the lines. Each is written as a block when it ends.
@@ -75,19 +71,19 @@ func (t *Terminal) Event(event report.Event) {
 	}
 	switch e := event.(type) {
 	case report.UnitStarted:
-		t.running[e.Unit] = &activity{spoke: true}
-		if t.whole() {
+		t.running[e.Unit] = &activity{shownRecently: true}
+		if t.buffers() {
 			t.running[e.Unit].opening = t.transcript.Lines(e)
 			return
 		}
-		t.spoken = e.Unit
+		t.lastUnit = e.Unit
 	case report.UnitOutput:
 		t.output(e)
 		return
 	case report.UnitRunning:
-		if a := t.running[e.Unit]; t.live != nil || a != nil && a.spoke {
+		if a := t.running[e.Unit]; t.live != nil || a != nil && a.shownRecently {
 			if a != nil {
-				a.spoke = false // its own lines show that it is alive
+				a.shownRecently = false // its output already shows progress
 			}
 			return
 		}
@@ -100,21 +96,21 @@ func (t *Terminal) Event(event report.Event) {
 	if t.live != nil && routine(event) {
 		return
 	}
-	if !t.Quiet || outspoken(event) {
+	if !t.Quiet || essential(event) {
 		t.printed.event(event)
 		t.lines(t.to(event), t.transcript.Lines(event))
 	} else {
-		t.transcript.Lines(event) // it remembers the run
+		t.transcript.Lines(event) // updates the transcript's state
 	}
 	if _, started := event.(report.UnitStarted); !started {
-		t.spoken = ""
+		t.lastUnit = ""
 	}
 }
 
-// whole tells whether a Unit is written when it ends, and not as it goes on.
-func (t *Terminal) whole() bool { return t.live != nil || t.reports }
+// buffers reports whether a Unit's output is buffered until it ends.
+func (t *Terminal) buffers() bool { return t.live != nil || t.reports }
 
-// to is where an event is written.
+// to selects the stream for an event.
 func (t *Terminal) to(event report.Event) stream {
 	switch event.(type) {
 	case report.Problem, report.UnitRunning, report.UnitStarted, report.UnitOutput:
@@ -132,7 +128,7 @@ func isStatus(event report.Event) bool {
 	return ok && started.Operation == "status"
 }
 
-// routine events belong into a log; on a screen they stand between the Units.
+// routine reports whether an event is omitted from the live view.
 func routine(event report.Event) bool {
 	switch e := event.(type) {
 	case report.RefKept:
@@ -143,8 +139,8 @@ func routine(event report.Event) bool {
 	return false
 }
 
-// outspoken events are written in a quiet run too.
-func outspoken(event report.Event) bool {
+// essential reports whether an event is written despite Quiet.
+func essential(event report.Event) bool {
 	switch e := event.(type) {
 	case report.Problem:
 		return e.Severity != report.Notice
@@ -158,7 +154,7 @@ func outspoken(event report.Event) bool {
 	return false
 }
 
-// finished writes how a Unit ended, behind what was kept of it.
+// finished writes a Unit's buffered output and its result.
 func (t *Terminal) finished(e report.UnitFinished) {
 	a := t.running[e.Result.Unit]
 	delete(t.running, e.Result.Unit)
@@ -171,14 +167,14 @@ func (t *Terminal) finished(e report.UnitFinished) {
 	if a != nil {
 		t.lines(to, a.opening)
 		if failed || t.Verbose {
-			for _, line := range a.said {
-				a.heard = true
+			for _, line := range a.buffered {
+				a.shown = true
 				t.printed.toolLine(e.Result.Unit, line)
 				t.write(to, "    | "+line+"\n")
 			}
 		}
-		if a.heard { // what the tool said stands above
-			e.Result.Err = unheard(e.Result.Err, a.last)
+		if a.shown { // do not repeat the tool output
+			e.Result.Err = withoutOutput(e.Result.Err, a.last)
 		}
 	}
 	if t.reports && !t.Verbose && !failed && e.Result.Changes.Any() {
@@ -186,16 +182,15 @@ func (t *Terminal) finished(e report.UnitFinished) {
 	}
 	t.lines(to, t.transcript.Lines(e))
 	t.warn(nil, e.Result)
-	t.spoken = ""
+	t.lastUnit = ""
 }
 
-// unheard is a failure without the lines that the tool said: its cause, and what the program itself has to say below, such as where a
-// state is kept and how a Unit is released.
-func unheard(failure string, said []string) string {
+// withoutOutput removes the tool output from a failure, keeping its cause and remedy.
+func withoutOutput(failure string, buffered []string) string {
 	text := report.Cause(failure)
 	for _, line := range sanitize.Lines(strings.TrimSpace(failure))[1:] {
 		line = strings.TrimSpace(line)
-		if line != "" && !slices.Contains(said, line) &&
+		if line != "" && !slices.Contains(buffered, line) &&
 			!strings.HasSuffix(text, strings.TrimSpace(strings.TrimPrefix(strings.TrimLeft(line, "│ "), "Error: "))) {
 			text += "\n" + line
 		}
@@ -203,7 +198,7 @@ func unheard(failure string, said []string) string {
 	return text
 }
 
-// plan writes what a tool would change, as it says it.
+// plan writes a tool's plan.
 func (t *Terminal) plan(to stream, text string) {
 	if strings.TrimSpace(text) == "" {
 		return
@@ -222,19 +217,19 @@ func (t *Terminal) output(e report.UnitOutput) {
 	for _, line := range sanitize.Lines(e.Line) {
 		a.last = append(a.last, strings.TrimSpace(line))
 	}
-	a.last = a.last[max(0, len(a.last)-mostSaid):]
-	if t.whole() {
-		a.said = append(a.said, sanitize.Lines(e.Line)...)
-		a.said = a.said[max(0, len(a.said)-mostSaid):]
+	a.last = a.last[max(0, len(a.last)-maxBuffered):]
+	if t.buffers() {
+		a.buffered = append(a.buffered, sanitize.Lines(e.Line)...)
+		a.buffered = a.buffered[max(0, len(a.buffered)-maxBuffered):]
 		return
 	}
-	a.spoke = true
+	a.shownRecently = true
 	if t.Quiet {
 		return
 	}
-	a.heard = true
+	a.shown = true
 	prefix := "    | "
-	if len(t.running) > 1 || t.spoken != e.Unit {
+	if len(t.running) > 1 || t.lastUnit != e.Unit {
 		prefix = "    " + t.progress.paint(entity, e.Unit) + " | "
 	}
 	for _, line := range sanitize.Lines(e.Line) {

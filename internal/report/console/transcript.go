@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A Transcript words events as the lines of a log (chapters D 3.3, 8.3 and H 6, 8). The terminal and the Actions log
-// share it, so that both say the same. The zero value is ready; it remembers the run that it is in.
+// A Transcript converts events to log lines (docs/spec/h-inspection.md, section 8), for both the terminal and the Actions log.
+// The zero value is ready to use.
 type Transcript struct {
 	operation, environment string
 	listed                 bool // the heading above a status table was written
@@ -25,7 +25,7 @@ type Line struct {
 	spans   []span
 }
 
-// A span is a piece of a line's text and what it is.
+// A span is a piece of a line in one colour.
 type span struct {
 	role role
 	text string
@@ -40,8 +40,8 @@ func (l Line) Text() string {
 	return b.String()
 }
 
-// String lays the line out (chapter H, 8): an empty line and "==> text", or the word in a column of 8. Further lines of
-// the text are aligned below the first. It does not end in a line break.
+// String lays the line out (docs/spec/h-inspection.md, section 8): an empty line and "==> text", or the word in a column of 8.
+// Further lines of the text are aligned below the first. It does not end in a line break.
 func (l Line) String() string { return l.layout(func(_ role, s string) string { return s }) }
 
 func (l Line) layout(paint func(role, string) string) string {
@@ -64,7 +64,7 @@ func (l Line) layout(paint func(role, string) string) string {
 	return "    " + paint(wordRole(l.Word, l.Text()), l.Word) + padding + b.String()
 }
 
-// Lines words one event; nil when it says nothing by itself. A driver's output lines are not its business.
+// Lines renders one event. It returns nil for tool output, which the caller writes.
 func (t *Transcript) Lines(e report.Event) []Line {
 	switch e := e.(type) {
 	case report.RunStarted:
@@ -72,7 +72,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.RefRead:
 		return []Line{refRead(e)}
 	case report.Intent:
-		return t.intent(e)
+		return t.preview(e)
 	case report.UnitState:
 		return append(t.list(), unitState(e)...)
 	case report.RefUpdated:
@@ -111,7 +111,7 @@ func (t *Transcript) runStarted(e report.RunStarted) []Line {
 	return []Line{headline(wording.Capitalize(e.Operation)+" ", e.Environment)}
 }
 
-// list writes the heading of a status table before its first row (H 6, 4).
+// list returns the heading of a status table, once.
 func (t *Transcript) list() []Line {
 	if t.operation != "status" || t.listed {
 		return nil
@@ -234,7 +234,7 @@ func unitAnd(unit, reason string) []span {
 	return []span{{entity, unit}, {text, ": " + reason}}
 }
 
-// described is a revision as people read it (H 6): 12 digits and the subject.
+// described renders an abbreviated revision and its subject.
 func described(rev, subject string) []span {
 	if rev == "" {
 		return []span{{text, "none"}}

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// An Annotation is a remark on a line of an authored file, as a forge shows it. File is "" for one on the run as a whole.
+// An Annotation is a message that a forge shows on a line of a file. Without File it concerns the whole run.
 type Annotation struct {
 	Level          report.Severity
 	Title, Message string
@@ -30,10 +30,8 @@ const (
 	maxTitle            = 255
 )
 
-// Annotations are the remarks on a run: its Problems, and its failed (error), drifted and waiting (warning) Units, placed
-// where they are authored, and one notice that names the Units that were applied or destroyed. A Unit that a Problem of the same level is about gets no second one. They are ordered by level,
-// errors first, and no level has more than AnnotationsPerLevel: if there are more, the first of the level tells how many
-// and of which Units, so that nothing is dropped unsaid.
+// Annotations returns the annotations for a run's problems and Units, errors first. A Unit that has a Problem gets no second
+// annotation of that level. If a level exceeds AnnotationsPerLevel, its first annotation summarizes all of them.
 func Annotations(run report.Run) []Annotation {
 	var byLevel [3][]remark
 	add := func(r remark) {
@@ -42,7 +40,7 @@ func Annotations(run report.Run) []Annotation {
 	}
 	said := map[string]bool{}
 	for i, p := range report.AllProblems(run) {
-		if i < len(run.Problems) { // a tool's warning says something else than what becomes of the Unit
+		if i < len(run.Problems) { // a tool's warning does not replace the Unit's outcome
 			said[string(p.Severity)+" "+p.Unit] = true
 		}
 		add(remarkOf(run, p))
@@ -85,14 +83,14 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	in := u.Unit + " in " + run.Environment
 	switch u.Outcome {
 	case report.Failed:
-		return remark{annotation(report.Error, in+" failed", cmp.Or(u.Err, u.Reason, "failed"), faultPosition(u)), u.Unit}, true
+		return remark{annotation(report.Error, in+" failed", cmp.Or(u.Err, u.Reason, "failed"), errorPosition(u)), u.Unit}, true
 	case report.Drifted:
 		return remark{annotation(report.Warning, in+" has drifted", cmp.Or(u.Reason, u.Changes.String()), u.Position), u.Unit}, true
 	case report.Waiting:
 		if u.Teardown() {
 			break
 		}
-		level := report.Notice // it goes on by itself
+		level := report.Notice // no action is needed
 		if u.Stuck {
 			level = report.Warning
 		}
@@ -103,8 +101,8 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	}
 	switch { // of a plan
 	case u.Teardown() && u.Forecast.Remade:
-		return remark{annotation(report.Warning, in+" will be deleted and made anew",
-			"everything that it manages will be destroyed before", u.Position), u.Unit}, true
+		return remark{annotation(report.Warning, in+" will be deleted and recreated",
+			"everything that it manages will be destroyed first", u.Position), u.Unit}, true
 	case u.Teardown():
 		return remark{annotation(report.Warning, in+" will be deleted", "everything that it manages will be destroyed", u.Position), u.Unit}, true
 	case u.Losses()+u.Changes.Forget > 0:
@@ -115,24 +113,24 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	return remark{}, false
 }
 
-// toolPosition is how terraform and tofu name the place of an error.
+// toolPosition matches the location in a Terraform or OpenTofu error.
 var toolPosition = regexp.MustCompile(`(?m)^[\s│]*on ([^\s:]+) line (\d+)`)
 
-// faultPosition is the file and the line that a tool names in its error, else where the Unit is authored.
-func faultPosition(u report.UnitResult) report.Position {
+// errorPosition returns the location in a tool's error, or else that of the authored Unit.
+func errorPosition(u report.UnitResult) report.Position {
 	found := toolPosition.FindStringSubmatch(u.Err)
 	if found == nil || u.SourceDir == "" {
 		return u.Position
 	}
 	file := path.Join(u.SourceDir, found[1])
 	line, err := strconv.Atoi(found[2])
-	if err != nil || !filepath.IsLocal(file) || path.IsAbs(found[1]) || strings.Contains(file, ".terraform/") { // a module that was fetched
+	if err != nil || !filepath.IsLocal(file) || path.IsAbs(found[1]) || strings.Contains(file, ".terraform/") { // a downloaded module
 		return u.Position
 	}
 	return report.Position{File: file, Line: line}
 }
 
-// doneRemark says in one line what a run changed.
+// doneRemark lists the applied and destroyed Units.
 func doneRemark(run report.Run) (remark, bool) {
 	var parts []string
 	for _, outcome := range []report.Outcome{report.Applied, report.Destroyed} {

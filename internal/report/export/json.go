@@ -12,9 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// WriteJSON writes the run as one JSON object, indented by 2, with a final line break. The names are stable: a later
-// version may add members, and raises "schema" when it changes or removes one. Lists are never null, durations are whole
-// milliseconds, and what is unknown is "" or 0.
+// WriteJSON writes the run as indented JSON. Later versions may add fields, and raise "schema" if they change or remove one.
+// Lists are never null, durations are in milliseconds, and unknown values are "" or 0.
 func WriteJSON(w io.Writer, run report.Run) error {
 	out := jsonRun{
 		Schema:         1,
@@ -63,11 +62,10 @@ type jsonRun struct {
 	Desired        jsonRef       `json:"desired"`
 	Observed       jsonRef       `json:"observed"`
 	DriversRan     []string      `json:"driversRan"`
-	// Lineage is there for promoted environments only.
-	Lineage  *jsonLineage  `json:"lineage,omitempty"`
-	Units    []jsonUnit    `json:"units"`
-	Leases   []jsonLease   `json:"leases"`
-	Problems []jsonProblem `json:"problems"`
+	Lineage        *jsonLineage  `json:"lineage,omitempty"`
+	Units          []jsonUnit    `json:"units"`
+	Leases         []jsonLease   `json:"leases"`
+	Problems       []jsonProblem `json:"problems"`
 }
 
 type jsonLease struct {
@@ -88,44 +86,37 @@ type jsonRef struct {
 }
 
 type jsonUnit struct {
-	Unit       string         `json:"unit"`
-	Kind       string         `json:"kind"`
-	Outcome    report.Outcome `json:"outcome"`
-	State      report.State   `json:"state"`
-	Reason     string         `json:"reason"`
-	Action     report.Action  `json:"action"`
-	DurationMS int64          `json:"durationMs"`
-	Changes    jsonChanges    `json:"changes"`
-	Plan       string         `json:"plan"`
-	Error      string         `json:"error"`
-	Receipt    jsonReceipt    `json:"receipt"`
-	Position   jsonPosition   `json:"position"`
-	Producers  []string       `json:"producers"`
-	// LastFailure is present while the Unit has an attempt record.
+	Unit        string          `json:"unit"`
+	Kind        string          `json:"kind"`
+	Outcome     report.Outcome  `json:"outcome"`
+	State       report.State    `json:"state"`
+	Reason      string          `json:"reason"`
+	Action      report.Action   `json:"action"`
+	DurationMS  int64           `json:"durationMs"`
+	Changes     jsonChanges     `json:"changes"`
+	Plan        string          `json:"plan"`
+	Error       string          `json:"error"`
+	Receipt     jsonReceipt     `json:"receipt"`
+	Position    jsonPosition    `json:"position"`
+	Producers   []string        `json:"producers"`
 	LastFailure *report.Failure `json:"lastFailure,omitempty"`
-	// Tool is there when the driver said which program it used.
-	Tool string `json:"tool,omitempty"`
-	// DeleteWith is there for Units that are not authored any more.
-	DeleteWith string `json:"deleteWith,omitempty"`
-	// Template is there for Units of Stacks only.
-	Template string `json:"template,omitempty"`
-	// Details are there for ready Units of a status only.
-	Details []jsonNote `json:"details,omitempty"`
-	// Forecast is there for plans only.
-	Forecast *jsonForecast `json:"foresight,omitempty"`
+	Tool        string          `json:"tool,omitempty"`
+	DeleteWith  string          `json:"deleteWith,omitempty"`
+	Template    string          `json:"template,omitempty"`
+	Details     []jsonNote      `json:"details,omitempty"`
+	Forecast    *jsonForecast   `json:"foresight,omitempty"`
 }
 
 type jsonChanges struct {
-	Create    int            `json:"create"`
-	Update    int            `json:"update"`
-	Replace   int            `json:"replace"`
-	Destroy   int            `json:"destroy"`
-	Forget    int            `json:"forget"`
-	Move      int            `json:"move"`
-	Import    int            `json:"import"`
-	Outputs   int            `json:"outputs"`
-	Resources []jsonResource `json:"resources"`
-	// OutputNames are there when outputs change.
+	Create      int            `json:"create"`
+	Update      int            `json:"update"`
+	Replace     int            `json:"replace"`
+	Destroy     int            `json:"destroy"`
+	Forget      int            `json:"forget"`
+	Move        int            `json:"move"`
+	Import      int            `json:"import"`
+	Outputs     int            `json:"outputs"`
+	Resources   []jsonResource `json:"resources"`
 	OutputNames []string       `json:"outputNames,omitempty"`
 	External    []jsonResource `json:"external,omitempty"`
 	Unrefreshed bool           `json:"unrefreshed,omitempty"`

@@ -12,12 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// ReadLimit is how large the JSON of a plan may be that is read again.
+// ReadLimit is the maximum size of a plan for ReadPlan.
 const ReadLimit = 16 << 20
 
-// ReadPlan reads a plan that WriteJSON wrote. The source is not trusted: it may come from a run of a stranger's code. What
-// is read is bounded, unknown members are refused, and words that reports use as they are must be the known ones; all
-// other texts are escaped where they are shown.
+// ReadPlan reads an untrusted plan in the format of WriteJSON. It validates the enumerations, which renderers print unescaped.
 func ReadPlan(r io.Reader) (report.Run, error) {
 	data, err := io.ReadAll(io.LimitReader(r, ReadLimit+1))
 	if err != nil {
@@ -28,10 +26,10 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 	}
 	var in jsonRun
 	if err := json.Unmarshal(data, &in); err != nil {
-		return report.Run{}, fmt.Errorf("the plan is no JSON of a run: %w", err)
+		return report.Run{}, fmt.Errorf("the plan is not a JSON run report: %w", err)
 	}
 	if in.Schema != 1 || in.Operation != "plan" {
-		return report.Run{}, errors.New(`the file is no plan: "schema" must be 1 and "operation" must be "plan"`)
+		return report.Run{}, errors.New(`the file is not a plan: "schema" must be 1 and "operation" must be "plan"`)
 	}
 	run := report.Run{
 		Operation: "plan", Environment: in.Environment, Result: in.Result, Duration: time.Duration(in.DurationMS) * time.Millisecond,

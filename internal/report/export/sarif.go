@@ -52,8 +52,7 @@ func sarifLevel(s report.Severity) string {
 	return string(s)
 }
 
-// WriteCommands writes problems as workflow commands, from which GitHub makes annotations on the lines of a pull request.
-// The library escapes their texts: a document cannot speak to the runner.
+// WriteCommands writes problems as escaped workflow commands, which GitHub shows as annotations.
 func WriteCommands(w io.Writer, problems []report.Problem) error {
 	for _, p := range problems {
 		command := githubactions.Command{Name: string(p.Severity), Message: sarifText(p), Properties: githubactions.CommandProperties{}}

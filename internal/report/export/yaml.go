@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// WriteYAML writes the run as YAML: what WriteJSON writes, member by member, with the names sorted.
+// WriteYAML writes the fields of WriteJSON as YAML, with sorted keys.
 func WriteYAML(w io.Writer, run report.Run) error {
 	var data bytes.Buffer
 	if err := WriteJSON(&data, run); err != nil {

@@ -12,19 +12,19 @@ import (
 // CommentLimit is the maximum size of a comment. Forges count UTF-16 code units, of which there are never more than UTF-8 bytes.
 const CommentLimit = 65_536
 
-// CommentOptions are what the page of a plan needs besides the Run.
+// CommentOptions configure a comment or issue.
 type CommentOptions struct {
 	// ServerURL and Repository ("owner/name") make links; without them there are none.
 	ServerURL, Repository string
 	// Untrusted marks a plan that untrusted code produced.
 	Untrusted bool
-	// FullText is the address of a page with the whole plan, that of the workflow's run; "" for none.
+	// FullText is the URL of the workflow run that has the full report, or "".
 	FullText string
-	// Head is the newest commit of the pull request, "" when it is not known. What is planned may be its merge.
+	// Head is the head commit of the pull request, or "". The plan may be of its merge commit.
 	Head string
-	// BaseRef is the branch that the pull request goes into, Base the commit of it that the plan is built on; "" when not known.
+	// BaseRef and Base are the pull request's base branch and commit, if known.
 	BaseRef, Base string
-	// Limit is the greatest size in bytes, 0 for CommentLimit.
+	// Limit is the maximum size in bytes; 0 means CommentLimit.
 	Limit int
 }
 
@@ -69,7 +69,7 @@ type planPage struct {
 	// untrusted plans were made by code of another repository.
 	untrusted bool
 	reviewed  string // the head of the pull request
-	// baseRef and base are what it is merged into.
+	// baseRef and base are its base branch and commit.
 	baseRef, base string
 }
 
@@ -178,7 +178,7 @@ func unauthored(results []report.UnitResult) section {
 	return s
 }
 
-// unchanged names the Units that stay as they are in one folded line, idle those that run and change nothing.
+// unchanged lists the unchanged Units in a collapsed section.
 func (p planPage) unchanged(results []report.UnitResult) section {
 	return foldedNames(results, "unchanged", func(u report.UnitResult) bool { return planRank(u) == rankUnchanged && u.DeleteWith == "" && !idles(u) })
 }

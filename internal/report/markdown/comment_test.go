@@ -234,13 +234,13 @@ func TestAsDiff(t *testing.T) {
 
 func TestLossesFirst(t *testing.T) {
 	t.Parallel()
-	const made, gone, anew = "  # a.made will be created\n+   a {\n    }\n\n", "  # a.gone will be destroyed\n  # (because)\n-   a {\n\n    }\n\n", "  # a.anew must be replaced\n-/+ a\n\n"
+	const deployed, gone, anew = "  # a.made will be created\n+   a {\n    }\n\n", "  # a.gone will be destroyed\n  # (because)\n-   a {\n\n    }\n\n", "  # a.anew must be replaced\n-/+ a\n\n"
 	for name, tc := range map[string]struct{ plan, want string }{
-		"losses come first":      {"Intro\n\n" + made + gone + anew + "Plan: 1 to add", "Intro\n\n" + gone + anew + made + "Plan: 1 to add\n"},
-		"without totals":         {made + gone, gone + made},
-		"without losses":         {made + made + "Plan: 2 to add", made + made + "Plan: 2 to add\n"},
+		"losses come first":      {"Intro\n\n" + deployed + gone + anew + "Plan: 1 to add", "Intro\n\n" + gone + anew + deployed + "Plan: 1 to add\n"},
+		"without totals":         {deployed + gone, gone + deployed},
+		"without losses":         {deployed + deployed + "Plan: 2 to add", deployed + deployed + "Plan: 2 to add\n"},
 		"of an unknown shape":    {"text\nPlan: 1 to add\n", "text\nPlan: 1 to add\n"},
-		"with totals in between": {"Plan: 1 to add\n" + made + gone, gone + made + "Plan: 1 to add\n"},
+		"with totals in between": {"Plan: 1 to add\n" + deployed + gone, gone + deployed + "Plan: 1 to add\n"},
 	} {
 		if diff := cmp.Diff(tc.want, lossesFirst(tc.plan)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -13,24 +13,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// markdownEscapes are the characters that could start markup in the middle of a line of GitHub's Markdown, and the beginnings
-// of what forges link or notify: mentions, numbers of issues, addresses. The latter are found in the rendered text, where an
-// escape does not show, so a space without width parts them.
+// markdownEscapes escapes inline markup. Forges find mentions and issue numbers in the rendered text, so those are broken with
+// a zero-width space.
 var markdownEscapes = strings.NewReplacer(
 	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`, "#", `\#&#8203;`, "!", `\!`, "$", `\$`,
 	"<", "&lt;", ">", "&gt;", "&", "&amp;", "\t", " ",
 	"@", "@&#8203;",
 )
 
-// forgeWords are the longer ones of these beginnings.
+// forgeWords breaks the other prefixes that forges link.
 var forgeWords = strings.NewReplacer("GH-", "GH-&#8203;", "gh-", "gh-&#8203;", "://", ":&#8203;//", "www.", "www&#8203;.")
 
-// inline escapes foreign text so that it stays text, on one line, in a paragraph or a table cell.
+// inline escapes untrusted text so that it stays text, on one line, in a paragraph or a table cell.
 func inline(s string) string {
 	return forgeWords.Replace(markdownEscapes.Replace(strings.TrimSpace(strings.Join(sanitize.Lines(s), " "))))
 }
 
-// fenced puts foreign text into a code block that its content cannot end.
+// fenced puts untrusted text into a code block that its content cannot end.
 func fenced(content, language string) string {
 	content = strings.Join(sanitize.Lines(strings.TrimRight(content, "\r\n")), "\n")
 	fence := strings.Repeat("`", max(3, longestBackticks(content)+1))
@@ -50,7 +49,7 @@ func link(text, address string) string {
 	return "[" + text + "](" + address + ")"
 }
 
-// shorten keeps the beginning and the end of a long text, at most limit bytes, and says so in between.
+// shorten truncates the middle of s to fit limit bytes.
 func shorten(s string, limit int) string {
 	const cut = "\n… left out …\n"
 	if len(s) <= limit {
@@ -70,8 +69,7 @@ func shorten(s string, limit int) string {
 	return s[:head] + cut + s[tail:]
 }
 
-// shortenLines keeps the beginning and the end of a long text as whole lines, at most limit bytes, and says in between how
-// many lines are missing. A text of too long lines is cut within them.
+// shortenLines is like shorten, but removes whole lines if it can.
 func shortenLines(s string, limit int) string {
 	const room = 60 // for the mark
 	if len(s) <= limit {
@@ -90,7 +88,7 @@ func shortenLines(s string, limit int) string {
 	return fmt.Sprintf("%s… %s left out …\n%s", s[:head], wording.Count(strings.Count(s[head:tail], "\n"), "line"), s[tail:])
 }
 
-// A site makes addresses of a repository's pages. The zero site makes none.
+// A site builds the URLs of a repository's pages. The zero site returns "".
 type site struct{ base string }
 
 func newSite(server, repository string) site {
@@ -114,8 +112,7 @@ func (s site) blob(rev, path string) string {
 	return s.base + "/blob/" + rev + "/" + strings.Join(segments, "/")
 }
 
-// commitID is what has a page of its own. A revision that was not published has none, and one that a stranger's run names
-// may be anything.
+// commitID matches the revisions that may be linked. Others are unpublished, or untrusted text.
 var commitID = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
 
 func (s site) commit(rev string) string {
@@ -138,8 +135,7 @@ func (s site) workflowRun(address string) string {
 	return ""
 }
 
-// codeSpan shows foreign text as code in a paragraph. Forges look for mentions, issue numbers and addresses outside of code
-// only, so nobody is notified and nothing is linked; markup in it stays text.
+// codeSpan renders untrusted text as inline code, in which forges neither link nor notify.
 func codeSpan(s string) string {
 	s = strings.TrimSpace(strings.ReplaceAll(strings.Join(sanitize.Lines(s), " "), "\t", " "))
 	if s == "" {

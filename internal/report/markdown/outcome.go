@@ -34,14 +34,14 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	head := "### Deployment to " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
 	// The plan has the reasons of applied Units. Without that column the table fits a phone.
-	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !stands(u) && (!made(u) || u.State == report.Wait) })
+	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !isUnchanged(u) && (!deployed(u) || u.State == report.Wait) })
 	rows := section{name: "row", open: "\n| Unit | Outcome | Changes |\n| --- | --- | --- |\n"}
 	if reasons {
 		rows.open = "\n| Unit | Outcome | Changes | Why |\n| --- | --- | --- | --- |\n"
 	}
 	failures := section{name: "error", open: "\n#### Errors\n\n"}
 	for _, u := range results {
-		if !stands(u) {
+		if !isUnchanged(u) {
 			rows.parts = append(rows.parts, part{outcomeRow(u, reasons), rowRank(u)})
 		}
 		if u.Outcome == report.Failed && u.Err != "" {
@@ -62,8 +62,8 @@ var done = strings.NewReplacer(" to create", " created", " to update", " updated
 	" destroyed", " to forget", " forgotten",
 	" to move", " moved", " to import", " imported", " outputs to change", " outputs changed", " output to change", " output changed")
 
-// made reports whether the run applied or destroyed the Unit.
-func made(u report.UnitResult) bool {
+// deployed reports whether the run applied or destroyed the Unit.
+func deployed(u report.UnitResult) bool {
 	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
 }
 
@@ -72,7 +72,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	switch {
 	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
 		state = "**" + state + "**"
-	case made(u):
+	case deployed(u):
 		changes = done.Replace(markedChanges(u))
 		if outputs := changedOutputs(u.Changes); outputs != "" {
 			if !u.Changes.Resourceful() {
@@ -85,7 +85,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	}
 	cells := []string{cellCode(shorten(u.Unit, 300)), state, changes}
 	switch {
-	case reasons && made(u) && u.State != report.Wait: // else the reason says what it waits for now
+	case reasons && deployed(u) && u.State != report.Wait: // otherwise the reason explains the wait
 		cells = append(cells, "")
 	case reasons:
 		cells = append(cells, why(u))
@@ -93,7 +93,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	return "| " + strings.Join(cells, " | ") + " |\n"
 }
 
-// changedOutputs names the outputs that have another value now, "" for none.
+// changedOutputs lists the changed outputs, or returns "".
 func changedOutputs(c driver.Changes) string {
 	const most = 5
 	if c.Outputs == 0 {

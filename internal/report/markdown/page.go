@@ -7,11 +7,10 @@ import (
 	"strings"
 )
 
-// A page is Markdown that has to fit a size. Its sections stand in reading order; what is left out when they do not all
-// fit is decided part by part, by rank, and the page says what is missing.
+// A page is Markdown with a size limit. Parts that do not fit are omitted by rank, and counted in a note.
 type page struct {
 	head     string // always kept
-	where    string // where the left-out parts are; "" is the log
+	where    string // points to the omitted parts; default: the job log
 	sections []section
 }
 
@@ -22,13 +21,13 @@ type section struct {
 	parts       []part
 }
 
-// A part is the smallest piece that is kept or left out. Parts of a lower rank are placed first.
+// A part is the smallest piece that is kept or omitted. Parts of a lower rank are placed first.
 type part struct {
 	text string
 	rank int
 }
 
-const noteSize = 600 // room for the note about what is missing
+const noteSize = 600 // reserved for the note about omitted parts
 
 // render returns the page in at most limit bytes.
 func (p page) render(limit int) string {
@@ -93,7 +92,7 @@ func (p page) keep(keep func(section, part int) bool) string {
 	return b.String()
 }
 
-// note says what is missing.
+// note counts the omitted parts.
 func (p page) note(kept map[[2]int]bool) string {
 	var missing []string
 	for s, section := range p.sections {

@@ -18,7 +18,7 @@ const (
 	expandedLines = 200
 )
 
-// details are the Units one by one, folded where they are long.
+// details renders each Unit's plan. Long ones are collapsed.
 func (p planPage) details(results []report.UnitResult) section {
 	d := section{name: "plan", open: "\n#### Details\n\n"}
 	var detailed int
@@ -44,13 +44,12 @@ func (p planPage) details(results []report.UnitResult) section {
 	return d
 }
 
-// codeHTML shows a name as code where HTML stands.
+// codeHTML renders a name as code inside HTML.
 func codeHTML(name string) string {
 	return "<code>" + html.EscapeString(sanitize.Line(shorten(name, 300))) + "</code>"
 }
 
-// detailRank places the details of what failed or loses something before the rows of other Units, and all other details
-// behind every row.
+// detailRank ranks the details of failed and destructive Units above other Units' rows, and all other details last.
 func detailRank(u report.UnitResult) int {
 	if rank := planRank(u); rank <= rankDestroyed {
 		return rank
@@ -96,7 +95,7 @@ func (p planPage) body(u report.UnitResult, share int) string {
 		}
 	}
 	if u.PlanText != "" && (u.Changes.Any() || u.Outcome != report.Planned) {
-		if document != "" { // the plan says what comes of it
+		if document != "" { // the plan is more useful
 			document = folded("Desired document", strings.TrimPrefix(document, documentHead))
 		}
 		b.WriteString(p.planBlock(u, max(500, share-b.Len()-len(document)-100)) + "\n")
@@ -104,7 +103,7 @@ func (p planPage) body(u report.UnitResult, share int) string {
 	return strings.TrimRight(b.String()+document, "\n") + "\n"
 }
 
-// planBlock shows a Unit's plan. When it has to be shortened, what destroys or replaces is moved to its beginning.
+// planBlock renders a Unit's plan. If it is truncated, destructive changes come first.
 func (p planPage) planBlock(u report.UnitResult, limit int) string {
 	text := planDiff(u.PlanText)
 	if len(text) > limit && u.Losses() > 0 {

@@ -5,11 +5,10 @@ import (
 	"strings"
 )
 
-// legend is the paragraph in which the tool explains its signs. It says nothing of the plan, and its lines would have the
-// colours of changes.
+// legend matches Terraform's explanation of its symbols, which would be coloured like changes.
 var legend = regexp.MustCompile(`(?m)^(Terraform|OpenTofu) used the selected providers to generate the following execution\n(.+\n)+\n*`)
 
-// signOf splits the indentation and the sign off a line of a tool's plan. Plans are large, so it is no regular expression.
+// signOf splits a line of a plan into indentation, change symbol and text.
 func signOf(line string) (indent, sign, rest string) {
 	rest = strings.TrimLeft(line, " \t")
 	indent = line[:len(line)-len(rest)]
@@ -21,8 +20,7 @@ func signOf(line string) (indent, sign, rest string) {
 	return "", "", line
 }
 
-// asDiff moves the signs of a plan to the beginning of their lines, where the colours of a diff come from. An update is
-// marked as a diff marks it: with "!". The legend of the signs is dropped.
+// asDiff moves change symbols to the first column for diff highlighting, replaces "~" with "!" and drops the legend.
 func asDiff(plan string) string {
 	if strings.Contains(plan, " used the selected providers") {
 		plan = legend.ReplaceAllString(plan, "")
@@ -38,7 +36,6 @@ func asDiff(plan string) string {
 	return b.String()
 }
 
-// planDiff is a tool's plan as it is shown.
 func planDiff(plan string) string { return strings.Trim(asDiff(plan), "\r\n") }
 
 // resourceHead is the line above a resource in a tool's plan, lossHead that of one that is destroyed or replaced.
@@ -47,8 +44,7 @@ var (
 	lossHead     = regexp.MustCompile(` (will be destroyed|(will|must) be replaced)`)
 )
 
-// lossesFirst moves the resources that a plan destroys or replaces before its others, and its totals to the end; else the
-// order stays. It only moves lines, so that nothing is lost from a plan of an unknown shape. The last line gets its end.
+// lossesFirst moves destroyed and replaced resources before the others. It never drops a line, whatever the plan's format.
 func lossesFirst(plan string) string {
 	var intro, lost, others, totals strings.Builder
 	to := &intro

@@ -96,5 +96,5 @@ func lossesOf(u report.UnitResult) string {
 	return text
 }
 
-// loses tells whether something is lost when the plan is carried out, from the world or from what the Unit manages.
+// loses reports whether the plan destroys, replaces or forgets a resource.
 func loses(u report.UnitResult) bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }

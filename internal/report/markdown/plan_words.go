@@ -42,8 +42,7 @@ func sameButDigests(diff string) bool {
 // resourceActions lists the actions, destructive ones first.
 var resourceActions = []string{"destroy", "replace", "forget", "create", "update", "import", "move"}
 
-// changedResources lists the resources that a Unit's plan changes, by what happens to them: a line for each that is lost, and one for
-// all others of an action. It says how many it leaves out.
+// changedResources lists a plan's resources by action, in about limit bytes. Each destructive change gets its own line.
 func changedResources(u report.UnitResult, limit int) string {
 	counts := map[string]int{
 		"destroy": u.Changes.Destroy, "replace": u.Changes.Replace, "forget": u.Changes.Forget, "create": u.Changes.Create,

@@ -10,13 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// proposalLimit is the size in bytes that a pull request's text keeps to; GitHub refuses 65,536 characters and more.
+// proposalLimit keeps a pull request's body below GitHub's limit of 65,536 characters.
 const proposalLimit = 60_000
 
-// mostWarned is how many warnings a proposal lists.
-const mostWarned = 20
+// maxWarnings limits the warnings of a proposal.
+const maxWarnings = 20
 
-// ProposalBody renders a proposal as the text of a pull request. Diffs that do not fit are left out, and the text says so.
+// ProposalBody renders the body of a candidate's pull request, omitting diffs that do not fit.
 func ProposalBody(p report.Proposal) string {
 	var head strings.Builder
 	head.WriteString(inline(p.Lead) + "\n\n")
@@ -26,7 +26,7 @@ func ProposalBody(p report.Proposal) string {
 	if len(p.Warned) > 0 {
 		head.WriteString("\n> [!WARNING]\n> " + inline(p.Warning) + "\n")
 		for i, text := range p.Warned {
-			if i == mostWarned {
+			if i == maxWarnings {
 				fmt.Fprintf(&head, "> - and %d more\n", len(p.Warned)-i)
 				break
 			}
@@ -44,7 +44,7 @@ func ProposalBody(p report.Proposal) string {
 		if byLevel {
 			level = fmt.Sprintf("| %d ", u.Level)
 		}
-		reason, _, _ := strings.Cut(u.Reason, " (/spec") // where in the document the log says; here it makes the table too wide
+		reason, _, _ := strings.Cut(u.Reason, " (/spec") // the pointer would make the table too wide
 		rows.parts = append(rows.parts, part{level + fmt.Sprintf("| %s | %s | %s |\n", inline(u.Unit), inline(u.Change),
 			inline(shorten(reason, 300))), rankAttention})
 		if u.Diff != "" {

@@ -10,11 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// SummaryLimit is the size in bytes that a job summary keeps to. The runner refuses more than 1 MiB per step, and pages
-// near that size were seen to vanish.
+// SummaryLimit is the maximum size of a job summary in bytes, with a margin below the runner's limit of 1 MiB.
 const SummaryLimit = 1_000_000
 
-// SummaryOptions are what a summary needs besides the Run.
+// SummaryOptions configure a job summary.
 type SummaryOptions struct {
 	// ServerURL and Repository ("owner/name") make links; without them there are none.
 	ServerURL, Repository string
@@ -22,18 +21,18 @@ type SummaryOptions struct {
 	Graph string
 	// GraphSize is how many Units the graph shows, 0 for all of the run.
 	GraphSize int
-	// Limit is the greatest size in bytes, 0 for SummaryLimit.
+	// Limit is the maximum size in bytes; 0 means SummaryLimit.
 	Limit int
 }
 
-// Sizes of the dependency graph, in Units, from which it is folded and left out: a large one is slow and unreadable.
+// Sizes of the dependency graph, in Units, from which it is folded and omitted: a large one is slow and unreadable.
 const (
 	foldedGraph = 30
 	noGraph     = 150
 	foldedUnits = 5 // more unchanged Units than this are folded
 )
 
-// The ranks: what is kept first when a page is too large.
+// Parts are kept in this order when a page is too large.
 const (
 	rankFailed = iota
 	rankDestroyed
@@ -47,9 +46,7 @@ const (
 	rankGraph
 )
 
-// Summary renders the run as the Markdown of a job summary: a headline, a table of the Units, what failed and why, what
-// waits for what, plans, and the graph. Foreign text is escaped. It never exceeds the limit, and says what it leaves out;
-// failures and destroys are kept first, and the name of a failed Unit always.
+// Summary renders a run as a job summary within the size limit. Failures and destructive changes are omitted last.
 func Summary(run report.Run, o SummaryOptions) string {
 	limit := cmp.Or(o.Limit, SummaryLimit)
 	if run.Operation == "plan" {
@@ -92,8 +89,8 @@ func (s summary) headline() string {
 	return head + "**" + inline(s.run.Environment) + ": " + tally + "**\n"
 }
 
-// stands tells whether the Unit is as it was, and has nothing to do.
-func stands(u report.UnitResult) bool {
+// isUnchanged reports whether the Unit is unchanged and has no pending work.
+func isUnchanged(u report.UnitResult) bool {
 	return u.Shown() == report.Unchanged || u.Shown() == report.Restamped
 }
 
@@ -105,7 +102,7 @@ func (s summary) table() section {
 	results := slices.Clone(s.run.Units)
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	for _, u := range results {
-		if !stands(u) || !s.foldsUnchanged() {
+		if !isUnchanged(u) || !s.foldsUnchanged() {
 			t.parts = append(t.parts, part{s.row(u), rowRank(u)})
 		}
 	}
@@ -114,11 +111,11 @@ func (s summary) table() section {
 
 func (s summary) foldsUnchanged() bool { return s.idle() > foldedUnits }
 
-// idle is how many Units are as they were and have nothing to do.
+// idle counts the unchanged Units.
 func (s summary) idle() int {
 	n := 0
 	for _, u := range s.run.Units {
-		if stands(u) {
+		if isUnchanged(u) {
 			n++
 		}
 	}
@@ -131,7 +128,7 @@ func rowRank(u report.UnitResult) int {
 		return rankFailed
 	case u.Outcome == report.Destroyed || u.Losses()+u.Changes.Forget > 0:
 		return rankDestroyed
-	case stands(u):
+	case isUnchanged(u):
 		return rankUnchanged
 	}
 	return rankAttention
@@ -160,7 +157,7 @@ func (s summary) row(u report.UnitResult) string {
 	return "| " + strings.Join([]string{inline(u.Unit), state, inline(ran), changes, duration, receipt}, " | ") + " |\n"
 }
 
-// markedChanges are a Unit's changes, with a mark when something is lost.
+// markedChanges returns a Unit's changes, marked if they are destructive.
 func markedChanges(u report.UnitResult) string {
 	if u.Losses()+u.Changes.Forget > 0 {
 		return "❗ " + u.Changes.String()
@@ -212,7 +209,7 @@ func (s summary) unchanged() section {
 		close: "\n</details>\n",
 	}
 	for _, r := range s.run.Units {
-		if stands(r) {
+		if isUnchanged(r) {
 			u.parts = append(u.parts, part{s.row(r), rankUnchanged})
 		}
 	}
@@ -236,7 +233,7 @@ func (s summary) graph(mermaid string) section {
 	return g
 }
 
-// refs tells which commits the run read and made.
+// refs lists the commits that the run read and published.
 func (s summary) refs() section {
 	r := section{name: "ref"}
 	add := func(plane, ref, before, after string) {
@@ -260,7 +257,7 @@ func (s summary) refs() section {
 	return r
 }
 
-// toolsOf are the programs that did the run's work, "" when nobody said.
+// toolsOf lists the tools that the drivers reported.
 func toolsOf(run report.Run) string {
 	var all []string
 	for _, u := range run.Units {
@@ -279,7 +276,7 @@ func (s summary) revision(rev string) string {
 	return link(inline(report.Abbreviate(rev)), s.site.commit(rev))
 }
 
-// lineage tells where the environment's state came from, "" when it was not promoted.
+// lineage names the source of a promoted environment.
 func (s summary) lineage() section {
 	l := s.run.Lineage
 	if l == nil {

@@ -62,7 +62,7 @@ func (s summary) plans() section {
 	results := slices.Clone(s.run.Units)
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	for _, u := range results {
-		if u.PlanText == "" || stands(u) || u.Outcome == report.Applied && !u.Changes.Any() {
+		if u.PlanText == "" || isUnchanged(u) || u.Outcome == report.Applied && !u.Changes.Any() {
 			continue
 		}
 		head := "<code>" + html.EscapeString(sanitize.Line(u.Unit)) + "</code>: " + markedChanges(u)
@@ -72,7 +72,7 @@ func (s summary) plans() section {
 	return p
 }
 
-// share is the room of one text when all Units with these outcomes have one and may take the limit's nth part.
+// share divides limit/nth bytes among the Units with these outcomes.
 func (s summary) share(nth int, outcomes ...report.Outcome) int {
 	n := max(1, len(report.Named(s.run, outcomes...)))
 	return min(60_000, max(1000, s.limit/nth/n))

@@ -35,7 +35,7 @@ func ConvergeRun() report.Run {
 	}
 }
 
-// CleanRun is a run that found n Units in order.
+// CleanRun is a run with n clean Units.
 func CleanRun(n int) report.Run {
 	run := report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, DesiredRef: "d", DesiredBefore: RevA, DesiredRevision: RevA, ObservedRef: "o", ObservedBefore: RevB, ObservedRevision: RevB}
 	for i := range n {

@@ -8,68 +8,65 @@ import (
 	"unicode/utf8"
 )
 
-// An Writer is the writer of all that a runner may read: no text that passes it is a workflow command, in neither of the two
-// grammars, "::name::" at a line's start and the older "##[name]" anywhere. Each is broken by a visible blank. A line starts
-// after everything that some reader takes for a line's end; blanks, escape sequences and characters that do not show are
-// skipped, as runners search by the rules of a language. Everything else passes as it is.
-//
-// Errors and short writes are those of the writer below. It is for one goroutine at a time.
+// A Writer escapes workflow commands by inserting a space: "::name::" at the start of a line, and "##[name]" anywhere. It looks
+// past white space, escape sequences and invisible characters, because runners use culture-sensitive string matching. It is not
+// safe for concurrent use.
 type Writer struct {
 	w io.Writer
-	// bracket is what "[" becomes after "##".
+	// bracket replaces "[" after "##".
 	bracket string
 	at      position
-	partial []byte // of a character whose other bytes come with the next write
+	partial []byte // an incomplete UTF-8 sequence from the last write
 }
 
-// position is what was read of the present line, as far as a command could begin there.
+// position is the scanner's state within a line.
 type position struct {
-	inside bool // something that shows was read
-	colon  bool // and nothing else but one colon
+	inside bool // a visible character was read
+	colon  bool // the line so far is one colon
 	hashes int  // in a row, at most 2
-	escape byte // of an escape sequence: its introducer, 0 outside
+	escape byte // the introducer of the current escape sequence, or 0
 }
 
-// NewWriter returns the writer above w.
+// NewWriter returns a Writer that writes to w.
 func NewWriter(w io.Writer) *Writer { return &Writer{w: w, bracket: " ["} }
 
-// JSON is where JSON goes that would be written to w.
+// JSON adapts a Writer to use JSON escapes, which preserve string values. Other writers are returned unchanged.
 func JSON(w io.Writer) io.Writer {
-	if i, ok := w.(*Writer); ok {
-		return &Writer{w: i.w, bracket: `\u005b`}
+	if e, ok := w.(*Writer); ok {
+		return &Writer{w: e.w, bracket: `\u005b`}
 	}
 	return w
 }
 
-// Raw is the stream that w writes to in the end.
+// Raw unwraps a Writer, for writing intended workflow commands.
 func Raw(w io.Writer) io.Writer {
-	if i, ok := w.(*Writer); ok {
-		return i.w
+	if e, ok := w.(*Writer); ok {
+		return e.w
 	}
 	return w
 }
 
-func (i *Writer) Write(p []byte) (int, error) {
-	data := slices.Concat(i.partial, p)
-	i.partial = nil
+func (e *Writer) Write(p []byte) (int, error) {
+	data := slices.Concat(e.partial, p)
+	e.partial = nil
 	var b strings.Builder
 	for len(data) > 0 {
 		if !utf8.FullRune(data) {
-			i.partial = append(i.partial, data...)
+			e.partial = append(e.partial, data...)
 			break
 		}
 		r, size := utf8.DecodeRune(data)
-		b.WriteString(i.at.before(r, i.bracket, string(data[:size])))
+		b.WriteString(e.at.consume(r, e.bracket, string(data[:size])))
 		data = data[size:]
 	}
-	if _, err := io.WriteString(i.w, b.String()); err != nil {
+	if _, err := io.WriteString(e.w, b.String()); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// before is what to write for a character, and moves on.
-func (p *position) before(r rune, bracket, text string) string {
+// consume consumes a character and returns its escaped form.
+func (p *position) consume(r rune, bracket, text string) string {
 	switch {
 	case strings.ContainsRune("\n\r\v\f\u0085\u2028\u2029", r):
 		*p = position{}
@@ -103,17 +100,17 @@ func (p *position) before(r rune, bracket, text string) string {
 	return text
 }
 
-// ignorable tells whether a character does not show and is skipped where text is searched by the rules of a language.
+// ignorable reports whether culture-sensitive matching skips a character.
 func ignorable(r rune) bool {
 	return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Mn, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
 }
 
-// EscapedLines splits foreign text into plain lines, none of which a runner takes for a command.
+// EscapedLines is Lines with workflow commands escaped.
 func EscapedLines(text string) []string {
 	lines := Lines(text)
 	for n, line := range lines {
 		var b strings.Builder
-		_, _ = NewWriter(&b).Write([]byte(line)) // no error: it is a Builder
+		_, _ = NewWriter(&b).Write([]byte(line)) // a Builder never fails
 		lines[n] = b.String()
 	}
 	return lines

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestInert(t *testing.T) {
+func TestWriter(t *testing.T) {
 	t.Parallel()
 	tests := []struct{ name, text, want string }{
 		{"plain", "a: b :: c #[x] # #[y]\n", "a: b :: c #[x] # #[y]\n"},
@@ -50,7 +50,7 @@ func TestInert(t *testing.T) {
 }
 
 // JSON keeps its values.
-func TestInertJSON(t *testing.T) {
+func TestJSON(t *testing.T) {
 	t.Parallel()
 	want := map[string]any{"a": "##[error]x", "b": []any{"::x::"}}
 	var b strings.Builder
@@ -68,7 +68,7 @@ func TestInertJSON(t *testing.T) {
 
 var command = regexp.MustCompile(`(?m)^\s*::|##\[`)
 
-func FuzzInert(f *testing.F) {
+func FuzzWriter(f *testing.F) {
 	for _, seed := range []string{"::a::", "a\r ::b", "##[x", "#\u200b#[", "\x1b[1m::", "\xe2\x80"} {
 		f.Add(seed, 1)
 	}

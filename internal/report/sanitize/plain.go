@@ -6,9 +6,8 @@ import (
 	"unicode"
 )
 
-// Lines splits foreign text into lines that only show characters: no terminal escape sequences, no control or
-// invisible format characters (tabs stay), no invalid UTF-8. A carriage return ends a line as a line feed does, because
-// the Actions runner reads it so; empty lines that only a carriage return made are dropped.
+// Lines splits untrusted text into valid UTF-8 lines and applies Line to each. As in the Actions runner, a carriage return also
+// ends a line; empty lines that result from one are dropped.
 func Lines(text string) []string {
 	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\r\n", "\n")
 	var lines []string
@@ -30,7 +29,7 @@ func Lines(text string) []string {
 	return lines
 }
 
-// Line removes from one line what PlainLines promises.
+// Line removes terminal escape sequences, invisible characters and control characters other than tabs.
 func Line(line string) string {
 	line = withoutEscapes(line)
 	return strings.Map(func(r rune) rune {

@@ -12,22 +12,22 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseYAML returns the root value of each document of a stream, after the checks that the engine does not make.
+// parseYAML returns the root value of each document of a stream, after the checks that the parser does not make.
 func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	if err := checkYAMLText(file, data); err != nil {
 		return nil, err
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			roots, err = nil, &Error{File: file, Message: fmt.Sprintf("the YAML engine cannot read this: %v", r)}
+			roots, err = nil, &Error{File: file, Message: fmt.Sprintf("the YAML parser cannot read this: %v", r)}
 		}
 	}()
 	text, refused := replaceRefused(normalizeVersion(data))
 	text, slashes := replaceSlashEscapes(text)
-	roots, err = runEngine(text, limit)
+	roots, err = runParser(text, limit)
 	if err != nil && strings.Contains(err.Error(), "a tab") {
 		if tabs, found := refused.replaceTabs(text); found {
-			if again, againErr := runEngine(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
+			if again, againErr := runParser(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
 				roots, err = again, againErr
 			}
 		}
@@ -35,7 +35,7 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 	if errors.Is(err, errTooManyTokens) {
 		return nil, tooManyValues(file, limit.values)
 	} else if err != nil {
-		return nil, place(engineError(file, err), text)
+		return nil, locateError(parserError(file, err), text)
 	}
 	for _, root := range roots {
 		slashes.restore(root)
@@ -51,8 +51,8 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 	return roots, nil
 }
 
-// runEngine parses all documents of a stream.
-func runEngine(text []byte, limit parseLimit) (roots []*yaml.Node, err error) {
+// runParser parses all documents of a stream.
+func runParser(text []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	in := &limitedInput{text: bytes.NewReader(text), limit: limit}
 	in.decoder = yaml.NewDecoder(in)
 	for {
@@ -71,12 +71,12 @@ func runEngine(text []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	}
 }
 
-var engineMessage = regexp.MustCompile(`^yaml: (?:line ([0-9]+): )?(.*)$`)
+var parserMessage = regexp.MustCompile(`^yaml: (?:line ([0-9]+): )?(.*)$`)
 
-// engineError gives an error of the engine our form.
-func engineError(file string, err error) *Error {
+// parserError converts an error of the parser.
+func parserError(file string, err error) *Error {
 	out := &Error{File: file, Message: "not valid YAML: " + err.Error()}
-	if m := engineMessage.FindStringSubmatch(err.Error()); m != nil {
+	if m := parserMessage.FindStringSubmatch(err.Error()); m != nil {
 		out.Message = "not valid YAML: " + m[2]
 		if line, err := strconv.ParseInt(m[1], 10, 32); err == nil {
 			out.Line = int32(line)
@@ -87,7 +87,7 @@ func engineError(file string, err error) *Error {
 
 var versionDirective = regexp.MustCompile(`^%YAML +1\.[0-9]+`)
 
-// normalizeVersion lets the engine read any %YAML 1.x, of which it knows two.
+// normalizeVersion rewrites any %YAML 1.x directive to 1.1, which the parser accepts.
 func normalizeVersion(data []byte) []byte {
 	for at := 0; at < len(data); {
 		line := data[at:]
@@ -110,7 +110,7 @@ func normalizeVersion(data []byte) []byte {
 	return data
 }
 
-// isEmptyDocument tells whether a document holds nothing but an untagged null.
+// isEmptyDocument reports whether a document holds nothing but an untagged null.
 func isEmptyDocument(root *yaml.Node) bool {
 	return root.Kind == yaml.ScalarNode && root.Style == 0 && resolvePlain(root.Value) == tagNull
 }
