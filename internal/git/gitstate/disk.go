@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/go-git/go-billy/v5/osfs"
@@ -20,7 +21,7 @@ import (
 type diskObjects struct {
 	mu      sync.Mutex // go-git's storage is not safe for concurrent use
 	private *filesystem.Storage
-	layers  []*filesystem.ObjectStorage // private first
+	layers  []*filesystem.ObjectStorage // the clone's, preceded by private once it has a pack
 	git     *catFile                    // nil without a clone
 }
 
@@ -32,7 +33,6 @@ func openDisk(dir string, c *Clone) (*diskObjects, error) {
 	}
 	shared, options := cache.NewObjectLRU(32*cache.MiByte), filesystem.Options{KeepDescriptors: true}
 	d := &diskObjects{private: filesystem.NewStorageWithOptions(osfs.New(dir), shared, options)}
-	d.layers = append(d.layers, &d.private.ObjectStorage)
 	if c != nil {
 		d.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
 		for _, objectDir := range c.objectDirs {
@@ -90,6 +90,9 @@ func (d *diskObjects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.En
 func (d *diskObjects) receive(pack io.Reader) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if private := &d.private.ObjectStorage; !slices.Contains(d.layers, private) {
+		d.layers = slices.Insert(d.layers, 0, private)
+	}
 	if err := packfile.WritePackfileToObjectStorage(d.private, pack); err != nil {
 		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
