@@ -57,18 +57,21 @@ var forbidden = []struct {
 	{"cmd/action", "cmd/cli", "the two entry points do not know each other"},
 }
 
-// onlyFor names the layers that alone may import a package of ours or of others, and what is below it.
+// onlyFor names the layers or packages that alone may import a package of ours or of others, and what is below it.
 var onlyFor = map[string][]string{
-	module + "/schemas":                            {"api/resource", "cmd/cli"},
-	"github.com/go-git/go-git":                     {"git"},
-	"github.com/go-git/go-billy":                   {"git"},
-	"github.com/google/go-github":                  {"forge"},
-	"github.com/sethvargo/go-githubactions":        {"cmd/action", "report"}, // annotations are written by both
-	module + "/internal/base/hosttest":             {"tests"},
-	module + "/internal/api/resource/resourcetest": {"tests"},
-	module + "/internal/report/reporttest":         {"tests"},
-	module + "/internal/driver/drivertest":         {"tests"},
-	module + "/internal/git/gittest":               {"tests"},
+	module + "/schemas":                             {"api/resource", "cmd/cli"},
+	"github.com/go-git/go-git":                      {"git"},
+	"github.com/go-git/go-billy":                    {"git"},
+	"github.com/hashicorp/hcl":                      {"driver/terraform/config"},
+	"github.com/hashicorp/terraform-config-inspect": {"driver/terraform/config"},
+	"github.com/zclconf/go-cty":                     {"driver/terraform/config"},
+	"github.com/google/go-github":                   {"forge"},
+	"github.com/sethvargo/go-githubactions":         {"cmd/action", "report"}, // annotations are written by both
+	module + "/internal/base/hosttest":              {"tests"},
+	module + "/internal/api/resource/resourcetest":  {"tests"},
+	module + "/internal/report/reporttest":          {"tests"},
+	module + "/internal/driver/drivertest":          {"tests"},
+	module + "/internal/git/gittest":                {"tests"},
 }
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
@@ -132,7 +135,7 @@ func faults(p goPackage) []string {
 func fault(from, layer, imported string) string {
 	for path, allowed := range onlyFor {
 		// "go-git" stands for "go-git/v5" too, but not for "go-git-extra".
-		if below(imported, path) && !slices.Contains(allowed, layer) {
+		if below(imported, path) && !slices.Contains(allowed, layer) && !slices.Contains(allowed, strings.TrimPrefix(from, module+"/internal/")) {
 			return "only " + strings.Join(allowed, " and ") + " may"
 		}
 	}
@@ -273,6 +276,8 @@ func TestFaults(t *testing.T) {
 		{in("engine"), "github.com/google/go-github/v72/github", false},
 		{in("forge"), "github.com/google/go-github/v72/github", true},
 		{in("engine"), "github.com/sethvargo/go-githubactions", false},
+		{in("driver/terraform/config"), "github.com/hashicorp/hcl/v2", true},
+		{in("driver/terraform"), "github.com/hashicorp/hcl/v2/hclsyntax", false},
 		{in("project/source"), "os", true},
 		{in("utils"), "os", false},
 		{module + "/tools", "os", false},

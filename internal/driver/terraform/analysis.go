@@ -3,9 +3,7 @@ package terraform
 import (
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,103 +13,98 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// analyzeModule reads the Unit's document and its root module: what the document lacks or says too much, and where the state is. What is not
-// literally there is left out.
-func (d *Driver) analyzeModule(s driver.Subject) driver.Analysis {
-	var out driver.Analysis
-	terraform := s.Spec.Get("terraform")
-	out.Errors = missingParts(terraform)
-	dir := path.Clean(s.Spec.Path("source", "path").Str())
-	if s.Tree == nil || !fs.ValidPath(dir) {
+// An analyzer reads a Unit's document and root module without running the tool.
+type analyzer struct {
+	driver  *Driver
+	subject driver.Subject
+	spec    spec
+	// dir is the root module with links resolved, and tofu reports that OpenTofu will run it.
+	dir  string
+	tofu bool
+}
+
+// Analyze implements driver.Driver.
+func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
+	a := &analyzer{driver: d, subject: s, spec: document.As[spec](s.Spec)}
+	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads}
+	if a.dir = path.Clean(a.spec.Source.Path); s.Tree == nil || !fs.ValidPath(a.dir) {
 		return out
 	}
-	if target, ok := s.Tree.Real(dir); ok {
-		dir = target
+	if dir, exists := s.Tree.Real(a.dir); exists {
+		a.dir, out.ExternalInputs, out.Files = dir, a.externalInputs, a.files
 	}
-	unit := settingsOf(s.Spec)
-	out.Errors = append(out.Errors, unit.check(s.Tree, dir, !s.Spec.Has("prepare"))...) // prepare may generate files
-	tofu := d.tools.expectsTofu(unit, s.Tree, dir)
-	module := d.modules.Module(s.Tree, dir, tofu)
-	if module.Broken != "" {
-		out.Broken = &driver.Error{Op: "read the root module", Pointer: "/source/path",
-			Detail: path.Join(dir, module.Broken), Fix: "Terraform cannot read it; correct the file"}
-	}
-	if !module.Complete {
-		return out
-	}
-	out.Errors = append(out.Errors, undeclared(module, terraform, dir)...)
-	if len(missingParts(terraform)) > 0 {
-		return out
-	}
-	entries, err := parseBackend(terraform.Get("backend"))
-	if err != nil {
-		return out // told by Check
-	}
-	if st, known := d.stateOf(s, module, dir, entries); known {
-		if why := st.lost(); why != "" {
-			out.Errors = append(out.Errors, lostState(why))
-		} else {
-			out.Claim = st.claim(s)
-		}
-	}
+	a.tofu, out.DeclaresString = d.tools.expectsTofu(a.spec.Terraform, s.Tree, a.dir), a.declaresString
+	a.checkModule(&out)
 	return out
 }
 
-// missingParts are what parseSpec wants of every Unit that runs, although the schema does not (chapter G, 2.1).
-func missingParts(terraform *document.Node) []*driver.Error {
-	if terraform.IsNull() {
-		return []*driver.Error{missingPart("/terraform", "add terraform with backend, variables and observeOutputs")}
+func (a *analyzer) module(dir string) *config.Module {
+	return a.driver.modules.Module(a.subject.Tree, dir, a.tofu)
+}
+
+// checkModule compares the spec with the root module and locates the state.
+func (a *analyzer) checkModule(out *driver.Analysis) {
+	unit, module := a.spec.Terraform, a.module(a.dir)
+	runnable := len(out.Errors) == 0 && unit.checkBackend() == nil
+	out.Errors = append(out.Errors, unit.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)...) // prepare may generate files
+	if module.Broken != "" {
+		out.Broken = &driver.Error{Op: "read the root module", Pointer: "/source/path",
+			Detail: path.Join(a.dir, module.Broken), Fix: "Terraform cannot read it; correct the file"}
 	}
-	var faults []*driver.Error
-	for _, part := range []struct{ name, fix string }{
-		{"backend", "write the backend's settings, or {} for those of the source"},
-		{"variables", "write the variables, or {} for none"},
-		{"observeOutputs", "list the outputs that the Receipt records, or [] for none"},
-	} {
-		if terraform.Get(part.name).IsNull() {
-			faults = append(faults, missingPart("/terraform/"+part.name, part.fix))
+	if !module.Complete {
+		return
+	}
+	out.Errors = append(out.Errors, undeclared(module, unit, a.dir)...)
+	if !runnable {
+		return
+	}
+	if st, known := a.state(module.Backend); known {
+		if why := st.lost(); why != "" {
+			out.Errors = append(out.Errors, lostState(why))
+		} else {
+			out.Claim = st.claim(a.subject)
 		}
 	}
-	return faults
 }
 
-func missingPart(pointer, fix string) *driver.Error {
-	return &driver.Error{Op: "spec" + pointer, Detail: "is missing", Pointer: pointer, Fix: fix}
+func (a *analyzer) declaresString(pointer string) bool {
+	keys, err := document.ParsePointer(pointer)
+	if err != nil || len(keys) < 3 || keys[0] != "terraform" || keys[1] != "variables" {
+		return false
+	}
+	variable, declared := a.module(a.dir).Variable(keys[2])
+	return declared && variable.IsStringAt(keys[3:])
 }
 
-// undeclared are the variables and observed outputs that the root module does not declare. Terraform only warns of such a
-// variable, so that a misspelt one is never used.
-func undeclared(module *config.Module, terraform *document.Node, dir string) []*driver.Error {
-	var faults []*driver.Error
-	if variables := terraform.Get("variables"); !variables.IsNull() && variables.Kind == document.Map && !isReference(variables) {
-		for _, f := range variables.Fields() {
-			v, declared := module.Variable(f.Key)
-			if !declared {
-				pointer := "/terraform/variables/" + document.PointerToken(f.Key)
-				faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
-					Detail: fmt.Sprintf("the root module in %s declares no variable %q%s", dir, f.Key, meant(f.Key, names(module.Variables, func(v config.Variable) string { return v.Name }))),
-					Fix:    "declare it there, or remove it from the document"})
-			} else if wants := mismatch(v.Type, f.Value); wants != "" {
-				pointer := "/terraform/variables/" + document.PointerToken(f.Key)
-				faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
-					Detail: fmt.Sprintf("the root module in %s wants %s for the variable %q (type %s), not a %s", dir, wants,
-						f.Key, v.Type, f.Value.Kind)})
+// undeclared reports variables and observed outputs that the root module does not declare. Terraform only warns about a
+// misspelled variable.
+func undeclared(module *config.Module, unit settings, dir string) (errs []*driver.Error) {
+	add := func(pointer, detail, fix string) {
+		errs = append(errs, specError(pointer, "the root module in "+dir+" "+detail, fix))
+	}
+	if unit.Variables != nil && !isReference(unit.Variables) {
+		for _, f := range unit.Variables.Fields() {
+			pointer := "/terraform/variables/" + document.PointerToken(f.Key)
+			if v, declared := module.Variable(f.Key); !declared {
+				hint := suggestion(f.Key, module.Variables, func(v config.Variable) string { return v.Name })
+				add(pointer, fmt.Sprintf("declares no variable %q%s", f.Key, hint), "declare it there, or remove it from the document")
+			} else if expected := mismatch(v.Type, f.Value); expected != "" {
+				add(pointer, fmt.Sprintf("expects %s for the variable %q (type %s), not a %s", expected, f.Key, v.Type, f.Value.Kind), "")
 			}
 		}
 	}
-	for i, name := range terraform.Get("observeOutputs").Strs() {
+	for i, name := range unit.Observe {
 		if _, declared := module.Output(name); !declared {
-			pointer := fmt.Sprintf("/terraform/observeOutputs/%d", i)
-			faults = append(faults, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
-				Detail: fmt.Sprintf("the root module in %s declares no output %q%s", dir, name, meant(name, names(module.Outputs, func(o config.Output) string { return o.Name }))),
-				Fix:    "declare it there, or remove it from terraform.observeOutputs"})
+			hint := suggestion(name, module.Outputs, func(o config.Output) string { return o.Name })
+			add(fmt.Sprintf("/terraform/observeOutputs/%d", i), fmt.Sprintf("declares no output %q%s", name, hint),
+				"declare it there, or remove it from terraform.observeOutputs")
 		}
 	}
-	return faults
+	return errs
 }
 
-// mismatch says what a variable of a type wants, "" when the value may do. Terraform converts texts, numbers and truth values into each
-// other where they read the same; what is in a collection is left to it.
+// mismatch describes the value that a type expects, or returns "" if Terraform may accept this one. Terraform converts between
+// scalars, and the elements of collections are not checked.
 func mismatch(typeName string, value *document.Node) string {
 	if value.IsNull() || value.Kind == document.Map && isReference(value) {
 		return ""
@@ -145,84 +138,26 @@ func mismatch(typeName string, value *document.Node) string {
 	return ""
 }
 
-// isReference tells whether a mapping is a reference as a whole: then its keys are no names.
+// isReference reports whether a mapping is an unresolved reference.
 func isReference(n *document.Node) bool {
 	return len(n.Fields()) == 1 && strings.HasPrefix(n.Fields()[0].Key, "from")
 }
 
-func names[D any](declared []D, name func(D) string) []string {
-	out := make([]string, len(declared))
-	for i, d := range declared {
-		out[i] = name(d)
+// suggestion names a declaration with a similar spelling, or lists them all if they are few.
+func suggestion[D any](name string, declared []D, nameOf func(D) string) string {
+	const maxNames = 8
+	var names []string
+	for _, d := range declared {
+		if strings.EqualFold(strings.ReplaceAll(nameOf(d), "_", ""), strings.NewReplacer("_", "", "-", "").Replace(name)) {
+			return fmt.Sprintf(" (did you mean %q?)", nameOf(d))
+		}
+		names = append(names, nameOf(d))
 	}
-	return out
-}
-
-// meant says what is declared, where that helps to see a slip.
-func meant(name string, names []string) string {
-	if len(names) == 0 {
+	switch {
+	case len(names) == 0:
 		return ", nor any other"
+	case len(names) > maxNames:
+		return fmt.Sprintf(" (it declares %d others)", len(names))
 	}
-	for _, n := range names {
-		if strings.EqualFold(strings.ReplaceAll(n, "_", ""), strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", "")) {
-			return fmt.Sprintf(" (there is %q)", n)
-		}
-	}
-	if len(names) > mostNames {
-		return fmt.Sprintf(" (there are %d others)", len(names))
-	}
-	return " (there is " + strings.Join(names, ", ") + ")"
-}
-
-const mostNames = 8
-
-// ExternalInputs are the local modules outside of the Unit's source, directly called or not, and what else these and its own module name there.
-func (d *Driver) ExternalInputs(s driver.Subject) []driver.Part {
-	tree, dir := s.Tree, path.Clean(s.Spec.Path("source", "path").Str())
-	if tree == nil || !fs.ValidPath(dir) {
-		return nil
-	}
-	dir, ok := tree.Real(dir)
-	if !ok {
-		return nil
-	}
-	unit := settingsOf(s.Spec)
-	parts := unit.inputs(tree, dir)
-	tofu := d.tools.expectsTofu(unit, tree, dir)
-	if !d.modules.Module(tree, dir, tofu).Complete {
-		return parts
-	}
-	outside := func(at, what string) {
-		real, there := tree.Real(at)
-		if there && (real == dir || dir == "." || strings.HasPrefix(real, dir+"/")) {
-			return
-		}
-		if from, err := filepath.Rel(dir, at); err == nil {
-			parts = append(parts, driver.Part{Path: at, Name: what + " " + from})
-		}
-	}
-	modules := d.modules.LocalModules(tree, dir, tofu)
-	for _, at := range modules {
-		outside(at, "local module")
-	}
-	for _, module := range append([]string{dir}, modules...) {
-		m := d.modules.Module(tree, module, tofu)
-		calls := slices.Collect(maps.Values(m.Calls))
-		for _, named := range m.Paths {
-			if slices.Contains(calls, named.Name) {
-				continue // a module's, which is there already
-			}
-			at := path.Join(dir, named.Name)
-			if named.OfModule {
-				at = path.Join(module, named.Name)
-			}
-			// What holds the Unit itself would make every commit a change of it: such a text is the beginning of a longer path.
-			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
-			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
-			if _, there := tree.Real(at); there && !above && !known {
-				outside(at, "file")
-			}
-		}
-	}
-	return parts
+	return " (it declares " + strings.Join(names, ", ") + ")"
 }

@@ -64,9 +64,9 @@ func TestAnalyzeFaults(t *testing.T) {
 		"undeclared names": {
 			map[string]string{"app/main.tf": backend + `variable "node_count" {}`, "app/more.tf.json": `{"output": {"url": {"value": 1}}}`},
 			`{backend: {}, variables: {nodeCount: 1, a/b: 2}, observeOutputs: [url, id]}`, nil, []string{
-				`/terraform/variables/nodeCount: the root module in app declares no variable "nodeCount" (there is "node_count")`,
-				`/terraform/variables/a~1b: the root module in app declares no variable "a/b" (there is node_count)`,
-				`/terraform/observeOutputs/1: the root module in app declares no output "id" (there is url)`,
+				`/terraform/variables/nodeCount: the root module in app declares no variable "nodeCount" (did you mean "node_count"?)`,
+				`/terraform/variables/a~1b: the root module in app declares no variable "a/b" (it declares node_count)`,
+				`/terraform/observeOutputs/1: the root module in app declares no output "id" (it declares url)`,
 			},
 		},
 		"a reference in place of all variables is no name": {
@@ -188,7 +188,7 @@ func TestLocalModulesBesideTheSource(t *testing.T) {
 		"modules/c/broken.tf~": "{",
 	})
 	d := terraform.New(terraform.Options{Env: []string{"PATH=/nowhere"}})
-	got := d.ExternalInputs(driver.Subject{Environment: "dev", Tree: tree, Spec: analyzedSpec(t, "{backend: {}, variables: {}, observeOutputs: []}")})
+	got := d.Analyze(driver.Subject{Environment: "dev", Tree: tree, Spec: analyzedSpec(t, "{backend: {}, variables: {}, observeOutputs: []}")}).ExternalInputs()
 	want := []driver.Part{
 		{Path: "modules/a", Name: "local module ../modules/a"},
 		{Path: "modules/b", Name: "local module ../modules/b"},

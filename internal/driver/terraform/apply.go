@@ -3,6 +3,7 @@ package terraform
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,30 +17,30 @@ func (s *session) execute(ctx context.Context, p *plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
 	}
-	if err := s.review(ctx, p); err != nil {
+	if err := s.planner.review(ctx, p); err != nil {
 		return err
 	}
 	if p.settled {
 		return s.checkComplete(p)
 	}
-	change := driver.Change{Step: s.tool.Name + " " + p.operation(), Planned: p.changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
+	change := driver.Change{Step: s.cli.tool.Name + " " + p.operation(), Planned: p.changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
 	if err := s.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
 	args := []string{"-auto-approve", "-input=false", "-no-color"}
 	if p.saved {
-		args = slices.Concat(args, s.lockFlags(), s.variableFlags("apply"), []string{s.planFile})
+		args = slices.Concat(args, s.cli.lockFlags(), s.cli.variableFlags("apply"), []string{s.planner.planFile})
 	} else { // the backend cannot save plans, so the remote run plans again
-		args = append(args, s.planFlags(planMode{destroy: p.destroy})...)
+		args = append(args, s.planner.planFlags(planMode{destroy: p.destroy})...)
 	}
 	progress := &progress{unit: s.unit}
 	// An empty plan only stores the refreshed state. Its apply prints the outputs, whose secrets are not all known.
 	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.origin == fromState}
-	if p.destroy && (!p.saved || s.features.Ephemeral) { // the apply needs the variables again
-		extra, _ := driver.Lookup(s.env, "TF_CLI_ARGS_destroy")
+	if p.destroy && (!p.saved || s.cli.module.Ephemeral) { // the apply needs the variables again
+		extra, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
-	if _, err := s.run(ctx, st); err != nil {
+	if _, err := s.cli.run(ctx, st); err != nil {
 		return err
 	}
 	if progress.incomplete {
@@ -58,12 +59,12 @@ func (p *plan) operation() string {
 
 // changesUnrecordedOutputs reports whether applying p may change an output that is not observed.
 func (s *session) changesUnrecordedOutputs(p *plan) bool {
-	unrecorded := func(name string) bool { return !slices.Contains(s.spec.Observe, name) }
+	unrecorded := func(name string) bool { return !slices.Contains(s.spec.Terraform.Observe, name) }
 	if slices.ContainsFunc(p.changes.OutputNames, unrecorded) {
 		return true
 	}
 	// Without a saved plan, the remote run plans again and may change any output.
-	return !p.saved && (!s.module.Complete || slices.ContainsFunc(s.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
+	return !p.saved && (!s.cli.module.Complete || slices.ContainsFunc(s.cli.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
 }
 
 var (
@@ -72,9 +73,9 @@ var (
 )
 
 // useDestroyArguments makes the plan and apply of a teardown obey TF_CLI_ARGS_destroy, as the destroy command does.
-func (s *session) useDestroyArguments() {
-	args, _ := driver.Lookup(s.env, "TF_CLI_ARGS_destroy")
-	s.env = append(s.env,
+func (c *cli) useDestroyArguments() {
+	args, _ := driver.Lookup(c.env, "TF_CLI_ARGS_destroy")
+	c.env = append(c.env,
 		"TF_CLI_ARGS_plan="+applyOnlyFlag.ReplaceAllString(args, ""),
 		"TF_CLI_ARGS_apply="+strings.Join(executionFlag.FindAllString(args, -1), " "))
 }
@@ -84,4 +85,16 @@ func cliArgs(env []string, command string) []string {
 	specific, _ := driver.Lookup(env, "TF_CLI_ARGS_"+command)
 	common, _ := driver.Lookup(env, "TF_CLI_ARGS")
 	return strings.Fields(specific + " " + common)
+}
+
+// checkReplaced refuses a replacement that the plan does not contain. The tool silently ignores a misspelled address.
+func (s *session) checkReplaced(p *plan) error {
+	for _, address := range s.unit.Replace {
+		if !slices.ContainsFunc(slices.Concat(p.listed["replace"], p.listed["create"]),
+			func(r driver.ResourceChange) bool { return r.Address == address }) {
+			return &driver.Error{Op: "replace", Detail: fmt.Sprintf("the Unit has no resource instance %s", address),
+				Fix: "list the addresses with " + s.cli.execCommand("state list") + "; nothing was applied"}
+		}
+	}
+	return nil
 }

@@ -14,18 +14,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// The limits of an HTTP check (chapter G 2.4).
+// Limits of an HTTP check (docs/spec/g-drivers.md, section 2.4).
 const (
 	checkTries   = 13
 	checkPause   = 5 * time.Second
 	checkTimeout = 30 * time.Second
 )
 
-// runChecks runs the Unit's HTTP checks in order. A check passes with the first answer below 400, a redirect included.
-// Neither bodies nor query strings are shown, and nothing at all of a URL that is sensitive.
-func (s *session) runChecks(ctx context.Context, outputs observed) error {
-	for i, c := range s.spec.Checks {
-		output := outputs.get(c.Output)
+// A checker runs the HTTP checks of a Unit. It never shows bodies, query strings or sensitive URLs.
+type checker struct {
+	options *Options
+	log     func(line string)
+}
+
+// runChecks runs the checks in order. A check passes with the first status below 400, including redirects.
+func (ch *checker) runChecks(ctx context.Context, checks []check, outputs observed) error {
+	for i, c := range checks {
+		output := outputs[c.Output]
 		address, err := checkURL(output.value, c.Path)
 		label := fmt.Sprintf("check %d (output %s)", i+1, c.Output)
 		pointer := fmt.Sprintf("/terraform/checks/%d", i)
@@ -34,42 +39,42 @@ func (s *session) runChecks(ctx context.Context, outputs observed) error {
 				Fix: "use an output that is an http or https URL"}
 		}
 		if !output.sensitive {
-			label = s.driver.options.Mask.String(fmt.Sprintf("check %d (%s)", i+1, publicURL(address)))
+			label = ch.options.Mask.String(fmt.Sprintf("check %d (%s)", i+1, publicURL(address)))
 		}
-		if err := s.runCheck(ctx, label, address, output.sensitive); err != nil {
+		if err := ch.runCheck(ctx, label, address, output.sensitive); err != nil {
 			return &driver.Error{Op: label, Detail: err.Error(), Pointer: pointer, Err: err,
-				Fix: "the Unit is applied but not recorded; mend the address or the service, and run again"}
+				Fix: "the Unit is applied but not recorded; fix the address or the service, and run again"}
 		}
 	}
 	return nil
 }
 
 // runCheck tries until the check passes, the tries are used up, or ctx ends.
-func (s *session) runCheck(ctx context.Context, label string, address *url.URL, sensitive bool) error {
-	policy := retry.Policy{Attempts: checkTries, Delay: checkPause, Sleep: s.driver.options.Sleep}
+func (ch *checker) runCheck(ctx context.Context, label string, address *url.URL, sensitive bool) error {
+	policy := retry.Policy{Attempts: checkTries, Delay: checkPause, Sleep: ch.options.Sleep}
 	policy.Notify = func(try int, err error, wait time.Duration) {
-		s.say("%s: %v, try %d of %d, again in %s", label, err, try, checkTries, wait)
+		ch.log(fmt.Sprintf("%s: %v, try %d of %d, again in %s", label, err, try, checkTries, wait))
 	}
 	err := policy.Do(ctx, func() error {
-		status, err := s.get(ctx, address)
+		status, err := ch.get(ctx, address)
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		var said string
+		var outcome string
 		switch {
 		case err == nil:
-			said = fmt.Sprintf("HTTP %d", status)
+			outcome = fmt.Sprintf("HTTP %d", status)
 		case sensitive:
-			said = "no answer"
+			outcome = "no response"
 		default:
-			said = "no answer: " + err.Error()
+			outcome = "no response: " + err.Error()
 		}
-		said = s.driver.options.Mask.String(said)
+		outcome = ch.options.Mask.String(outcome)
 		if err == nil && status < http.StatusBadRequest {
-			s.say("%s: %s, passed", label, said)
+			ch.log(fmt.Sprintf("%s: %s, passed", label, outcome))
 			return nil
 		}
-		return retry.Transient(errors.New(said))
+		return retry.Transient(errors.New(outcome))
 	})
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("failed %d times, last with %w", checkTries, err)
@@ -77,14 +82,14 @@ func (s *session) runCheck(ctx context.Context, label string, address *url.URL, 
 	return err
 }
 
-func (s *session) get(ctx context.Context, address *url.URL) (status int, err error) {
+func (ch *checker) get(ctx context.Context, address *url.URL) (status int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
 	if err != nil {
 		return 0, errors.New("not a URL")
 	}
-	client := *s.driver.options.HTTPClient
+	client := *ch.options.HTTPClient
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	resp, err := client.Do(req)
 	if err != nil {
@@ -116,8 +121,4 @@ func checkURL(value *document.Node, path string) (*url.URL, error) {
 // publicURL is the part of a URL that may be shown.
 func publicURL(u *url.URL) string {
 	return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
-}
-
-func (s *session) say(format string, args ...any) {
-	_, _ = fmt.Fprintf(s.unit.Log, format+"\n", args...)
 }

@@ -89,7 +89,7 @@ func TestHTTPCheckOfSensitiveOutputHidesTheURL(t *testing.T) {
 	})}
 	f := newFixture(t, map[string]string{"main.tf": "# gitopsctr:observe-sensitive url\n"})
 	_, err := terraform.New(stub.options).Reconcile(t.Context(), f.with("{backend: {}, variables: {}, observeOutputs: [url], checks: [{type: http, urlOutput: url}]}"))
-	if e := driverError(t, err); e.Op != "check 1 (output url)" || e.Detail != "failed 13 times, last with no answer" {
+	if e := driverError(t, err); e.Op != "check 1 (output url)" || e.Detail != "failed 13 times, last with no response" {
 		t.Errorf("got %#v", e)
 	}
 	if strings.Contains(f.Log.String()+err.Error(), canary) {

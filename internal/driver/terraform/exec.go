@@ -30,7 +30,7 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	defer s.close()
 	if s.state.backend == "local" && filepath.IsLocal(s.state.workspace) {
 		// State commands write their backup here whatever workspace_dir says, and fail if the directory is missing.
-		if err := os.MkdirAll(filepath.Join(s.dir, "terraform.tfstate.d", s.state.workspace), privateDir); err != nil {
+		if err := os.MkdirAll(filepath.Join(s.cli.dir, "terraform.tfstate.d", s.state.workspace), privateDir); err != nil {
 			return 0, &driver.Error{Op: "exec", Err: err}
 		}
 	}
@@ -42,11 +42,11 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	// A redacted state would be corrupt when pushed back.
 	in.RawStdout = command == "state" && nested == 1 && args[0] == "pull"
 	if !in.RawStdout && !in.Terminal && command != "force-unlock" {
-		s.learnState(ctx)
+		s.cli.maskStateSecrets(ctx)
 	}
-	st := step{name: command, args: slices.Concat(args[:nested], s.variableFlags(command), args[nested:]), effects: true}
-	before := s.leftovers()
-	err = s.keepLeftovers(st, before, s.command(st).Invoke(ctx, in))
+	st := step{name: command, args: slices.Concat(args[:nested], s.cli.variableFlags(command), args[nested:]), effects: true}
+	before := recoveryFiles(s.cli.dir)
+	err = s.cli.saveRecoveryFiles(st, before, s.cli.command(st).Invoke(ctx, in))
 	if code, exited := driver.ExitCode(err); exited && driver.LeftoverOf(err) == nil {
 		return code, nil
 	}
@@ -54,6 +54,6 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 }
 
 // execCommand returns the command line that runs the Unit's tool with the given arguments.
-func (s *session) execCommand(args string) string {
-	return fmt.Sprintf("gitopsctr exec --environment %s %s -- %s", s.unit.Environment, s.unit.QualifiedName, args)
+func (c *cli) execCommand(args string) string {
+	return fmt.Sprintf("gitopsctr exec --environment %s %s -- %s", c.unit.Environment, c.unit.QualifiedName, args)
 }

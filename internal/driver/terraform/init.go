@@ -14,57 +14,61 @@ import (
 
 // init initializes the working directory and checks that the state is durable and belongs to this Unit.
 func (s *session) init(ctx context.Context) error {
-	output, err := s.runInit(ctx)
+	output, err := s.cli.runInit(ctx, s.driver.providers.of(s.cli.env))
 	if err != nil {
 		return err
 	}
 	if output == "" { // a wrapper may silence the tool, so look for its files too
-		if _, err := os.Stat(s.dataDir()); err != nil {
-			return s.wrongProgram("init", s.tool.Path+" said nothing and initialized nothing", nil)
+		if _, err := os.Stat(s.cli.dataDir()); err != nil {
+			return s.cli.wrongProgram("init", s.cli.tool.Path+" printed nothing and initialized nothing", nil)
 		}
 	}
 	if strings.Contains(output, "OpenTofu has been successfully initialized") {
-		s.tool.product = OpenTofu // it may be installed under any name
+		s.cli.tool.product = OpenTofu // it may be installed under any name
 	}
-	s.features = config.ReadFeatures(workingDirectory{os.DirFS(s.dir)}, ".", s.tool.product == OpenTofu)
-	if settings, _ := driver.Lookup(s.env, "TF_ENCRYPTION"); settings != "" && s.tool.product == OpenTofu {
-		s.features.Encryption = true
-	}
-	if err := s.detectEarlyVariables(ctx); err != nil {
+	s.cli.readModule() // the product is now certain, and a wrapper may have generated files
+	if err := s.cli.detectEarlyVariables(ctx, s.driver.tools); err != nil {
 		return err
 	}
 	return s.claimState()
 }
 
 // runInit runs init with the shared provider cache, and again without it if the lock file rejects a cached package.
-func (s *session) runInit(ctx context.Context) (string, error) {
+func (c *cli) runInit(ctx context.Context, cache *providerCache) (string, error) {
 	args := []string{"-input=false", "-no-color"}
-	for _, entry := range s.spec.backendConfig() {
+	for _, entry := range c.spec.Terraform.backendConfig() {
 		args = append(args, "-backend-config="+entry)
 	}
-	args = append(args, s.variableFlags("init")...)
+	args = append(args, c.variableFlags("init")...)
 	var workspace []string
-	if b := s.module.Backend; s.spec.Workspace != "" && (b == nil || !isHCP(b.Type)) {
+	if b := c.module.Backend; c.spec.Terraform.Workspace != "" && (b == nil || !isHCP(b.Type)) {
 		workspace = []string{"TF_WORKSPACE="} // init rejects a workspace that does not exist yet; later commands create it
 	}
 	var output tailBuffer
 	init := func(cache []string) error {
 		output = tailBuffer{}
-		_, err := s.run(ctx, step{name: "init", args: args, env: slices.Concat(workspace, cache), quiet: true, progress: &output})
+		_, err := c.run(ctx, step{name: "init", args: args, env: slices.Concat(workspace, cache), quiet: true, progress: &output})
 		return err
 	}
-	cache := s.driver.providers.of(s.env)
 	err := cache.install(ctx, installation{
-		dir: s.dir, id: s.tool.Path + " " + s.spec.SourceRevision + " " + s.spec.Path,
-		private: filepath.Join(s.unit.TempDir, "provider-links"), init: init,
+		dir: c.dir, id: c.tool.Path + " " + c.spec.Source.Revision + " " + c.spec.Source.Path,
+		private: filepath.Join(c.unit.TempDir, "provider-links"), init: init,
 	})
 	if err != nil && cache != nil && ctx.Err() == nil && checksumMismatch.MatchString(output.String()) {
-		s.note("The lock file has no checksum for a cached provider, so this Unit downloads its own copy. " +
-			"Run `" + string(s.tool.product) + " providers lock` for this platform to use the cache.")
-		err = initWithPrivateCache(filepath.Join(s.unit.TempDir, "providers"), nil, init)
+		c.note("The lock file has no checksum for a cached provider, so this Unit downloads its own copy. " +
+			"Run `" + string(c.tool.product) + " providers lock` for this platform to use the cache.")
+		err = initWithPrivateCache(filepath.Join(c.unit.TempDir, "providers"), nil, init)
 	}
 	for line := range strings.Lines(output.String()) {
-		_, _ = io.WriteString(s.unit.Log, line)
+		_, _ = io.WriteString(c.unit.Log, line)
 	}
 	return output.String(), err
+}
+
+func (c *cli) readModule() {
+	tofu := c.tool.product == OpenTofu
+	c.module = config.ReadModule(os.DirFS(c.dir), ".", tofu)
+	if settings, _ := driver.Lookup(c.env, "TF_ENCRYPTION"); settings != "" && tofu {
+		c.module.Encryption = true
+	}
 }

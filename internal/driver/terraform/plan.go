@@ -2,7 +2,6 @@ package terraform
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -67,143 +66,142 @@ type planMode struct {
 	skipRefresh bool
 }
 
+// A planner creates, inspects and reports the plans of a session.
+type planner struct {
+	cli      *cli
+	options  *Options
+	unit     driver.Unit
+	settings settings
+	warned   *warnings
+	backend  string // its type
+	planFile string
+	// held is the output of the last plan, withheld until its secrets are known.
+	held *heldText
+}
+
 // plan creates and inspects a plan.
-func (s *session) plan(ctx context.Context, mode planMode) (*plan, error) {
-	output, err := s.runPlan(ctx, mode)
+func (pl *planner) plan(ctx context.Context, mode planMode) (*plan, error) {
+	output, err := pl.runPlan(ctx, mode)
 	if err != nil {
 		return nil, err
 	}
-	return s.inspect(ctx, mode, output)
+	return pl.inspect(ctx, mode, output)
 }
 
 // preview plans without locking. Pull request jobs often may read the state but not the resources, so a plan that fails
 // after it began to refresh is repeated without refresh, and marked as such.
-func (s *session) preview(ctx context.Context, mode planMode) (*plan, error) {
-	mode.speculative, mode.unlocked, mode.skipRefresh = true, true, s.driver.options.SkipRefresh
-	output, err := s.runPlan(ctx, mode)
+func (pl *planner) preview(ctx context.Context, mode planMode) (*plan, error) {
+	mode.speculative, mode.unlocked, mode.skipRefresh = true, true, pl.options.SkipRefresh
+	output, err := pl.runPlan(ctx, mode)
 	if err != nil && output.refreshed && !mode.skipRefresh && ctx.Err() == nil {
-		s.held.release()
-		s.note("The plan failed. Trying again without refresh.")
-		s.warned.add("The plan is not refreshed, so the apply may do more than it shows:\n" + err.Error())
+		pl.held.release()
+		pl.cli.note("The plan failed. Trying again without refresh.")
+		pl.warned.add("The plan is not refreshed, so the apply may do more than it shows:\n" + err.Error())
 		mode.skipRefresh = true
-		output, err = s.runPlan(ctx, mode)
+		output, err = pl.runPlan(ctx, mode)
 	}
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.inspect(ctx, mode, output)
+	p, err := pl.inspect(ctx, mode, output)
 	if err != nil {
 		return nil, err
 	}
-	p.changes.Unrefreshed = mode.skipRefresh || slices.Contains(cliArgs(s.env, "plan"), "-refresh=false")
+	p.changes.Unrefreshed = mode.skipRefresh || slices.Contains(cliArgs(pl.cli.env, "plan"), "-refresh=false")
 	return p, nil
 }
 
 // runPlan runs plan and saves the result where that is possible and appropriate. The output is never nil.
-func (s *session) runPlan(ctx context.Context, mode planMode) (*planOutput, error) {
-	if mode.speculative && s.state.backend == "cloud" {
+func (pl *planner) runPlan(ctx context.Context, mode planMode) (*planOutput, error) {
+	if mode.speculative && pl.backend == "cloud" {
 		// A saved remote plan would wait in the workspace for someone to apply it.
-		if output, err := s.planOnce(ctx, mode, false); err != nil || output.remote {
+		if output, err := pl.planOnce(ctx, mode, false); err != nil || output.remote {
 			return output, err
 		}
 	}
-	output, err := s.planOnce(ctx, mode, true)
+	output, err := pl.planOnce(ctx, mode, true)
 	if err == nil || !output.cannotSave {
 		return output, err
 	}
-	if s.state.backend == "remote" {
-		if err := s.uploadVariables(); err != nil {
+	if pl.backend == "remote" {
+		if err := pl.cli.uploadVariables(); err != nil {
 			return output, &driver.Error{Op: "write the variables for the remote run", Err: err}
 		}
 	}
-	return s.planOnce(ctx, mode, false)
+	return pl.planOnce(ctx, mode, false)
 }
 
-func (s *session) planOnce(ctx context.Context, mode planMode, save bool) (*planOutput, error) {
+func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*planOutput, error) {
 	args := []string{"-input=false", "-no-color", "-detailed-exitcode"}
 	if save {
-		args = append(args, "-out="+s.planFile)
+		args = append(args, "-out="+pl.planFile)
 	}
-	args = append(args, s.planFlags(mode)...)
-	if s.held != nil {
-		_ = s.held.drain(io.Discard) // the output of a superseded attempt
+	args = append(args, pl.planFlags(mode)...)
+	if pl.held != nil {
+		_ = pl.held.drain(io.Discard) // the output of a superseded attempt
 	}
-	s.held = &heldText{log: s.unit.Log, mask: s.driver.options.Mask, path: filepath.Join(s.unit.TempDir, "plan.log")}
+	pl.held = &heldText{log: pl.unit.Log, mask: pl.options.Mask, path: filepath.Join(pl.unit.TempDir, "plan.log")}
 	output := &planOutput{parsed: newPlan()}
 	output.parsed.saved = save
 	var err error
-	output.exitCode, err = s.run(ctx, step{name: "plan", args: args, progress: output, ok: []int{2}, held: true})
+	output.exitCode, err = pl.cli.run(ctx, step{name: "plan", args: args, progress: output, ok: []int{2}, held: pl.held})
 	if err == nil && save {
-		if err := os.Chmod(s.planFile, privateFile); err != nil {
-			return output, s.wrongProgram("plan", s.tool.Path+" wrote no plan file", err)
+		if err := os.Chmod(pl.planFile, privateFile); err != nil {
+			return output, pl.cli.wrongProgram("plan", pl.cli.tool.Path+" wrote no plan file", err)
 		}
 	}
 	return output, err
 }
 
 // planFlags are the flags that decide what a plan does.
-func (s *session) planFlags(mode planMode) []string {
-	flags := s.variableFlags("plan")
+func (pl *planner) planFlags(mode planMode) []string {
+	flags := pl.cli.variableFlags("plan")
 	if mode.destroy {
 		flags = append(flags, "-destroy")
 	}
 	if mode.skipRefresh {
 		flags = append(flags, "-refresh=false")
 	}
-	for _, address := range s.unit.Replace {
+	for _, address := range pl.unit.Replace {
 		flags = append(flags, "-replace="+address)
 	}
 	if mode.unlocked {
 		return append(flags, "-lock=false")
 	}
-	return append(flags, s.lockFlags()...)
+	return append(flags, pl.cli.lockFlags()...)
 }
 
 // inspect reads a finished plan from the cheapest reliable source, learns its secrets and reports it.
-func (s *session) inspect(ctx context.Context, mode planMode, output *planOutput) (p *plan, err error) {
+func (pl *planner) inspect(ctx context.Context, mode planMode, output *planOutput) (p *plan, err error) {
 	saved := output.parsed.saved
 	var states *planStates
 	if saved && output.empty() && !mode.destroy {
-		states = readPlanStates(s.planFile)
+		states = readPlanStates(pl.planFile)
 	}
 	switch {
 	case !saved, output.remote && output.empty():
-		p, err = s.readRemotePlan(ctx, output)
-	case states != nil && !output.showsValues && states.refreshed.hasOutputs(s.spec.Observe):
+		p, err = pl.readRemotePlan(ctx, output)
+	case states != nil && !output.showsValues && states.refreshed.hasOutputs(pl.settings.Observe):
 		p = states.refreshed.emptyPlan()
-		s.driver.options.Mask.Add(p.secrets.values...)
+		pl.options.Mask.Add(p.secrets.values...)
 	default:
-		p, err = s.readPlan(ctx, io.Discard)
+		p, err = pl.readPlan(ctx, io.Discard)
 	}
 	if err != nil {
 		return nil, err
 	}
 	p.saved, p.destroy = saved, mode.destroy
-	if p.partial = partialFlag(s.env, p.operation()); p.partial == "" && output.targeted {
+	if p.partial = partialFlag(pl.cli.env, p.operation()); p.partial == "" && output.targeted {
 		p.partial = targeting
 	}
 	// With encryption, it takes an apply to encrypt an unchanged state or to rotate its key.
-	p.settled = output.remote && output.empty() || states != nil && states.unchanged() && !p.changes.Any() && !s.features.Encryption
+	p.settled = output.remote && output.empty() || states != nil && states.unchanged() && !p.changes.Any() && !pl.cli.module.Encryption
 	for _, action := range driver.Actions() {
 		p.changes.Resources = append(p.changes.Resources, p.listed[action]...)
 	}
-	for _, text := range output.warnings.list() {
-		s.warned.add(text)
+	pl.warned.add(output.warnings.list()...)
+	if p.version != "" && pl.unit.Tool != nil {
+		pl.unit.Tool(pl.cli.tool.Name + " " + p.version)
 	}
-	if p.version != "" && s.unit.Tool != nil {
-		s.unit.Tool(s.tool.Name + " " + p.version)
-	}
-	return p, s.reportPlan(p)
-}
-
-// checkReplaced refuses a replacement that the plan does not contain. The tool silently ignores a misspelled address.
-func (s *session) checkReplaced(p *plan) error {
-	for _, address := range s.unit.Replace {
-		if !slices.ContainsFunc(slices.Concat(p.listed["replace"], p.listed["create"]),
-			func(r driver.ResourceChange) bool { return r.Address == address }) {
-			return &driver.Error{Op: "replace", Detail: fmt.Sprintf("the Unit has no resource instance %s", address),
-				Fix: "list the addresses with " + s.execCommand("state list") + "; nothing was applied"}
-		}
-	}
-	return nil
+	return p, pl.reportPlan(p)
 }

@@ -6,11 +6,10 @@ import (
 
 	tfjson "github.com/hashicorp/terraform-json"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// add counts and lists what happens to a resource.
+// add counts and lists a resource change.
 func (p *plan) add(r *tfjson.ResourceChange) {
 	if r.Change == nil {
 		return
@@ -33,7 +32,7 @@ func (p *plan) add(r *tfjson.ResourceChange) {
 	case "forget":
 		c.Forget++
 	}
-	// What else happens to it is counted beside that, as the tool does.
+	// Moves and imports are counted in addition, as the tool does.
 	if r.PreviousAddress != "" && r.PreviousAddress != r.Address {
 		c.Move++
 		if action == "" {
@@ -84,7 +83,7 @@ func (p *plan) addExternal(address, action string) {
 	}
 }
 
-// actionOf names what happens to a resource itself, "" for nothing. Data that is only read is nothing.
+// actionOf returns the action of a change, or "" for a no-op or a read.
 func actionOf(c *tfjson.Change) string {
 	switch a := c.Actions; {
 	case a.Replace(), len(a) == 2 && slices.Contains(a, tfjson.ActionCreate):
@@ -101,8 +100,7 @@ func actionOf(c *tfjson.Change) string {
 	return ""
 }
 
-// drifted reports whether anything differs from what the last apply left. What a plan merely reads, and outputs of which it can
-// only say that they follow from that, is no difference.
+// drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
 func (p *plan) drifted() bool {
 	if p.changes.Resourceful() || p.origin == fromText && p.changes.Any() {
 		return true
@@ -125,29 +123,6 @@ func (p *plan) sensitive(output string) bool {
 func (p *plan) null(output string) bool {
 	o := p.outputs[output]
 	return o != nil && !anyTrue(o.AfterUnknown) && p.values[output].IsNull()
-}
-
-// knownOutputs returns the values that the named outputs will have as far as the plan knows them wholly and may show them.
-func (p *plan) knownOutputs(names []string) *document.Node {
-	known := document.NewMap()
-	for _, name := range names {
-		o := p.outputs[name]
-		if o == nil || p.sensitive(name) || anyTrue(o.AfterUnknown) {
-			continue
-		}
-		if value := p.values[name]; !value.IsNull() {
-			known.Add(document.NewField(name, value))
-		}
-	}
-	return known
-}
-
-// warnOfSecrets warns of the outputs that the plan would record and that hold a secret of this run.
-func (s *session) warnOfSecrets(known *document.Node) *document.Node {
-	for _, f := range known.Fields() {
-		s.warnOfSecret(f.Key, f.Value)
-	}
-	return known
 }
 
 // anyTrue reports whether a mask of the structured plan (true, or nested lists and objects of it) marks anything.

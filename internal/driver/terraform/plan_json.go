@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	tfjson "github.com/hashicorp/terraform-json"
@@ -16,19 +15,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// readPlan reads the plan file in its structured form, and copies that to w.
-func (s *session) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
+// readPlan decodes the saved plan's JSON, and copies it to w.
+func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
 	p := newPlan()
-	p.detailed = s.unit.Reviewer != nil
-	args := slices.Concat([]string{"-no-color", "-json"}, s.variableFlags("show"), []string{s.planFile})
-	err := s.ask(ctx, step{name: "show", args: args, stdout: w}, p.read)
-	s.driver.options.Mask.Add(p.secrets.values...)
+	p.detailed = pl.unit.Reviewer != nil
+	show := pl.cli.jsonStep("show", pl.planFile)
+	show.stdout = w
+	err := pl.cli.runJSON(ctx, show, p.read)
+	pl.options.Mask.Add(p.secrets.values...)
 	if err != nil {
 		var failed *driver.Error
 		if errors.As(err, &failed) {
 			return nil, err
 		}
-		e := &driver.Error{Op: s.tool.Name + " show", Detail: "the structured plan cannot be read: " + err.Error(), Err: err}
+		e := &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the structured plan cannot be read: " + err.Error(), Err: err}
 		var large *tooLargeError
 		if errors.As(err, &large) {
 			e.Fix = "keep values of this size out of Terraform, in a file or an object store; nothing was applied"
@@ -45,8 +45,8 @@ func newPlan() *plan {
 	}
 }
 
-// read reads the plan member by member.
-func (p *plan) read(a *answer) error {
+// read decodes the plan field by field.
+func (p *plan) read(a *jsonReader) error {
 	return a.object("the plan", func(key string) error {
 		switch key {
 		case "terraform_version": // OpenTofu has kept the name
@@ -74,7 +74,7 @@ func (p *plan) read(a *answer) error {
 				if key != "root_module" {
 					return a.skip(key, nil)
 				}
-				return p.readConfiguration(a)
+				return p.readModule(a, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.declared[name] = sensitive })
 			})
 		}
 		return a.skip(key, nil)
@@ -82,7 +82,7 @@ func (p *plan) read(a *answer) error {
 }
 
 // readChange reads one planned change. Its errors are not wrapped, because they may quote a value.
-func (p *plan) readChange(a *answer) error {
+func (p *plan) readChange(a *jsonReader) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -104,7 +104,7 @@ func (p *plan) readChange(a *answer) error {
 }
 
 // readAction reads one invocation of an action block.
-func (p *plan) readAction(a *answer) error {
+func (p *plan) readAction(a *jsonReader) error {
 	var invocation struct {
 		Address string `json:"address"`
 	}
@@ -114,7 +114,7 @@ func (p *plan) readAction(a *answer) error {
 }
 
 // readDrift reads one change that the refresh detected.
-func (p *plan) readDrift(a *answer) error {
+func (p *plan) readDrift(a *jsonReader) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -133,14 +133,14 @@ func (p *plan) readDrift(a *answer) error {
 	return nil
 }
 
-func (p *plan) readOutput(a *answer, name string) error {
+func (p *plan) readOutput(a *jsonReader, name string) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
 	}
 	change := &tfjson.Change{}
 	if err := json.Unmarshal(raw, change); err != nil {
-		return fmt.Errorf("the change of the output %q is not what it should be", name)
+		return fmt.Errorf("the change of the output %q has an unexpected type", name)
 	}
 	if anyTrue(change.AfterSensitive) || anyTrue(change.BeforeSensitive) {
 		p.secrets.addValue(change.After)
@@ -159,24 +159,20 @@ func (p *plan) readOutput(a *answer, name string) error {
 	return nil
 }
 
-// readConfiguration learns what the root module declares, and what it gives to variables of other modules that are sensitive there.
-func (p *plan) readConfiguration(a *answer) error {
-	return p.readModule(a, "configuration.root_module", p.variables, func(output string, sensitive bool) { p.declared[output] = sensitive })
-}
-
-// readModule reads a module's configuration. given are the texts in the values of its variables; output gets to know its outputs.
-func (p *plan) readModule(a *answer, what string, given map[string]secrets, output func(name string, sensitive bool)) error {
-	sensitive := func(a *answer, what string) (bool, error) {
+// readModule reads a module's configuration and collects the values of its sensitive variables from given. It calls output for
+// each declared output.
+func (p *plan) readModule(a *jsonReader, label string, given map[string]secrets, output func(name string, sensitive bool)) error {
+	sensitive := func(a *jsonReader, label string) (bool, error) {
 		found := false
-		err := a.object(what, func(key string) error {
+		err := a.object(label, func(key string) error {
 			if key == "sensitive" {
 				return a.Decode(&found)
 			}
-			return a.skip(what, nil)
+			return a.skip(label, nil)
 		})
 		return found, err
 	}
-	return a.object(what, func(key string) error {
+	return a.object(label, func(key string) error {
 		switch key {
 		case "outputs":
 			return a.object(key, func(name string) error {
@@ -199,10 +195,10 @@ func (p *plan) readModule(a *answer, what string, given map[string]secrets, outp
 	})
 }
 
-// readCall reads the call of a module: its arguments come before what it declares.
-func (p *plan) readCall(a *answer, what string, from map[string]secrets) error {
+// readCall reads a module call. Its arguments precede its declarations.
+func (p *plan) readCall(a *jsonReader, label string, from map[string]secrets) error {
 	given := map[string]secrets{}
-	return a.object(what, func(key string) error {
+	return a.object(label, func(key string) error {
 		switch key {
 		case "expressions":
 			return a.object(key, func(variable string) error {
@@ -211,14 +207,14 @@ func (p *plan) readCall(a *answer, what string, from map[string]secrets) error {
 				return err
 			})
 		case "module":
-			return p.readModule(a, what, given, func(string, bool) {})
+			return p.readModule(a, label, given, func(string, bool) {})
 		}
 		return a.skip(key, nil)
 	})
 }
 
-// readExpression returns the texts in a constant, and those of the variables that an expression reads.
-func readExpression(a *answer, from map[string]secrets) (secrets, error) {
+// readExpression returns the strings in a constant and in the variables that an expression reads.
+func readExpression(a *jsonReader, from map[string]secrets) (secrets, error) {
 	var values secrets
 	var raw any
 	if err := a.Decode(&raw); err != nil {

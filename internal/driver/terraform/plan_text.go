@@ -47,7 +47,7 @@ func (p *plan) actions() string {
 
 // planOutput collects facts from the output of one plan command. It takes whole lines.
 type planOutput struct {
-	warnings warnings
+	warnings warningReader
 	exitCode int
 
 	remote      bool // the plan ran on HCP Terraform

@@ -20,15 +20,15 @@ const (
 )
 
 // clearReport creates the report directory and removes the files of an earlier run.
-func (s *session) clearReport() error {
-	if s.unit.ReportDir == "" {
+func clearReport(u driver.Unit) error {
+	if u.ReportDir == "" {
 		return nil
 	}
-	if err := outfile.MkdirAll(s.unit.ReportDir, privateDir, s.unit.ReportTrees...); err != nil {
+	if err := outfile.MkdirAll(u.ReportDir, privateDir, u.ReportTrees...); err != nil {
 		return err
 	}
 	for _, name := range []string{planName, planTextName} {
-		if err := outfile.Remove(filepath.Join(s.unit.ReportDir, name), s.unit.ReportTrees...); err != nil {
+		if err := outfile.Remove(filepath.Join(u.ReportDir, name), u.ReportTrees...); err != nil {
 			return err
 		}
 	}
@@ -36,11 +36,11 @@ func (s *session) clearReport() error {
 }
 
 // writeReport calls write with a file of the report directory, or with io.Discard if no report was requested.
-func (s *session) writeReport(name string, write func(io.Writer) error) error {
-	if s.unit.ReportDir == "" {
+func writeReport(u driver.Unit, name string, write func(io.Writer) error) error {
+	if u.ReportDir == "" {
 		return write(io.Discard)
 	}
-	f, err := outfile.Create(filepath.Join(s.unit.ReportDir, name), privateFile, s.unit.ReportTrees...)
+	f, err := outfile.Create(filepath.Join(u.ReportDir, name), privateFile, u.ReportTrees...)
 	if err == nil {
 		err = errors.Join(write(f), f.Close())
 	}
@@ -50,37 +50,34 @@ func (s *session) writeReport(name string, write func(io.Writer) error) error {
 	return nil
 }
 
-func (s *session) reportFailure(output string) error {
-	return s.writeReport(planTextName, func(w io.Writer) error {
-		_, err := io.WriteString(w, output)
-		return err
-	})
-}
-
 // reportPlan releases the plan's output to the log, sets p.text and writes the report files.
-func (s *session) reportPlan(p *plan) error {
+func (pl *planner) reportPlan(p *plan) error {
 	text := &headBuffer{limit: maxPlanText}
-	err := s.writeReport(planTextName, func(file io.Writer) error {
+	err := writeReport(pl.unit, planTextName, func(file io.Writer) error {
 		section := &planSection{to: io.MultiWriter(text, file)}
-		to := io.MultiWriter(s.unit.Log, section)
+		to := io.MultiWriter(pl.unit.Log, section)
 		if p.origin == fromState { // not all secrets are known, and a for_each key in the refresh progress may be one
 			to = withoutValues{to}
 		}
-		return errors.Join(s.held.drain(to), section.err)
+		return errors.Join(pl.held.drain(to), section.err)
 	})
 	if trimmed := strings.TrimSpace(text.String()); trimmed != "" {
 		p.text = trimmed + "\n"
 	}
-	if err != nil || !p.saved || s.unit.ReportDir == "" {
+	if err != nil || !p.saved || pl.unit.ReportDir == "" {
 		return err
 	}
-	return s.writeReport(planName, func(w io.Writer) error {
-		in, err := os.Open(s.planFile)
-		if err != nil {
-			return err
-		}
-		_, err = io.Copy(w, in)
-		return errors.Join(err, in.Close())
+	saved, err := os.Open(pl.planFile)
+	if err != nil {
+		return &driver.Error{Op: "write the report", Err: err}
+	}
+	return errors.Join(copyToReport(pl.unit, planName, saved), saved.Close())
+}
+
+func copyToReport(u driver.Unit, name string, content io.Reader) error {
+	return writeReport(u, name, func(w io.Writer) error {
+		_, err := io.Copy(w, content)
+		return err
 	})
 }
 

@@ -13,12 +13,12 @@ import (
 )
 
 // review passes a plan to the Unit's reviewer.
-func (s *session) review(ctx context.Context, p *plan) error {
-	if s.unit.Reviewer == nil {
+func (pl *planner) review(ctx context.Context, p *plan) error {
+	if pl.unit.Reviewer == nil {
 		return nil
 	}
 	proposal := driver.Proposal{Resources: p.resources, Changes: p.changes, Text: p.actions(),
-		JSON: func(ctx context.Context, w io.Writer) error { return s.writePlanJSON(ctx, p, w) }}
+		JSON: func(ctx context.Context, w io.Writer) error { return pl.writePlanJSON(ctx, p, w) }}
 	for _, name := range p.changes.OutputNames { // their values are compared where a consumer uses them
 		proposal.Resources = append(proposal.Resources, changeset.Resource{Address: "output." + name, Action: changeset.Update})
 	}
@@ -28,18 +28,18 @@ func (s *session) review(ctx context.Context, p *plan) error {
 			proposal.Resources = append(proposal.Resources, changeset.Resource{Address: r.Address, Action: changeset.Action(r.Action)})
 		}
 	}
-	return s.unit.Reviewer.Review(ctx, proposal)
+	return pl.unit.Reviewer.Review(ctx, proposal)
 }
 
-func (s *session) writePlanJSON(ctx context.Context, p *plan, w io.Writer) error {
+func (pl *planner) writePlanJSON(ctx context.Context, p *plan, w io.Writer) error {
 	switch {
 	case p.origin == fromText && p.settled:
 		return driver.PlanJSON()(ctx, w)
 	case !p.saved:
-		return &driver.Error{Op: s.tool.Name + " show", Detail: "the remote run has no plan JSON",
+		return &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the remote run has no plan JSON",
 			Fix: "use local execution for the workspace, or HCP Terraform's own policy checks"}
 	}
-	_, err := s.readPlan(ctx, w) // also learns the secrets that a check might print
+	_, err := pl.readPlan(ctx, w) // also learns the secrets that a check might print
 	return err
 }
 

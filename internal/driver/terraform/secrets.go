@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// secrets gathers texts that are to be hidden; values that are no text (numbers, booleans) could not be told from others.
+// secrets collects strings to mask. Numbers and booleans are too common to be masked.
 type secrets struct{ values []string }
 
 func (s *secrets) add(text string) {
@@ -24,10 +24,10 @@ func (s *secrets) add(text string) {
 	}
 }
 
-// addValue adds all texts in a decoded JSON value.
+// addValue adds all strings in a decoded JSON value.
 func (s *secrets) addValue(value any) { s.addSensitive(value, true) }
 
-// addSensitive adds the texts that a mask of the structured plan marks.
+// addSensitive adds the strings that a mask of the JSON plan marks.
 func (s *secrets) addSensitive(value, mask any) {
 	if marked, ok := mask.(bool); mask == nil || ok && !marked {
 		return
@@ -49,17 +49,17 @@ func (s *secrets) addSensitive(value, mask any) {
 		}
 	case map[string]any:
 		masks, _ := mask.(map[string]any)
-		for key, member := range v {
+		for key, field := range v {
 			if mask == true {
-				s.addSensitive(member, true)
+				s.addSensitive(field, true)
 			} else {
-				s.addSensitive(member, masks[key])
+				s.addSensitive(field, masks[key])
 			}
 		}
 	}
 }
 
-// addNode adds all texts in a document.
+// addNode adds all strings in a document.
 func (s *secrets) addNode(n *document.Node) {
 	if n == nil {
 		return
@@ -75,22 +75,22 @@ func (s *secrets) addNode(n *document.Node) {
 	}
 }
 
-// quoted are the texts in the HCL or JSON of a variable that is given by the environment.
+// quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable.
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// hideVariables hides the values of the variables that the root module calls sensitive, before the tool says a word: those of the Unit, and
-// those of the environment (TF_VAR_name). It counts whether Terraform's files say so or OpenTofu's: a tool's name does not tell which it is.
-func (s *session) hideVariables() {
+// maskVariables masks the values of sensitive variables before the tool runs. It reads both Terraform's and OpenTofu's files,
+// because a program's name does not prove which tool it is.
+func (c *cli) maskVariables() {
 	sensitive := map[string]bool{}
 	for _, tofu := range []bool{false, true} {
-		for _, v := range s.driver.modules.Module(workingDirectory{os.DirFS(s.dir)}, ".", tofu).Variables {
+		for _, v := range config.ReadModule(os.DirFS(c.dir), ".", tofu).Variables {
 			sensitive[v.Name] = sensitive[v.Name] || v.Secret
 		}
 	}
 	var hidden secrets
-	for _, file := range s.spec.VarFiles {
-		data, _ := os.ReadFile(filepath.Join(s.dir, file)) // the tool reports an unreadable file
-		values, _ := config.ReadSettings(file, data)
+	for _, file := range c.spec.Terraform.VarFiles {
+		dir, base := filepath.Split(filepath.Join(c.dir, file))
+		values, _ := config.ReadSettings(os.DirFS(dir), base) // the tool reports an unreadable file
 		for key, value := range values {
 			if name, _, _ := strings.Cut(key, "."); sensitive[name] {
 				hidden.add(value)
@@ -101,8 +101,8 @@ func (s *session) hideVariables() {
 		if !secret {
 			continue
 		}
-		hidden.addNode(s.spec.Variables.Get(name))
-		value, _ := driver.Lookup(s.env, "TF_VAR_"+name)
+		hidden.addNode(c.spec.Terraform.Variables.Get(name))
+		value, _ := driver.Lookup(c.env, "TF_VAR_"+name)
 		hidden.add(value)
 		for _, text := range quoted.FindAllString(value, -1) {
 			var plain string
@@ -111,35 +111,26 @@ func (s *session) hideVariables() {
 			}
 		}
 	}
-	s.driver.options.Mask.Add(hidden.values...)
+	c.options.Mask.Add(hidden.values...)
 }
 
-// A workingDirectory is a checkout as a tree whose files may change.
-type workingDirectory struct{ fs.FS }
-
-func (w workingDirectory) ReadFile(name string) ([]byte, error)       { return fs.ReadFile(w.FS, name) }
-func (w workingDirectory) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(w.FS, name) }
-func (workingDirectory) ID(string) string                             { return "" }
-
-// Secrets returns the texts in a Receipt's result that stay secret although they are recorded: those of sensitive outputs
-// that the source allows to be observed.
-func (*Driver) Secrets(source fs.FS, spec, result *document.Node) ([]string, error) {
-	names, err := optedIn(source, path.Clean(filepath.ToSlash(spec.Path("source", "path").Str())))
+// Secrets returns the strings of the sensitive outputs that the source allows a Receipt to record.
+func (*Driver) Secrets(source fs.FS, desired, recorded *document.Node) ([]string, error) {
+	names, err := optedIn(source, path.Clean(filepath.ToSlash(document.As[spec](desired).Source.Path)))
 	if err != nil {
 		return nil, err
 	}
 	var hidden secrets
 	for _, name := range names {
-		hidden.addNode(result.Path("outputs", name))
+		hidden.addNode(document.As[result](recorded).Outputs.Get(name))
 	}
 	return hidden.values, nil
 }
 
-// learnState hides the values that the state calls sensitive. Where the state cannot be read there is nothing to learn, and the
-// step that needs it will say why.
-func (s *session) learnState(ctx context.Context) {
+// maskStateSecrets masks the sensitive values in the state. A read error is left to the step that needs the state.
+func (c *cli) maskStateSecrets(ctx context.Context) {
 	var known secrets
-	_ = s.ask(ctx, step{name: "show", args: append([]string{"-no-color", "-json"}, s.variableFlags("show")...)}, func(a *answer) error {
+	_ = c.runJSON(ctx, c.jsonStep("show"), func(a *jsonReader) error {
 		return a.object("the state", func(key string) error {
 			if key != "values" {
 				return a.skip(key, nil)
@@ -152,11 +143,11 @@ func (s *session) learnState(ctx context.Context) {
 			})
 		})
 	})
-	s.driver.options.Mask.Add(known.values...)
+	c.options.Mask.Add(known.values...)
 }
 
-// readModule learns from the resources of a module of the state, and of those below it.
-func (s *secrets) readModule(a *answer) error {
+// readModule collects the sensitive values of a module in the state, and of its children.
+func (s *secrets) readModule(a *jsonReader) error {
 	return a.object("a module", func(key string) error {
 		switch key {
 		case "resources":

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 const (
@@ -16,29 +15,18 @@ const (
 	privateDir  = 0o700
 )
 
-// A session is one operation on one Unit. Its files may hold secrets, so only their owner can read them.
+// A session is one operation on one Unit. It checks and applies plans. Its files may hold secrets, so only their owner can read them.
 type session struct {
 	driver *Driver
 	unit   driver.Unit
 	spec   spec
-	tool   tool
-	dir    string // the root module, where the tool runs
-	env    []string
+	state  state // known after init
+	warned warnings
 
-	module   *config.Module
-	features config.Features
-	state    state // known after init
-
-	// varFiles are in order of increasing precedence.
-	varFiles []string
-	// earlyVariables reports that the tool evaluates variables in every command, as OpenTofu does since 1.8.
-	earlyVariables bool
-
-	planFile string
-	warned   warnings
-	// held is the output of the last plan, withheld until its secrets are known.
-	held    *heldText
-	release func()
+	cli      *cli
+	planner  *planner
+	observer *observer
+	release  func()
 }
 
 // open validates the Unit and initializes its working directory. The caller closes the session.
@@ -47,66 +35,62 @@ func (d *Driver) open(ctx context.Context, u driver.Unit) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &session{
-		driver: d, unit: u, spec: spec, dir: filepath.Join(u.SourceDir, spec.Path),
-		env:      spec.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env))),
-		planFile: filepath.Join(u.TempDir, planName), release: func() {},
-	}
+	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env)))}
+	s := &session{driver: d, unit: u, spec: spec, cli: c, release: func() {}}
 	if err := s.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if dir, _ := driver.Lookup(s.env, "TF_DATA_DIR"); filepath.IsAbs(dir) {
+	if dir, _ := driver.Lookup(c.env, "TF_DATA_DIR"); filepath.IsAbs(dir) {
 		if err := d.dataDir.Acquire(ctx, 1); err != nil {
-			return nil, &driver.Error{Op: s.tool.Name, Detail: "cancelled while waiting for the shared TF_DATA_DIR", Err: err}
+			return nil, &driver.Error{Op: c.tool.Name, Detail: "cancelled while waiting for the shared TF_DATA_DIR", Err: err}
 		}
 		s.release = func() { d.dataDir.Release(1) }
 	}
 	if err := s.init(ctx); err != nil {
-		s.close()
+		s.release()
 		return nil, err
 	}
+	s.planner = &planner{cli: c, options: &d.options, unit: u, settings: spec.Terraform, warned: &s.warned,
+		backend: s.state.backend, planFile: filepath.Join(u.TempDir, planName)}
+	s.observer = &observer{cli: c, options: &d.options, names: spec.Terraform.Observe, sourcePath: spec.Source.Path, warned: &s.warned}
 	return s, nil
 }
 
 // prepare chooses the tool, reads the module and writes the session's files.
 func (s *session) prepare(ctx context.Context) error {
-	tree := workingDirectory{os.DirFS(s.unit.SourceDir)}
-	dir, err := s.realModulePath()
-	if info, statErr := os.Stat(s.dir); err != nil || statErr != nil || !info.IsDir() {
-		return invalid("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Path),
+	tree := os.DirFS(s.unit.SourceDir)
+	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
+	s.cli.dir = filepath.Join(s.unit.SourceDir, dir)
+	if info, statErr := os.Stat(s.cli.dir); err != nil || statErr != nil || !info.IsDir() {
+		return specError("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),
 			"correct the path, or add the directory")
 	}
-	if problems := s.spec.check(tree, dir, true); len(problems) > 0 {
+	if problems := s.spec.Terraform.validate(tree, dir, true); len(problems) > 0 {
 		return problems[0]
 	}
-	s.dir = filepath.Join(s.unit.SourceDir, dir)
-	wanted, err := s.driver.tools.requested(s.spec.settings, tree, dir)
+	wanted, err := s.driver.tools.requested(s.spec.Terraform, tree, dir)
 	if err != nil {
 		return err
 	}
-	if s.tool, err = s.driver.tools.find(ctx, s.env, s.dir, wanted); err != nil {
+	if s.cli.tool, err = s.driver.tools.find(ctx, s.cli.env, s.cli.dir, wanted); err != nil {
 		return err
 	}
-	for _, text := range []string{wanted.warning, s.tool.lockFileWarning(s.dir)} {
-		if text != "" {
-			s.warned.add(text)
-		}
-	}
-	s.module = s.driver.modules.Module(tree, dir, s.tool.product == OpenTofu)
-	s.hideVariables()
-	if err := errors.Join(s.writeVariables(), s.clearReport()); err != nil {
-		return &driver.Error{Op: "prepare " + s.tool.Name, Err: err}
+	s.warned.add(wanted.warning, s.cli.tool.lockFileWarning(s.cli.dir))
+	s.cli.readModule()
+	s.cli.maskVariables()
+	if err := errors.Join(s.cli.writeVariables(), clearReport(s.unit)); err != nil {
+		return &driver.Error{Op: "prepare " + s.cli.tool.Name, Err: err}
 	}
 	return nil
 }
 
 // realModulePath returns source.path with symbolic links resolved, because the tool resolves ".." from there.
-func (s *session) realModulePath() (string, error) {
-	root, err := filepath.EvalSymlinks(s.unit.SourceDir)
+func realModulePath(checkout, sourcePath string) (string, error) {
+	root, err := filepath.EvalSymlinks(checkout)
 	if err != nil {
 		return "", err
 	}
-	module, err := filepath.EvalSymlinks(s.dir)
+	module, err := filepath.EvalSymlinks(filepath.Join(checkout, sourcePath))
 	if err != nil {
 		return "", err
 	}
@@ -115,9 +99,6 @@ func (s *session) realModulePath() (string, error) {
 }
 
 func (s *session) close() {
-	s.held.release()
+	s.planner.held.release()
 	s.release()
 }
-
-// note adds a line of the driver's own to the Unit's log.
-func (s *session) note(text string) { _, _ = fmt.Fprintln(s.unit.Log, text) }

@@ -2,112 +2,155 @@ package terraform
 
 import (
 	"fmt"
+	"io/fs"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// spec is a desired Terraform spec that can run (chapter G 2.1): the schema allows more.
+// spec is the spec of a Terraform Unit (docs/spec/g-drivers.md, section 2.1).
 type spec struct {
-	settings
-	SourceRevision string
-	// Path is the root module's directory, relative to the root of the source and within it; as the Unit writes it.
-	Path string
-	// Backend are the -backend-config entries in document order: "name=value".
-	Backend []string
-	// Variables is a mapping, maybe empty.
-	Variables *document.Node
-	// Observe are the names of the observed outputs in document order, each once.
-	Observe []string
-	Checks  []check
+	resource.Settings
+	Source    resource.Source `json:"source"`
+	Terraform settings        `json:"terraform"`
+}
+
+// settings is spec.terraform. Only Variables can hold references.
+type settings struct {
+	Backend   document.Table[*document.Node] `json:"backend"`
+	Variables *document.Node                 `json:"variables"`
+	Observe   []string                       `json:"observeOutputs"`
+	Checks    []check                        `json:"checks"`
+	Workspace string                         `json:"workspace"`
+	// VarFiles and BackendFiles are relative to the root module.
+	VarFiles     []string `json:"varFiles"`
+	BackendFiles []string `json:"backendFiles"`
+	Tool         string   `json:"tool"`
+	Version      string   `json:"version"`
+}
+
+// A check requests the URL in an observed output, followed by Path.
+type check struct {
+	Type   string `json:"type"`
+	Output string `json:"urlOutput"`
+	Path   string `json:"path"`
+}
+
+// result is status.result of a Receipt.
+type result struct {
+	Applied appliedSource  `json:"applied"`
+	Outputs *document.Node `json:"outputs"`
+}
+
+type appliedSource struct {
+	Revision string `json:"sourceRevision"`
+	Path     string `json:"path"`
+}
+
+// parseSpec decodes a desired spec, and refuses one that the schema allows but that cannot run.
+func parseSpec(n *document.Node) (spec, error) {
+	s := document.As[spec](n)
+	switch missing := missingFields(n); {
+	case n.Get("source").IsNull():
+		return s, specError("/source", "is missing", "give the Unit a source.path")
+	case !filepath.IsLocal(s.Source.Path):
+		return s, specError("/source/path", fmt.Sprintf("%q is not inside the repository", s.Source.Path), "use a path below its root")
+	case len(missing) > 0:
+		return s, missing[0]
+	}
+	for i, c := range s.Terraform.Checks {
+		at := fmt.Sprintf("/terraform/checks/%d", i)
+		if c.Type != "http" {
+			return s, specError(at+"/type", fmt.Sprintf("%q is not a type of check", c.Type), `use "http"`)
+		}
+		if !slices.Contains(s.Terraform.Observe, c.Output) {
+			return s, specError(at+"/urlOutput", fmt.Sprintf("the output %q is not observed", c.Output), "add it to terraform.observeOutputs")
+		}
+	}
+	return s, s.Terraform.checkBackend()
+}
+
+// missingFields reports the fields that a run needs although the schema does not require them.
+func missingFields(n *document.Node) (errs []*driver.Error) {
+	require := func(pointer, fix string) bool {
+		if value, err := n.At(pointer); err != nil || value.IsNull() {
+			errs = append(errs, specError(pointer, "is missing", fix))
+		}
+		return len(errs) == 0
+	}
+	if require("/terraform", "add terraform with backend, variables and observeOutputs") {
+		require("/terraform/backend", "write the backend's settings, or {} for those of the source")
+		require("/terraform/variables", "write the variables, or {} for none")
+		require("/terraform/observeOutputs", "list the outputs that the Receipt records, or [] for none")
+	}
+	return errs
+}
+
+func (s settings) checkBackend() error {
+	for _, entry := range s.Backend {
+		if v := entry.Value; v == nil || v.Kind == document.Map || v.Kind == document.List {
+			return specError("/terraform/backend/"+document.PointerToken(entry.Name), "is not a scalar", "use a string, a number or a boolean")
+		}
+	}
+	return nil
 }
 
 // backendConfig returns the values of -backend-config in order of increasing precedence.
-func (s spec) backendConfig() []string { return slices.Concat(s.BackendFiles, s.Backend) }
-
-// check asks for URL + Path, where URL is the value of an observed output.
-type check struct {
-	Output, Path string
+func (s settings) backendConfig() []string {
+	values := slices.Clone(s.BackendFiles)
+	for _, entry := range s.Backend {
+		text := entry.Value.Text
+		if entry.Value.Kind != document.String {
+			text = string(document.CanonicalJSON(entry.Value))
+		}
+		values = append(values, entry.Name+"="+text)
+	}
+	return values
 }
 
-// parseSpec reads the desired spec of a Unit. Its errors are *driver.Error with the pointer of the faulty field.
-func parseSpec(n *document.Node) (spec, error) {
-	source, terraform := n.Get("source"), n.Get("terraform")
-	s := spec{
-		settings:       settingsOf(n),
-		SourceRevision: source.Get("revision").Str(),
-		Path:           source.Get("path").Str(),
-		Variables:      terraform.Get("variables"),
+// withWorkspace returns env with the Unit's workspace selected.
+func (s settings) withWorkspace(env []string) []string {
+	if s.Workspace == "" {
+		return env
 	}
-	switch {
-	case source.IsNull():
-		return s, invalid("/source", "is missing", "give the Unit a source.path")
-	case !filepath.IsLocal(s.Path):
-		return s, invalid("/source/path", fmt.Sprintf("%q does not lead into the source", s.Path),
-			"use a path below the root of the repository")
-	case terraform.IsNull():
-		return s, invalid("/terraform", "is missing", "add terraform with backend, variables and observeOutputs")
-	case terraform.Get("backend").IsNull():
-		return s, invalid("/terraform/backend", "is missing", "write the backend's settings, or {} for those of the source")
-	case s.Variables.IsNull():
-		return s, invalid("/terraform/variables", "is missing", "write the variables, or {} for none")
-	case terraform.Get("observeOutputs").IsNull():
-		return s, invalid("/terraform/observeOutputs", "is missing", "list the outputs that the Receipt records, or [] for none")
-	}
-	for _, name := range terraform.Get("observeOutputs").Strs() {
-		if !slices.Contains(s.Observe, name) {
-			s.Observe = append(s.Observe, name)
-		}
-	}
-	var err error
-	if s.Backend, err = parseBackend(terraform.Get("backend")); err != nil {
-		return s, err
-	}
-	s.Checks, err = parseChecks(terraform.Get("checks"), s.Observe)
-	return s, err
+	return append(slices.Clip(env), "TF_WORKSPACE="+s.Workspace)
 }
 
-func parseBackend(n *document.Node) ([]string, error) {
-	var entries []string
-	for _, f := range n.Fields() {
-		var value string
-		switch f.Value.Kind {
-		case document.String:
-			value = f.Value.Text
-		case document.Bool, document.Int, document.Float:
-			value = string(document.CanonicalJSON(f.Value))
-		default:
-			return nil, invalid("/terraform/backend/"+document.PointerToken(f.Key),
-				"is a "+f.Value.Kind.String(), "use a string, a number or a boolean")
+// validate checks the settings of the root module in dir. Unless the tree is complete, missing files are accepted.
+func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Error {
+	var problems []*driver.Error
+	add := func(pointer, detail, fix string) { problems = append(problems, specError(pointer, detail, fix)) }
+	checkFile := func(pointer, name string) {
+		at := path.Join(dir, name)
+		if !fs.ValidPath(at) {
+			add(pointer, fmt.Sprintf("%q is outside the repository", name), "use a path relative to source.path")
+		} else if info, err := fs.Stat(tree, at); complete && (err != nil || info.IsDir()) {
+			add(pointer, fmt.Sprintf("the repository has no file %q", at), "commit it, or correct the path, which is relative to source.path")
 		}
-		entries = append(entries, f.Key+"="+value)
 	}
-	return entries, nil
+	for i, name := range s.VarFiles {
+		checkFile(fmt.Sprintf("/terraform/varFiles/%d", i), name)
+	}
+	for i, name := range s.BackendFiles {
+		pointer := fmt.Sprintf("/terraform/backendFiles/%d", i)
+		if strings.Contains(name, "=") {
+			add(pointer, `contains "=", so init would read it as a setting`, "put settings in terraform.backend, or rename the file")
+			continue
+		}
+		checkFile(pointer, name)
+	}
+	if s.Version != "" && s.Tool == "" {
+		add("/terraform/version", "needs terraform.tool", `add "tool: terraform" or "tool: opentofu"`)
+	}
+	return problems
 }
 
-func parseChecks(n *document.Node, observed []string) ([]check, error) {
-	if n.IsNull() {
-		return nil, nil
-	}
-	var checks []check
-	for i, item := range n.Items() {
-		c := check{Output: item.Get("urlOutput").Str(), Path: item.Get("path").Str()}
-		at := fmt.Sprintf("/terraform/checks/%d", i)
-		if kind := item.Get("type").Str(); kind != "http" {
-			return nil, invalid(at+"/type", fmt.Sprintf("%q is not a kind of check", kind), `use "http"`)
-		}
-		if !slices.Contains(observed, c.Output) {
-			return nil, invalid(at+"/urlOutput", fmt.Sprintf("the output %q is not observed", c.Output),
-				"add it to terraform.observeOutputs")
-		}
-		checks = append(checks, c)
-	}
-	return checks, nil
-}
-
-// invalid is a fault of the Unit's own document.
-func invalid(pointer, detail, fix string) error {
-	return &driver.Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
+// specError is like driver.Invalid, but returns the concrete type.
+func specError(pointer, detail, fix string) *driver.Error {
+	return &driver.Error{Op: "spec" + pointer, Pointer: pointer, Detail: detail, Fix: fix}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -36,10 +37,10 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	if !p.destroy && p.changes.Create == 0 && (u.PreviousState == "" || p.origin == fromText) {
 		return nil
 	}
-	if !isEmpty(u.Previous.Get("outputs")) && s.stateHasOutputs(ctx) {
+	if !isEmpty(document.As[result](u.Previous).Outputs) && s.cli.stateHasOutputs(ctx) {
 		return nil
 	}
-	if used, err := s.stateWasUsed(ctx); err != nil || used {
+	if used, err := s.cli.stateWasUsed(ctx); err != nil || used {
 		return err
 	}
 	if u.PreviousState == "" && s.driver.deployedNothing(ctx, u) {
@@ -57,8 +58,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	if s.state.backend == "local" {
 		fix = "restore the state file (a container loses it unless its directory is mounted)"
 	}
-	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
-		Detail: "the Unit was applied before, but its state is missing: " + consequence, Fix: fix + "; " + override}
+	return specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix+"; "+override)
 }
 
 // deployedNothing stands in for the record that older releases did not write. It plans the document of the last Receipt, and
@@ -76,7 +76,7 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 			return err
 		}
 		defer s.close()
-		p, err := s.preview(ctx, planMode{})
+		p, err := s.planner.preview(ctx, planMode{})
 		empty = err == nil && !p.found && p.changes.Create == 0 && p.partial == ""
 		return err
 	})
@@ -87,18 +87,18 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 }
 
 // stateHasOutputs proves that a state exists without permission to download it. After an error, stateWasUsed decides.
-func (s *session) stateHasOutputs(ctx context.Context) bool {
+func (c *cli) stateHasOutputs(ctx context.Context) bool {
 	found := false
-	st := step{name: "output", args: append([]string{"-no-color", "-json"}, s.variableFlags("output")...)}
-	err := s.ask(ctx, st, func(a *answer) error { return a.skip("the outputs", func(string) { found = true }) })
+	st := c.jsonStep("output")
+	err := c.runJSON(ctx, st, func(a *jsonReader) error { return a.skip("the outputs", func(string) { found = true }) })
 	return err == nil && found
 }
 
 // stateWasUsed distinguishes an emptied state from a new one. Many backends write an empty snapshot on first access, but it
 // takes two writes to store a resource and remove it.
-func (s *session) stateWasUsed(ctx context.Context) (bool, error) {
+func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 	serial, hasContent := int64(0), false
-	err := s.ask(ctx, step{name: "state", args: append([]string{"pull"}, s.variableFlags("state")...)}, func(a *answer) error {
+	err := c.runJSON(ctx, step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}, func(a *jsonReader) error {
 		err := a.object("the state", func(key string) error {
 			switch key {
 			case "serial":
@@ -117,4 +117,21 @@ func (s *session) stateWasUsed(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("check that the state exists: %w", err)
 	}
 	return hasContent || serial > 1, nil
+}
+
+// checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
+func (s *session) checkMoved(ctx context.Context, p *plan) error {
+	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil || s.unit.PreviousState == stateEmpty {
+		return nil
+	}
+	from := s.unit.MovedFrom(ctx)
+	if from == "" {
+		return nil
+	}
+	u := s.unit
+	return specError("/terraform/backend",
+		fmt.Sprintf("the resources of Unit %s are in %s, but its new state is empty: "+
+			"an apply would duplicate the resources and orphan the originals", u.QualifiedName, from),
+		fmt.Sprintf("move the state first (terraform init -migrate-state), or revert the settings; to start over and orphan the existing resources: "+
+			"gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources", u.Environment, u.QualifiedName, u.UID))
 }

@@ -11,38 +11,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The limits of what is kept of a tool's structured answers, in bytes. An answer may have any size: it is read as a stream,
-// and what nobody needs is passed over.
+// Limits for the tool's JSON output, which is streamed and may have any total size.
 const (
-	// maxValue is the largest single member that is read as a whole: one resource's change, one output.
+	// maxValue limits one resource change or output, in bytes.
 	maxValue = 64 << 20
-	// maxObserved is what all observed outputs of a Unit may have together. They are committed.
+	// maxObserved limits the sum of a Unit's observed outputs, in bytes.
 	maxObserved = 16 << 20
-	// maxListed is how many resources of each action a plan lists, and how many secret values are learnt from it.
+	// maxListed limits a plan's listed resources per action, and its masked values.
 	maxListed = 10_000
 )
 
-// A tooLargeError refuses a member of an answer that is larger than its limit.
+// A tooLargeError reports a value that exceeds its limit.
 type tooLargeError struct {
-	What  string
+	Label string
 	Limit int64
 }
 
 func (e *tooLargeError) Error() string {
-	return fmt.Sprintf("%s is larger than %d MiB", e.What, e.Limit>>20)
+	return fmt.Sprintf("%s is larger than %d MiB", e.Label, e.Limit>>20)
 }
 
-// answer reads the JSON that a tool writes, member by member.
-type answer struct {
+// A jsonReader decodes a JSON stream field by field.
+type jsonReader struct {
 	*json.Decoder
 	budget *budget
 }
 
-// budget bounds what is read for one member, and so what the decoder has to keep of it.
+// A budget limits the bytes that the decoder reads, and therefore buffers, for one value.
 type budget struct {
 	from io.Reader
 	left int64
-	err  error // why nothing more may be read
+	err  error // returned when the budget is used up
 }
 
 func (b *budget) Read(p []byte) (int, error) {
@@ -54,45 +53,45 @@ func (b *budget) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func newAnswer(from io.Reader) *answer {
+func newJSONReader(from io.Reader) *jsonReader {
 	b := &budget{from: from, left: maxValue}
-	return &answer{Decoder: json.NewDecoder(b), budget: b}
+	return &jsonReader{Decoder: json.NewDecoder(b), budget: b}
 }
 
-// allow sets the limit for what is read next, called what in the error.
-func (a *answer) allow(what string) {
-	a.budget.left, a.budget.err = maxValue, &tooLargeError{what, maxValue}
+// allow resets the budget. label names the next value in errors.
+func (a *jsonReader) allow(label string) {
+	a.budget.left, a.budget.err = maxValue, &tooLargeError{label, maxValue}
 }
 
-// object reads an object, or null, and calls member for each of its members; that reads the member's value.
-func (a *answer) object(what string, member func(key string) error) error {
-	return a.container(what, '{', func() error {
+// object reads an object or null. field must consume the value of each key.
+func (a *jsonReader) object(label string, field func(key string) error) error {
+	return a.container(label, '{', func() error {
 		token, err := a.Token()
 		if err != nil {
 			return err
 		}
 		key, _ := token.(string)
-		a.allow(what + "." + key)
-		return member(key)
+		a.allow(label + "." + key)
+		return field(key)
 	})
 }
 
-// array reads an array, or null, and calls element for each of its elements; that reads the element.
-func (a *answer) array(what string, element func() error) error {
-	return a.container(what, '[', element)
+// array reads an array or null. element must consume each element.
+func (a *jsonReader) array(label string, element func() error) error {
+	return a.container(label, '[', element)
 }
 
-func (a *answer) container(what string, open json.Delim, next func() error) error {
-	a.allow(what)
+func (a *jsonReader) container(label string, open json.Delim, next func() error) error {
+	a.allow(label)
 	token, err := a.Token()
 	if err != nil || token == nil {
 		return err
 	}
 	if token != open {
-		return fmt.Errorf("%s is not what it should be", what)
+		return fmt.Errorf("%s has an unexpected type", label)
 	}
 	for a.More() {
-		a.allow(what)
+		a.allow(label)
 		if err := next(); err != nil {
 			return err
 		}
@@ -101,10 +100,10 @@ func (a *answer) container(what string, open json.Delim, next func() error) erro
 	return err
 }
 
-// skip passes over a value of any size, in bounded memory, and shows its texts.
-func (a *answer) skip(what string, text func(string)) error {
+// skip consumes a value of any size in bounded memory, and passes its strings to text, which may be nil.
+func (a *jsonReader) skip(label string, text func(string)) error {
 	for depth := 0; ; {
-		a.allow("a text in " + what)
+		a.allow("a string in " + label)
 		token, err := a.Token()
 		if err != nil {
 			return err
@@ -128,32 +127,31 @@ func (a *answer) skip(what string, text func(string)) error {
 }
 
 // value reads a value as a document, with exact numbers. It may have at most limit bytes.
-func (a *answer) value(what string, limit int64) (*document.Node, int64, error) {
-	a.allow(what)
+func (a *jsonReader) value(label string, limit int64) (*document.Node, int64, error) {
+	a.allow(label)
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return nil, 0, err
 	}
 	if int64(len(raw)) > limit {
-		return nil, 0, &tooLargeError{what, limit}
+		return nil, 0, &tooLargeError{label, limit}
 	}
 	wrapped, err := document.DecodeLenient("output.json", append(append([]byte(`{"value":`), raw...), '}'))
 	if err != nil {
 		// Not wrapped: the reader's message may repeat a part of the value.
-		return nil, 0, fmt.Errorf("%s is not a JSON value", what)
+		return nil, 0, fmt.Errorf("%s is not a JSON value", label)
 	}
 	return wrapped.Get("value"), int64(len(raw)), nil
 }
 
-// ask runs a step that answers in JSON, and reads the answer while the tool writes it. When read gives up, the tool is
-// stopped. read's errors must not repeat what the answer holds.
-func (s *session) ask(ctx context.Context, st step, read func(*answer) error) error {
+// runJSON runs a step and decodes its output concurrently. An error from read stops the tool, and must not quote a value.
+func (c *cli) runJSON(ctx context.Context, st step, read func(*jsonReader) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	from, to := io.Pipe()
 	finished := make(chan error, 1)
 	go func() {
-		err := read(newAnswer(from))
+		err := read(newJSONReader(from))
 		if err == nil {
 			_, err = io.Copy(io.Discard, from)
 		}
@@ -164,7 +162,7 @@ func (s *session) ask(ctx context.Context, st step, read func(*answer) error) er
 		finished <- err
 	}()
 	st.stdout, st.quiet = io.MultiWriter(cmp.Or(st.stdout, io.Discard), to), true
-	_, err := s.run(ctx, st)
+	_, err := c.run(ctx, st)
 	_ = to.CloseWithError(err) // the end of the stream when there is no error
 	if readErr := <-finished; err == nil || readErr != nil && !errors.Is(readErr, err) {
 		return readErr // if the tool failed as well, then because it was stopped

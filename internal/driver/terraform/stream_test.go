@@ -53,10 +53,10 @@ func TestAnswersOfAnySizeAreReadAsStreams(t *testing.T) {
 			show: text(plan[:30]), output: text(outputs), wantErr: "the structured plan cannot be read",
 		},
 		"an answer that is no object": {
-			show: text(plan), output: text(`["canary-hunter22"]`), wantErr: "its answer is not a JSON object",
+			show: text(plan), output: text(`["canary-hunter22"]`), wantErr: "its output is not a JSON object",
 		},
 		"an answer that breaks off": {
-			show: text(plan), output: text(`{"a":{"sensitive":false,"value":"canary-hunter22`), wantErr: "its answer is not a JSON object",
+			show: text(plan), output: text(`{"a":{"sensitive":false,"value":"canary-hunter22`), wantErr: "its output is not a JSON object",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// Options configure the driver; the zero value runs the "terraform" or "tofu" of an empty environment, that is: none.
+// Options configure the driver.
 type Options struct {
-	// Env is the complete environment of the tool ("NAME=value"), already scrubbed (driver.Environment).
+	// Env is the complete environment of the tool ("NAME=value"), already filtered (driver.Environment).
 	Env []string
 	// Tool is the program to use unless a Unit names another tool or version; "" to choose.
 	Tool string
@@ -47,7 +47,7 @@ type Options struct {
 type Driver struct {
 	options   Options
 	tools     *tools
-	modules   config.Reader // what analyzer read
+	modules   config.Reader
 	providers *providerCaches
 	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted
@@ -77,6 +77,11 @@ func New(o Options) *Driver {
 // Kind returns "Terraform".
 func (*Driver) Kind() string { return "Terraform" }
 
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true, Replaces: true, Claims: true, Stateful: true}
+}
+
 // Plan previews Reconcile without locking or writing the state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	s, err := d.open(ctx, u)
@@ -84,7 +89,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	defer s.close()
-	p, err := s.previewUnknown(ctx)
+	p, err := s.planner.previewUnknown(ctx)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -94,9 +99,8 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err := s.checkStateExists(ctx, p); err != nil { // only a warning, because the remedy needs the change merged
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
-	s.addUnchangedOutputs(ctx, p)
-	known := s.warnOfSecrets(p.knownOutputs(s.spec.Observe))
-	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned.list(), Outputs: known}, s.review(ctx, p)
+	known := s.observer.plannedOutputs(ctx, p)
+	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned, Outputs: known}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.
@@ -106,22 +110,22 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 		return driver.Plan{}, err
 	}
 	defer s.close()
-	if _, set := driver.Lookup(s.env, "TF_CLI_ARGS_destroy"); set {
-		s.useDestroyArguments()
+	if _, set := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy"); set {
+		s.cli.useDestroyArguments()
 	}
-	p, err := s.preview(ctx, planMode{destroy: true})
+	p, err := s.planner.preview(ctx, planMode{destroy: true})
 	if err != nil {
 		return driver.Plan{}, err
 	}
 	if err := s.checkStateExists(ctx, p); err != nil {
 		s.warned.add("The teardown will be refused: " + err.Error())
 	}
-	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list()}, s.review(ctx, p)
+	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned}, s.planner.review(ctx, p)
 }
 
 // checkPlan refuses a plan that contradicts the Unit or the operator's request.
 func (s *session) checkPlan(ctx context.Context, p *plan) error {
-	return errors.Join(s.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p))
+	return errors.Join(s.observer.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p))
 }
 
 // Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
@@ -131,7 +135,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	defer s.close()
-	p, err := s.plan(ctx, planMode{})
+	p, err := s.planner.plan(ctx, planMode{})
 	if err != nil {
 		return driver.Result{}, err
 	}
@@ -141,20 +145,17 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.execute(ctx, p); err != nil {
 		return driver.Result{}, err
 	}
-	outputs, err := s.currentOutputs(ctx, p)
+	outputs, err := s.observer.currentOutputs(ctx, p)
 	if err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.runChecks(ctx, outputs); err != nil {
+	checks := &checker{options: &d.options, log: s.cli.note}
+	if err := checks.runChecks(ctx, s.spec.Terraform.Checks, outputs); err != nil {
 		return driver.Result{}, err
 	}
-	return driver.Result{Changes: p.changes, Text: p.actions(), Warnings: s.warned.list(), Result: document.NewMap(
-		document.NewField("applied", document.NewMap(
-			document.NewField("sourceRevision", document.NewString(s.spec.SourceRevision)),
-			document.NewField("path", document.NewString(s.spec.Path)),
-		)),
-		document.NewField("outputs", outputs.values()),
-	), State: p.stateAfter(u.PreviousState), Deferred: p.deferred(u.Clean)}, nil
+	recorded := result{Applied: appliedSource{s.spec.Source.Revision, s.spec.Source.Path}, Outputs: outputs.values(s.spec.Terraform.Observe)}
+	return driver.Result{Result: document.From(recorded), State: p.stateAfter(u.PreviousState), Deferred: p.deferred(u.Clean),
+		Changes: p.changes, Text: p.actions(), Warnings: s.warned}, nil
 }
 
 // Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift.
@@ -164,22 +165,22 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		return driver.Drift{}, err
 	}
 	defer s.close()
-	p, err := s.plan(ctx, planMode{speculative: true})
+	p, err := s.planner.plan(ctx, planMode{speculative: true})
 	if err != nil {
 		return driver.Drift{}, err
 	}
 	if p.drifted() {
-		return driver.Drift{Drifted: true, Changes: p.changes, Text: p.text, Warnings: s.warned.list()}, nil
+		return driver.Drift{Drifted: true, Changes: p.changes, Text: p.text, Warnings: s.warned}, nil
 	}
 	var drift driver.Drift
-	if len(s.spec.Observe) > 0 && !p.changes.Any() { // an apply outside gitopsctr may have changed the outputs
-		outputs, err := s.currentOutputs(ctx, p)
+	if len(s.spec.Terraform.Observe) > 0 && !p.changes.Any() { // an apply outside gitopsctr may have changed the outputs
+		outputs, err := s.observer.currentOutputs(ctx, p)
 		if err != nil {
-			return driver.Drift{Warnings: s.warned.list()}, err
+			return driver.Drift{Warnings: s.warned}, err
 		}
-		drift.Outputs = outputs.values()
+		drift.Outputs = outputs.values(s.spec.Terraform.Observe)
 	}
-	drift.Warnings = s.warned.list()
+	drift.Warnings = s.warned
 	return drift, nil
 }
 
@@ -190,8 +191,8 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 		return nil, err
 	}
 	defer s.close()
-	s.useDestroyArguments()
-	p, err := s.plan(ctx, planMode{destroy: true})
+	s.cli.useDestroyArguments()
+	p, err := s.planner.plan(ctx, planMode{destroy: true})
 	if err != nil {
 		return nil, err
 	}

@@ -26,8 +26,7 @@ const (
 	OpenTofu  Product = "tofu"
 )
 
-// An Installer fetches exactly one version of a product, verifies it, and returns the path of the program. It is asked
-// for one version at a time, and only once for each.
+// An Installer downloads and verifies one version of a product. Calls are sequential, with at most one per version.
 type Installer interface {
 	Install(ctx context.Context, product Product, version string) (path string, err error)
 }
@@ -69,7 +68,7 @@ func toolEnvironment(env []string) []string {
 	return append([]string{"TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1"}, env...) // the last entry of a name wins
 }
 
-// tools chooses the tool of each Unit and remembers what it learnt: versions of programs, and what it fetched.
+// tools chooses the tool of each Unit, and caches program versions and downloads.
 type tools struct {
 	options Options
 	env     []string
@@ -102,28 +101,19 @@ func newTools(o Options) *tools {
 	}
 }
 
-// makerOfLock finds the tool that wrote a lock file: each names its own registry before every provider.
-var makerOfLock = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
+// lockRegistry matches the default registry in a lock file, which reveals the tool that wrote it.
+var lockRegistry = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 
 // lockFileWarning returns a warning if the other tool wrote the module's lock file, or "".
 func (t tool) lockFileWarning(module string) string {
-	lock, err := os.ReadFile(filepath.Join(module, lockFile))
-	if err != nil {
+	lock, _ := os.ReadFile(filepath.Join(module, lockFile)) // it is optional
+	m := lockRegistry.FindSubmatch(lock)
+	if m == nil || productNamed(string(m[1])) == t.product {
 		return ""
 	}
-	m := makerOfLock.FindSubmatch(lock)
-	if m == nil {
-		return ""
-	}
-	runs, made := "terraform", map[string]string{"terraform": "terraform", "opentofu": "OpenTofu"}[string(m[1])]
-	if t.product == OpenTofu {
-		runs = "OpenTofu"
-	}
-	if runs == made {
-		return ""
-	}
-	return fmt.Sprintf("%s runs a module that %s was used for until now, by its %s: the next apply writes the state as %[1]s has it. "+
-		"Pin the tool by a version file beside the code, or, if %[1]s is meant, run its init and commit the lock file", runs, made, lockFile)
+	names := map[Product]string{Terraform: "terraform", OpenTofu: "OpenTofu"}
+	return fmt.Sprintf("%s runs a module whose lock file was written by %s, and the next apply stores the state in its own format. "+
+		"Set spec.terraform.tool or, to switch to %[1]s, run its init and commit %[3]s", names[t.product], names[productNamed(string(m[1]))], lockFile)
 }
 
 // expectsTofu predicts whether OpenTofu will run the root module in dir.
@@ -157,11 +147,11 @@ func (t *tools) find(ctx context.Context, env []string, dir string, p pin) (tool
 	case len(candidates) > 0:
 		return candidates[0], nil
 	case p.product != "":
-		return tool{}, invalid("/terraform/tool", string(p.product)+" was not found in PATH",
+		return tool{}, specError("/terraform/tool", string(p.product)+" was not found in PATH",
 			"install it, or set terraform.version to download it")
 	}
 	return tool{}, &driver.Error{Op: "terraform", Detail: "neither terraform nor tofu was found in PATH",
-		Fix: "install one of them, or have an exact version fetched: --terraform-version or --opentofu-version, which are inputs of the Action too"}
+		Fix: "install one of them, or download one with --terraform-version or --opentofu-version (also inputs of the Action)"}
 }
 
 // exactly returns the candidate that has the pinned version, or downloads that version.
@@ -180,7 +170,7 @@ func (t *tools) exactly(ctx context.Context, dir string, p pin, candidates []too
 			has = "PATH has " + inPath
 		}
 		return tool{}, &driver.Error{Op: name,
-			Detail: fmt.Sprintf("%s asks for version %s; %s, and nothing is fetched here", p.from, p.version, has),
+			Detail: fmt.Sprintf("%s asks for version %s; %s, and downloads are disabled", p.from, p.version, has),
 			Fix:    "put that version in PATH"}
 	}
 	path, err := t.fetch(ctx, p)

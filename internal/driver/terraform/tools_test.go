@@ -80,7 +80,7 @@ func TestChoiceOfTheTool(t *testing.T) {
 		"two files":                          {in{files: map[string]string{".terraform-version": "1.5.0", ".opentofu-version": "1.8.0"}}, "both infra/.terraform-version and infra/.opentofu-version are given", nil},
 		"a range":                            {in{files: map[string]string{".terraform-version": "latest:^1.5"}}, `infra/.terraform-version asks for "latest:^1.5", which is not an exact version`, nil},
 		"an empty file":                      {in{files: map[string]string{".terraform-version": "\n"}}, `infra/.terraform-version asks for "", which is not an exact version`, nil},
-		"another version, nothing fetched":   {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.6.0"}}, "infra/.terraform-version asks for version 1.6.0; PATH has 1.5.0, and nothing is fetched here; put that version in PATH", nil},
+		"another version, nothing fetched":   {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.6.0"}}, "infra/.terraform-version asks for version 1.6.0; PATH has 1.5.0, and downloads are disabled; put that version in PATH", nil},
 		"a refused download":                 {in{options: terraform.Options{TerraformVersion: "1.9.9"}, fetch: true, refuse: errors.New("checksum mismatch")}, "cannot download terraform 1.9.9, which the input terraform-version asks for: checksum mismatch; put that version in PATH, or use an image that carries it", []string{"terraform 1.9.9"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -134,8 +134,8 @@ func TestOtherToolIsNamed(t *testing.T) {
 		{"terraform", "terraform", ""},
 		{"opentofu", "tofu", ""},
 		{"example", "tofu", ""},
-		{"terraform", "tofu", "OpenTofu runs a module that terraform was used for until now"},
-		{"opentofu", "terraform", "terraform runs a module that OpenTofu was used for until now"},
+		{"terraform", "tofu", "OpenTofu runs a module whose lock file was written by terraform"},
+		{"opentofu", "terraform", "terraform runs a module whose lock file was written by OpenTofu"},
 	} {
 		t.Run(test.lockOf+" "+test.runs, func(t *testing.T) {
 			t.Parallel()

@@ -13,50 +13,46 @@ import (
 
 // previewUnknown plans with the Unit's unknown variables as "known after apply", so that the plan shows every resource that
 // their real values can change. If the tool needs one of them to plan at all, it plans with the placeholders.
-func (s *session) previewUnknown(ctx context.Context) (*plan, error) {
-	paths := s.unknownVariables()
+func (pl *planner) previewUnknown(ctx context.Context) (*plan, error) {
+	paths := pl.unknownVariables()
 	if len(paths) == 0 {
-		return s.preview(ctx, planMode{})
+		return pl.preview(ctx, planMode{})
 	}
-	original, err := s.readRootModule()
+	original, err := readNativeFiles(pl.cli.dir)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.replaceFiles(config.WithUnknownVariables(original, paths)); err != nil {
+	if err := replaceFiles(pl.cli.dir, config.WithUnknownVariables(original, paths)); err != nil {
 		return nil, err
 	}
-	warned := s.warned
-	s.warned = warnings{}
-	p, planErr := s.preview(ctx, planMode{})
-	if planErr == nil {
-		for _, text := range s.warned.list() {
-			warned.add(text)
-		}
+	earlier := *pl.warned
+	p, planErr := pl.preview(ctx, planMode{})
+	if planErr != nil {
+		*pl.warned = earlier
 	}
-	s.warned = warned
-	if err := s.replaceFiles(original); err != nil || planErr == nil || ctx.Err() != nil {
+	if err := replaceFiles(pl.cli.dir, original); err != nil || planErr == nil || ctx.Err() != nil {
 		return p, errors.Join(planErr, err)
 	}
-	s.warned.add("The Unit cannot be planned with unknown inputs, so this plan uses their last or fallback values. " +
+	pl.warned.add("The Unit cannot be planned with unknown inputs, so this plan uses their last or fallback values. " +
 		"Changes that the real values cause will count as not reviewed:\n" + planErr.Error())
-	return s.preview(ctx, planMode{})
+	return pl.preview(ctx, planMode{})
 }
 
 // unknownVariables returns the unknown values as a variable name followed by object keys. A list is unknown as a whole.
-func (s *session) unknownVariables() [][]string {
+func (pl *planner) unknownVariables() [][]string {
 	var paths [][]string
-	for _, pointer := range s.unit.Unknown {
+	for _, pointer := range pl.unit.Unknown {
 		rest, isVariable := strings.CutPrefix(pointer, "/terraform/variables")
 		keys, err := document.ParsePointer(rest)
-		if !isVariable || err != nil || s.spec.Variables == nil {
+		if !isVariable || err != nil || pl.settings.Variables == nil {
 			continue
 		}
 		if len(keys) == 0 {
-			for _, f := range s.spec.Variables.Fields() {
+			for _, f := range pl.settings.Variables.Fields() {
 				paths = append(paths, []string{f.Key})
 			}
 		}
-		for len(keys) > 0 && s.spec.Variables.Path(keys...) == nil {
+		for len(keys) > 0 && pl.settings.Variables.Path(keys...) == nil {
 			keys = keys[:len(keys)-1]
 		}
 		if len(keys) > 0 {
@@ -66,18 +62,18 @@ func (s *session) unknownVariables() [][]string {
 	return paths
 }
 
-func (s *session) readRootModule() (map[string][]byte, error) {
-	entries, err := os.ReadDir(s.dir)
+func readNativeFiles(dir string) (map[string][]byte, error) {
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
 	files := map[string][]byte{}
 	for _, entry := range entries {
 		name := entry.Name()
-		if ext := filepath.Ext(name); entry.IsDir() || name[0] == '.' || ext != ".tf" && ext != ".tofu" {
+		if entry.IsDir() || name[0] == '.' || !config.IsNativeFile(name) {
 			continue
 		}
-		if files[name], err = os.ReadFile(filepath.Join(s.dir, name)); err != nil {
+		if files[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
 			return nil, err
 		}
 	}
@@ -85,9 +81,9 @@ func (s *session) readRootModule() (map[string][]byte, error) {
 }
 
 // replaceFiles writes into the private checkout. It replaces symbolic links, whose targets other modules may share.
-func (s *session) replaceFiles(files map[string][]byte) error {
+func replaceFiles(dir string, files map[string][]byte) error {
 	for name, data := range files {
-		file := filepath.Join(s.dir, name)
+		file := filepath.Join(dir, name)
 		if err := os.Remove(file); err != nil {
 			return err
 		}

@@ -12,58 +12,58 @@ import (
 )
 
 // writeVariables stores the Unit's variables in a file, which keeps them off the command line.
-func (s *session) writeVariables() error {
-	s.varFiles = slices.Clone(s.spec.VarFiles)
-	if len(s.spec.Variables.Fields()) == 0 {
+func (c *cli) writeVariables() error {
+	c.varFiles = slices.Clone(c.spec.Terraform.VarFiles)
+	if len(c.spec.Terraform.Variables.Fields()) == 0 {
 		return nil
 	}
-	file := filepath.Join(s.unit.TempDir, "unit.tfvars.json")
-	s.varFiles = append(s.varFiles, file)
-	return os.WriteFile(file, document.CanonicalJSON(s.spec.Variables), privateFile)
+	file := filepath.Join(c.unit.TempDir, "unit.tfvars.json")
+	c.varFiles = append(c.varFiles, file)
+	return os.WriteFile(file, document.CanonicalJSON(c.spec.Terraform.Variables), privateFile)
 }
 
 // variableFlags returns the -var-file flags for a subcommand, or nil if it does not need or accept them.
-func (s *session) variableFlags(command string) []string {
+func (c *cli) variableFlags(command string) []string {
 	var needed bool
 	switch command {
 	case "init", "plan", "import", "console", "refresh", "test":
 		needed = true
 	case "apply": // of a saved plan, for which older versions reject variables
-		needed = s.features.Ephemeral || s.features.Encryption && s.earlyVariables
+		needed = c.module.Ephemeral || c.module.Encryption && c.earlyVariables
 	case "show", "output", "state", "force-unlock", "taint", "untaint", "graph", "providers", "validate", "get":
-		needed = s.earlyVariables
+		needed = c.earlyVariables
 	}
 	if !needed {
 		return nil
 	}
 	var flags []string
-	for _, file := range s.varFiles {
+	for _, file := range c.varFiles {
 		flags = append(flags, "-var-file="+file)
 	}
 	return flags
 }
 
 // detectEarlyVariables finds out whether the tool accepts variables for backends, module sources and encryption.
-func (s *session) detectEarlyVariables(ctx context.Context) error {
-	if s.tool.product != OpenTofu || len(s.varFiles) == 0 {
+func (c *cli) detectEarlyVariables(ctx context.Context, tools *tools) error {
+	if c.tool.product != OpenTofu || len(c.varFiles) == 0 {
 		return nil
 	}
-	version, err := s.driver.tools.version(ctx, s.tool, s.dir, "")
-	s.earlyVariables = !strings.HasPrefix(version, "1.6.") && !strings.HasPrefix(version, "1.7.") // 1.6 is its first release
+	version, err := tools.version(ctx, c.tool, c.dir, "")
+	c.earlyVariables = !strings.HasPrefix(version, "1.6.") && !strings.HasPrefix(version, "1.7.") // 1.6 is its first release
 	return err
 }
 
 // uploadVariables moves the variable files into the module, because backend "remote" rejects -var-file. The tool loads
 // *.auto.tfvars in lexical order, so the names sort after the module's own files.
-func (s *session) uploadVariables() error {
-	root, err := os.OpenRoot(s.dir)
+func (c *cli) uploadVariables() error {
+	root, err := os.OpenRoot(c.dir)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = root.Close() }()
-	for i, file := range s.varFiles {
+	for i, file := range c.varFiles {
 		if !filepath.IsAbs(file) {
-			file = filepath.Join(s.dir, file)
+			file = filepath.Join(c.dir, file)
 		}
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -77,6 +77,6 @@ func (s *session) uploadVariables() error {
 			return err
 		}
 	}
-	s.varFiles = nil
+	c.varFiles = nil
 	return nil
 }

@@ -31,20 +31,21 @@ var exactVersion = regexp.MustCompile(`^v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.
 
 // requested returns the tool that the root module in dir asks for: by the Unit's fields, the run's options or a version file.
 func (t *tools) requested(unit settings, tree fs.FS, dir string) (pin, error) {
+	product := productNamed(unit.Tool)
 	if unit.Version != "" {
-		return pin{product: unit.Product, version: unit.Version, from: "spec.terraform.version"}, nil
+		return pin{product: product, version: unit.Version, from: "spec.terraform.version"}, nil
 	}
-	if t.options.Tool != "" && (unit.Product == "" || unit.Product == productAt(t.options.Tool)) {
+	if t.options.Tool != "" && (product == "" || product == productAt(t.options.Tool)) {
 		return pin{product: productAt(t.options.Tool)}, nil
 	}
 	inputs := slices.DeleteFunc([]pin{
 		{product: Terraform, version: t.options.TerraformVersion, from: "the input terraform-version"},
 		{product: OpenTofu, version: t.options.TofuVersion, from: "the input opentofu-version"},
-	}, func(p pin) bool { return p.version == "" || unit.Product != "" && p.product != unit.Product })
+	}, func(p pin) bool { return p.version == "" || product != "" && p.product != product })
 	if len(inputs) > 0 {
 		return onlyPin(inputs)
 	}
-	return findVersionFile(tree, dir, unit.Product)
+	return findVersionFile(tree, dir, product)
 }
 
 // findVersionFile searches dir and its parents, as version managers do. If product is set, pins of the other tool are skipped.

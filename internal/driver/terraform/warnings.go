@@ -4,22 +4,33 @@ import (
 	"strings"
 )
 
-// The limits of what is kept of the tool's warnings.
+// Limits for the tool's warnings.
 const (
 	maxWarnings    = 50
 	maxWarningSize = 4 << 10
 )
 
-// warnings picks the tool's warnings out of what it prints, each with its explanation: "summary: explanation".
-type warnings struct {
+// warnings are those of one session, from the tool and from the driver.
+type warnings []string
+
+// add ignores empty strings.
+func (w *warnings) add(texts ...string) {
+	for _, text := range texts {
+		if text != "" {
+			*w = append(*w, text)
+		}
+	}
+}
+
+// A warningReader extracts the warnings from the tool's output, as "summary: explanation".
+type warningReader struct {
 	found   []string
-	left    int // how many more there were
 	current []string
 	size    int
 	open    bool
 }
 
-func (w *warnings) line(line string) {
+func (w *warningReader) line(line string) {
 	if summary, ok := strings.CutPrefix(line, "Warning: "); ok {
 		w.end()
 		w.open, w.current, w.size = true, []string{summary}, len(summary)
@@ -40,13 +51,12 @@ func (w *warnings) line(line string) {
 }
 
 // end closes the warning that is being read.
-func (w *warnings) end() {
+func (w *warningReader) end() {
 	if !w.open {
 		return
 	}
 	w.open = false
 	if len(w.found) == maxWarnings {
-		w.left++
 		return
 	}
 	text := w.current[0]
@@ -56,14 +66,8 @@ func (w *warnings) end() {
 	w.found = append(w.found, text)
 }
 
-// add is for what the driver itself warns of.
-func (w *warnings) add(text string) {
-	w.end()
-	w.found = append(w.found, text)
-}
-
 // list returns the warnings.
-func (w *warnings) list() []string {
+func (w *warningReader) list() []string {
 	w.end()
 	return w.found
 }

@@ -2,13 +2,8 @@ package adopt
 
 import (
 	"cmp"
-	"maps"
-	"path"
 	"slices"
 	"strings"
-
-	"github.com/hashicorp/hcl/v2"
-	"github.com/zclconf/go-cty/cty"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -23,22 +18,15 @@ type dependency struct {
 	referenced bool
 }
 
-// A stateRead is one evaluated terraform_remote_state or tfe_outputs data source.
-type stateRead struct {
-	name    string
-	address stateAddress
-	outputs []string
-}
-
-// mayMatchLater reports whether the read could match an instance once the question about its state is answered.
-func (read stateRead) mayMatchLater(in *instance) bool {
+// mayMatchLater reports whether the address could match an instance once the question about its state is answered.
+func (s stateAddress) mayMatchLater(in *instance) bool {
 	b := in.module.Backend
-	if b == nil || !in.skipped() || in.state.backend != "" || isUnknown(read.address.parts()[0]) {
+	if b == nil || !in.skipped() || in.state.backend != "" || isUnknown(s.parts()[0]) {
 		return false
 	}
-	return newStateAddress(b.Type, b.Settings, "").backend == read.address.backend &&
-		strings.Contains(read.address.settings["key"], b.Settings["key"]) &&
-		strings.HasPrefix(read.address.settings["key"], b.Settings["workspace_key_prefix"])
+	return newStateAddress(b.Type, b.Settings, "").backend == s.backend &&
+		strings.Contains(s.settings["key"], b.Settings["key"]) &&
+		strings.HasPrefix(s.settings["key"], b.Settings["workspace_key_prefix"])
 }
 
 // linkInstances completes the variables of all instances and finds the dependencies between them.
@@ -83,17 +71,17 @@ func (a *adoption) linkRemoteStates(in *instance) {
 			in.readState(in.closest(a.instancesAt(dir))[0], nil)
 		}
 	}
-	s := newScope(in.syntaxOf(in.dir), cty.StringVal(cmp.Or(in.workspace, defaultWorkspace)), in.values())
-	for _, read := range a.stateReads(s, []string{in.dir}) {
-		producers := in.closest(filter(a.instances, func(other *instance) bool { return other.state.mayBe(read.address) }))
+	for _, read := range a.evaluator.StateReads(in.dir, cmp.Or(in.workspace, defaultWorkspace), in.values()) {
+		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
+		producers := in.closest(filter(a.instances, func(other *instance) bool { return other.state.mayBe(address) }))
 		switch {
 		case len(producers) == 1:
-			in.readState(producers[0], read.outputs)
+			in.readState(producers[0], read.Outputs)
 		case len(answers) > 0:
-		case slices.ContainsFunc(producers, (*instance).skipped), slices.ContainsFunc(a.instances, read.mayMatchLater):
+		case slices.ContainsFunc(producers, (*instance).skipped), slices.ContainsFunc(a.instances, address.mayMatchLater):
 			in.skip(askPossibleProducer, in.home)
 		default:
-			in.remarks.add(noteUnknownState, in.place(read.name))
+			in.remarks.add(noteUnknownState, in.place(read.Name))
 		}
 	}
 }
@@ -104,53 +92,6 @@ func (in *instance) closest(candidates []*instance) []*instance {
 		return same
 	}
 	return candidates
-}
-
-// stateReads returns the states that a module and its local modules read. The last element of stack is the module's directory.
-func (repo *repository) stateReads(s scope, stack []string) (reads []stateRead) {
-	for _, key := range slices.Sorted(maps.Keys(s.states)) {
-		kind, name, _ := strings.Cut(key, ".")
-		block := s.states[key]
-		for _, each := range s.repetitions(block) {
-			read := stateRead{name: name, address: each.stateAddress(kind, block)}
-			if block["defaults"] == nil { // otherwise an output may be absent
-				read.outputs = s.outputs[key]
-			}
-			reads = append(reads, read)
-		}
-	}
-	dir := stack[len(stack)-1]
-	calls := repo.moduleAt(dir).Calls
-	for _, name := range slices.Sorted(maps.Keys(calls)) {
-		child := path.Join(dir, calls[name])
-		if slices.Contains(stack, child) ||
-			!slices.ContainsFunc(repo.withLocalModules(child), func(dir string) bool { return len(repo.syntaxOf(dir).states) > 0 }) {
-			continue
-		}
-		for _, each := range s.repetitions(s.calls[name]) {
-			arguments := map[string]cty.Value{}
-			for argument, attribute := range s.calls[name] {
-				arguments[argument] = each.evaluate(attribute.Expr)
-			}
-			reads = append(reads, repo.stateReads(newScope(repo.syntaxOf(child), s.workspace, arguments), append(stack, child))...)
-		}
-	}
-	return reads
-}
-
-func (s scope) stateAddress(kind string, block hcl.Attributes) stateAddress {
-	workspace, settings := stringOf(s.argument(block, "workspace")), map[string]string{}
-	if kind == "tfe_outputs" {
-		settings["organization"] = cmp.Or(stringOf(s.argument(block, "organization")), unknown)
-		return newStateAddress("remote", settings, workspace)
-	}
-	for name, value := range fieldsOf(s.argument(block, "config")) {
-		settings[name] = stringOf(value)
-		for field, nested := range fieldsOf(value) {
-			settings[name+"."+field] = stringOf(nested)
-		}
-	}
-	return newStateAddress(stringOf(s.argument(block, "backend")), settings, workspace)
 }
 
 func (in *instance) readState(producer *instance, outputs []string) {

@@ -45,7 +45,7 @@ var (
 func (a *adoption) assignFiles() {
 	for _, file := range a.valueFiles {
 		dir := path.Dir(file)
-		if a.moduleDirs[dir] && autoLoaded(path.Base(file)) || !a.included(dir) {
+		if a.moduleDirs[dir] && config.IsAutoVarFile(path.Base(file)) || !a.included(dir) {
 			continue
 		}
 		data, _ := a.tree.ReadFile(file) // an unreadable file is reported if an instance selects it
@@ -170,12 +170,6 @@ func (r *root) isBackendFile(name string, keys []string) bool {
 		return slices.Contains(keys, setting) && (!slices.ContainsFunc(keys, r.declares) || !strings.Contains(name, ".tfvars") ||
 			strings.Contains(name, "backend") && !r.declares(setting))
 	})
-}
-
-// autoLoaded reports whether Terraform reads a file in the root's directory without being asked to.
-func autoLoaded(name string) bool {
-	name = strings.TrimSuffix(name, ".json")
-	return name == "terraform.tfvars" || strings.HasSuffix(name, ".auto.tfvars")
 }
 
 // environmentFiles returns the backend files or var files that define the root's environments. Its own take precedence.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -172,7 +173,7 @@ func (a *adoption) configure(in *instance) error {
 		in.varFiles = a.selectFiles(in, false)
 	}
 	for _, file := range in.varFiles {
-		if _, ok := in.readVarFile(file); !ok {
+		if _, ok := config.ReadVarFile(in.tree, file); !ok {
 			in.skip(askMissingFile, file)
 		}
 	}
@@ -215,4 +216,17 @@ func (r *root) resolve(files []string) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// workspaceKeys returns the only workspaces in which the root can run. It returns nil if they include the default workspace,
+// which may or may not be deployed.
+func (r *root) workspaceKeys() []string {
+	if !r.usesWorkspaces() {
+		return nil
+	}
+	keys := r.evaluator.WorkspaceKeys(r.dir, (&instance{root: r}).values())
+	if slices.Contains(keys, defaultWorkspace) {
+		return nil
+	}
+	return keys
 }

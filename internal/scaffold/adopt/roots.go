@@ -29,16 +29,18 @@ type root struct {
 
 // A repository is a tree with an index of its Terraform files.
 type repository struct {
-	tree   config.Tree
-	reader config.Reader
+	tree      config.Tree
+	reader    config.Reader
+	evaluator *config.Evaluator
 	// moduleDirs are the directories with Terraform files, tofuDirs those with files that only OpenTofu reads.
 	moduleDirs, tofuDirs       map[string]bool
 	terragruntDirs, valueFiles []string
-	syntax                     map[string]*moduleSyntax
 }
 
 func newRepository(tree config.Tree) *repository {
-	return &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}, syntax: map[string]*moduleSyntax{}}
+	repo := &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}}
+	repo.evaluator = config.NewEvaluator(tree, &repo.reader)
+	return repo
 }
 
 func (repo *repository) moduleAt(dir string) *config.Module {

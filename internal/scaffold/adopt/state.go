@@ -34,10 +34,7 @@ var backendTypes = map[string]backendType{
 	"remote":     backendWith("workspaces.name organization", "organization"),
 }
 
-// unknown stands for a value that only Terraform can compute. A string that contains it is unknown too.
-const unknown = "\x00"
-
-func isUnknown(value string) bool { return strings.Contains(value, unknown) }
+func isUnknown(value string) bool { return strings.Contains(value, config.Unknown) }
 
 // A stateAddress identifies a state. Where the backend derives a key from the workspace, the key includes it, because
 // terraform_remote_state may spell the address either way.
@@ -129,12 +126,11 @@ func (in *instance) locateState() {
 func (in *instance) backendSettings() map[string]string {
 	settings := maps.Clone(in.module.Backend.Settings)
 	for name := range in.module.Backend.Unknown {
-		settings[name] = unknown
+		settings[name] = config.Unknown
 	}
 	for _, file := range in.backendFiles {
-		data, readErr := in.tree.ReadFile(file)
-		values, err := config.ReadSettings(file, data)
-		if readErr != nil || err != nil {
+		values, err := config.ReadSettings(in.tree, file)
+		if err != nil {
 			in.skip(askMissingFile, file)
 		}
 		maps.Copy(settings, values)

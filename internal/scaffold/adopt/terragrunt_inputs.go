@@ -5,11 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclsyntax"
-	"github.com/zclconf/go-cty/cty"
-	"github.com/zclconf/go-cty/cty/convert"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -32,7 +27,7 @@ const noteFixedInput = "the input is not a plain output of a Unit, so the docume
 
 // readTerragruntInputs converts the inputs that the module declares to variables. Terraform ignored the others.
 func (a *adoption) readTerragruntInputs(r *instance) {
-	expressions := map[string]map[string]hclsyntax.Expression{}
+	expressions := map[string]map[string]config.Expression{}
 	inputs := renderedField(r.terragrunt.rendered, "inputs")
 	for _, name := range fieldNames(inputs) {
 		declared, ok := r.module.Variable(name)
@@ -44,7 +39,7 @@ func (a *adoption) readTerragruntInputs(r *instance) {
 			file = inTree(r.tree, from)
 		}
 		if expressions[file] == nil {
-			expressions[file] = r.inputExpressions(file)
+			expressions[file] = config.TerragruntInputs(r.tree, file)
 		}
 		in := inputReader{adoption: a, unit: r}
 		value := in.value(expressions[file][name], renderedField(inputs, name))
@@ -57,67 +52,24 @@ func (a *adoption) readTerragruntInputs(r *instance) {
 	}
 }
 
-// inputExpressions returns the expressions of a file's inputs by name.
-func (r *root) inputExpressions(file string) map[string]hclsyntax.Expression {
-	found := map[string]hclsyntax.Expression{}
-	parsed, _ := r.parse(file)
-	if body, ok := parsed.(*hclsyntax.Body); ok && body.Attributes["inputs"] != nil {
-		collectFields(body.Attributes["inputs"].Expr, found)
-	}
-	return found
-}
-
-// collectFields collects the fields of an object, or of the arguments of merge.
-func collectFields(expression hclsyntax.Expression, found map[string]hclsyntax.Expression) {
-	switch e := expression.(type) {
-	case *hclsyntax.ObjectConsExpr:
-		for _, item := range e.Items {
-			if key, diagnostics := item.KeyExpr.Value(nil); !diagnostics.HasErrors() && key.Type() == cty.String && key.IsKnown() && !key.IsNull() {
-				found[key.AsString()] = item.ValueExpr
-			}
-		}
-	case *hclsyntax.FunctionCallExpr:
-		if e.Name == "merge" {
-			for _, arg := range e.Args {
-				collectFields(arg, found)
-			}
-		}
-	}
-}
-
-// value returns the document value for an expression and its rendered value.
-func (in *inputReader) value(expression hclsyntax.Expression, value *document.Node) *document.Node {
-	switch e := expression.(type) {
-	case nil:
-		return value
-	case *hclsyntax.TemplateWrapExpr:
-		return in.value(e.Wrapped, value)
-	case *hclsyntax.ParenthesesExpr:
-		return in.value(e.Expression, value)
-	case *hclsyntax.ScopeTraversalExpr:
-		if reference := in.reference(e.Traversal); reference != nil {
+// value returns the document value for an expression and its rendered value. Their shapes differ if the file has changed
+// since it was rendered.
+func (in *inputReader) value(e config.Expression, value *document.Node) *document.Node {
+	switch {
+	case e.Plain:
+		if reference := in.reference(e.References[0]); reference != nil {
 			return reference
 		}
-	case *hclsyntax.ObjectConsExpr:
-		below := map[string]hclsyntax.Expression{}
-		if collectFields(e, below); value.Kind != document.Map {
-			return value // the file has changed since it was rendered
-		}
-		return rewritten(value, func(i int, child *document.Node) *document.Node { return in.value(below[value.Fields()[i].Key], child) })
-	case *hclsyntax.TupleConsExpr:
-		if value.Kind != document.List || len(value.Items()) != len(e.Exprs) {
-			return value // as above
-		}
-		return rewritten(value, func(i int, child *document.Node) *document.Node { return in.value(e.Exprs[i], child) })
+	case e.Fields != nil && value.Kind == document.Map:
+		return rewritten(value, func(i int, child *document.Node) *document.Node {
+			return in.value(e.Fields[value.Fields()[i].Key], child)
+		})
+	case e.Items != nil && len(value.Items()) == len(e.Items):
+		return rewritten(value, func(i int, child *document.Node) *document.Node { return in.value(e.Items[i], child) })
 	}
-	for _, t := range expression.Variables() {
-		if t.RootName() != "dependency" {
-			continue
-		}
-		steps := stepsOf(t)
-		in.secret = in.secret || in.isSecret(steps)
-		if name := strings.Join(steps, "."); !slices.Contains(in.mixed, name) {
-			in.mixed = append(in.mixed, name)
+	for _, steps := range e.References {
+		if len(steps) > 0 && steps[0] == "dependency" {
+			in.secret, in.mixed = in.secret || in.isSecret(steps), appendNew(in.mixed, strings.Join(steps, "."))
 		}
 	}
 	return value
@@ -135,8 +87,7 @@ func (in *inputReader) isSecret(steps []string) bool {
 }
 
 // reference converts dependency.NAME.outputs.OUTPUT, or a part of it. It returns nil if no Receipt can provide the value.
-func (in *inputReader) reference(t hcl.Traversal) *document.Node {
-	steps := stepsOf(t)
+func (in *inputReader) reference(steps []string) *document.Node {
 	if len(steps) < 4 || steps[0] != "dependency" || steps[2] != "outputs" {
 		return nil
 	}
@@ -168,23 +119,4 @@ func (in *inputReader) reference(t hcl.Traversal) *document.Node {
 // dependency returns the instance that a dependency block names, or nil.
 func (in *inputReader) dependency(name string) *instance {
 	return in.adoption.terragruntUnitAt(in.unit, renderedField(in.unit.terragrunt.rendered, "dependency", name).Get("config_path").Str())
-}
-
-// stepsOf returns the names and indexes of a traversal.
-func stepsOf(t hcl.Traversal) (steps []string) {
-	for _, step := range t {
-		switch s := step.(type) {
-		case hcl.TraverseRoot:
-			steps = append(steps, s.Name)
-		case hcl.TraverseAttr:
-			steps = append(steps, s.Name)
-		case hcl.TraverseIndex:
-			key, err := convert.Convert(s.Key, cty.String)
-			if err != nil || key.IsNull() || !key.IsKnown() {
-				return nil
-			}
-			steps = append(steps, key.AsString())
-		}
-	}
-	return steps
 }

@@ -2,18 +2,12 @@ package adopt
 
 import (
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclsyntax"
-	"github.com/zclconf/go-cty/cty"
-	"github.com/zclconf/go-cty/cty/convert"
-	ctyjson "github.com/zclconf/go-cty/cty/json"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -50,44 +44,19 @@ func (in *instance) completeVariables() {
 }
 
 // values returns the variables that the instance sets, with Terraform's precedence.
-func (in *instance) values() map[string]cty.Value {
-	automatic := []string{"terraform.tfvars", "terraform.tfvars.json"}
-	entries, _ := in.tree.ReadDir(in.dir) // the module was read from this directory
-	for _, e := range entries {
-		if autoLoaded(e.Name()) {
-			automatic = append(automatic, e.Name())
-		}
-	}
-	values := map[string]cty.Value{}
-	for _, file := range append(in.resolve(automatic), in.varFiles...) {
-		found, _ := in.readVarFile(file) // automatic files are optional, and configure checks the others
+func (in *instance) values() config.Values {
+	values := config.Values{}
+	for _, file := range append(in.resolve(config.AutoVarFiles(in.tree, in.dir)), in.varFiles...) {
+		found, _ := config.ReadVarFile(in.tree, file) // automatic files are optional, and configure checks the others
 		maps.Copy(values, found)
 	}
 	for _, v := range in.variables {
-		var value ctyjson.SimpleJSONValue
-		switch {
-		case v.IsEnvironment:
-			values[v.Name] = cty.StringVal(in.environment)
-		case v.Value != nil && value.UnmarshalJSON(document.CanonicalJSON(v.Value)) == nil:
-			values[v.Name] = value.Value
-		default:
-			values[v.Name] = cty.DynamicVal
+		if v.IsEnvironment {
+			v.Value = document.NewString(in.environment)
 		}
+		values.Set(v.Name, v.Value)
 	}
 	return values
-}
-
-func (repo *repository) readVarFile(file string) (values map[string]cty.Value, ok bool) {
-	body, ok := repo.parse(path.Clean(file))
-	if !ok {
-		return nil, false
-	}
-	attributes, diagnostics := body.JustAttributes()
-	values = map[string]cty.Value{}
-	for name, attribute := range attributes {
-		values[name], _ = attribute.Expr.Value(nil) // unknown on failure
-	}
-	return values, !diagnostics.HasErrors()
 }
 
 // assign applies a NAME=VALUE argument, if the root declares the variable.
@@ -97,40 +66,11 @@ func (in *instance) assign(assignment string) {
 	if !declared {
 		return
 	}
-	if value := parseValue(v.Type, text); value != nil {
+	if value := v.Parse(text); value != nil {
 		in.setVariable(name, value, false)
 	} else {
 		in.skip("skipped, because the value does not match the variable's type. Write it as for terraform -var", in.place(name))
 	}
-}
-
-// parseValue reads text as terraform -var does: literally for a primitive type, otherwise as an expression. It returns nil on failure.
-func parseValue(typeName, text string) *document.Node {
-	var value cty.Value
-	primitives := map[string]cty.Type{"": cty.String, "string": cty.String, "number": cty.Number, "bool": cty.Bool}
-	if t, primitive := primitives[typeName]; primitive {
-		var err error
-		if value, err = convert.Convert(cty.StringVal(text), t); err != nil {
-			return nil
-		}
-	} else {
-		e, diagnostics := hclsyntax.ParseExpression([]byte(text), "value", hcl.InitialPos)
-		if diagnostics.HasErrors() {
-			return nil
-		}
-		if value, diagnostics = e.Value(nil); diagnostics.HasErrors() || typeName != "any" && value.Type().IsPrimitiveType() {
-			return nil
-		}
-	}
-	data, err := ctyjson.SimpleJSONValue{Value: cty.ObjectVal(map[string]cty.Value{"value": value})}.MarshalJSON()
-	if err != nil {
-		return nil
-	}
-	n, err := document.Decode("value.json", data)
-	if err != nil {
-		return nil
-	}
-	return n.Get("value")
 }
 
 // setVariable puts a value into the document. For a secret it records only the name, and returns false.

@@ -2,12 +2,9 @@ package config
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
+	"io/fs"
 
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclparse"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
@@ -16,42 +13,14 @@ import (
 // A Backend is a backend block, or a cloud block as the backend of type "cloud".
 type Backend struct {
 	Type string
-	// Settings are the literal settings; those of a nested block have its name before theirs: "workspaces.name".
+	// Settings holds the literal settings. Nested ones have names such as "workspaces.name".
 	Settings map[string]string
-	// Unknown are the settings whose value cannot be read, as OpenTofu's variables in backends.
+	// Unknown holds the other settings, such as those that use variables in OpenTofu.
 	Unknown map[string]bool
 }
 
-// readBackend finds the backend in a file.
+// readBackend reads the body of a terraform block.
 func (m *Module) readBackend(body hcl.Body) {
-	root, _, _ := body.PartialContent(&hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{{Type: "terraform"}}})
-	for _, settings := range root.Blocks {
-		m.readSettings(settings.Body)
-	}
-}
-
-// blocks are the top-level blocks that there are. What else stands in a file is a slip, or newer than this program: then nothing is
-// certain.
-var blocks = map[string]bool{
-	"terraform": true, "variable": true, "output": true, "locals": true, "module": true, "resource": true, "data": true, "provider": true,
-	"moved": true, "import": true, "removed": true, "check": true, "ephemeral": true, "action": true, "language": true,
-}
-
-// understood tells whether all top-level blocks are known. In JSON they cannot be told from attributes.
-func understood(body hcl.Body) bool {
-	native, ok := body.(*hclsyntax.Body)
-	if !ok {
-		return true
-	}
-	for _, block := range native.Blocks {
-		if !blocks[block.Type] {
-			return false
-		}
-	}
-	return len(native.Attributes) == 0
-}
-
-func (m *Module) readSettings(body hcl.Body) {
 	content, _, diagnostics := body.PartialContent(&hcl.BodySchema{
 		Blocks: []hcl.BlockHeaderSchema{{Type: "backend", LabelNames: []string{"type"}}, {Type: "cloud"}},
 	})
@@ -66,8 +35,7 @@ func (m *Module) readSettings(body hcl.Body) {
 	}
 }
 
-// read takes in the attributes and nested blocks of a body. In JSON there is no telling blocks from objects, and both are read as
-// objects.
+// read adds the attributes and nested blocks of a body. JSON does not distinguish blocks from objects.
 func (b *Backend) read(prefix string, body hcl.Body) {
 	if native, ok := body.(*hclsyntax.Body); ok {
 		for name, attribute := range native.Attributes {
@@ -78,7 +46,7 @@ func (b *Backend) read(prefix string, body hcl.Body) {
 		}
 		return
 	}
-	attributes, _ := body.JustAttributes() // what is no attribute has no value here
+	attributes, _ := body.JustAttributes() // the tool reports malformed settings
 	for name, attribute := range attributes {
 		b.set(prefix+name, attribute.Expr)
 	}
@@ -93,7 +61,7 @@ func (b *Backend) set(name string, expression hcl.Expression) {
 	flatten(name, value, b.Settings)
 }
 
-// flatten writes a value's scalars under their names. Null is as good as absent.
+// flatten stores a value's scalars under dotted names, and skips nulls.
 func flatten(name string, value cty.Value, into map[string]string) {
 	switch t := value.Type(); {
 	case value.IsNull():
@@ -116,36 +84,16 @@ func flatten(name string, value cty.Value, into map[string]string) {
 	}
 }
 
-// ReadSettings reads a file of backend settings, as -backend-config names one: "key = value" lines.
-func ReadSettings(name string, data []byte) (map[string]string, error) {
-	parser := hclparse.NewParser()
-	parse := parser.ParseHCL
-	if strings.HasSuffix(name, ".json") {
-		parse = parser.ParseJSON
-	}
-	file, diagnostics := parse(data, name)
-	if diagnostics.HasErrors() {
-		return nil, diagnostics
+// ReadSettings reads a -backend-config or var file into the form of Backend.Settings.
+func ReadSettings(tree fs.FS, name string) (map[string]string, error) {
+	body, err := parseFile(tree, name)
+	if err != nil {
+		return nil, err
 	}
 	b := &Backend{Settings: map[string]string{}, Unknown: map[string]bool{}}
-	b.read("", file.Body)
+	b.read("", body)
 	if len(b.Unknown) > 0 {
 		return nil, fmt.Errorf("%s: a setting is not a literal value", name)
 	}
 	return b.Settings, nil
-}
-
-// VariableNames are the variables that a file of values gives.
-func VariableNames(name string, data []byte) []string {
-	parser := hclparse.NewParser()
-	parse := parser.ParseHCL
-	if strings.HasSuffix(name, ".json") {
-		parse = parser.ParseJSON
-	}
-	file, _ := parse(data, name)
-	if file == nil {
-		return nil // the tool itself refuses it
-	}
-	attributes, _ := file.Body.JustAttributes()
-	return slices.Sorted(maps.Keys(attributes))
 }

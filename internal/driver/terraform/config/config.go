@@ -1,98 +1,107 @@
-// Package config reads Terraform modules as they are written, without running anything: which variables and outputs a module
-// declares, which local modules it calls, and where its state is.
+// Package config reads Terraform modules, var files and Terragrunt inputs without running anything. It is the only package
+// that parses HCL, and serves the driver, validation and init.
 //
-// HashiCorp's terraform-config-inspect reads the declarations, and hcl the backend, which that leaves out. The central idea is
-// modesty: what is not literally there is not known, and a module of which a single file cannot be read is not Complete, so
-// that nobody draws conclusions from what is missing in it.
+// Values that only the tool can compute are unknown. A module with an unreadable file is not Complete, so callers must not
+// draw conclusions from missing declarations.
 package config
 
 import (
-	"cmp"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/hashicorp/hcl/v2"
 )
 
 // A Module is one directory of Terraform files.
 type Module struct {
-	// Complete tells that every file was read and understood, and that there is one: only then a name that is not in
-	// Variables or Outputs is not declared.
+	// Complete reports that the module has files and that all were understood.
 	Complete bool
-	// Files are the names of its files, as Terraform takes them.
-	Files []string
-	// Variables and Outputs are those that it declares, sorted by name.
+	// Variables and Outputs are sorted by name.
 	Variables []Variable
 	Outputs   []Output
-	// Providers tells that the module configures a provider, which those that others call seldom do.
+	// Providers reports a provider block, which suggests a root module.
 	Providers bool
-	// AsksWorkspace tells that an expression has the name of the workspace in it.
+	// AsksWorkspace reports an expression that uses terraform.workspace.
 	AsksWorkspace bool
-	// Calls are the sources of its local modules as written, "../../modules/m", by the module's name.
+	// Ephemeral reports a variable whose value is not stored in a plan, and Encryption an OpenTofu encryption block.
+	Ephemeral, Encryption bool
+	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
-	// Paths are files and directories above the module that its texts name.
+	// Paths are the files and directories above the module that its strings name.
 	Paths []Path
-	// Broken is the first syntax error of a file, "main.tf line 3: Argument or block definition required"; "" when there is none.
+	// Broken is the first syntax error, with file and line, or "".
 	Broken string
-	// Backend is the module's backend or cloud block, nil without one. It is certain when the module is Complete only.
+	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.
 	Backend *Backend
 
-	// required are the sources of the providers that it requires, by their local names: two for one name are a mistake.
-	required map[string]string
+	// providerSources is by local name.
+	providerSources map[string]string
 }
 
-// A Variable is one that a module declares.
+// A Variable is an input variable.
 type Variable struct {
 	Name string
-	// Type is the type as written, "list(string)", "" without one.
+	// Type is the type constraint as written, or "".
 	Type string
-	// Required tells that it has no default, Secret that it is marked sensitive.
+	// Required reports that it has no default, and Secret that it is sensitive.
 	Required, Secret bool
 }
 
-// An Output is one that a module declares. Secret tells that it is marked sensitive.
+// An Output is an output value. Secret reports that it is sensitive.
 type Output struct {
 	Name   string
 	Secret bool
 }
 
-// Variable finds a variable; declared is false when there is none of that name.
+func (v Variable) compare(name string) int { return strings.Compare(v.Name, name) }
+func (o Output) compare(name string) int   { return strings.Compare(o.Name, name) }
+
+// Variable looks up a variable.
 func (m *Module) Variable(name string) (v Variable, declared bool) {
-	i, ok := slices.BinarySearchFunc(m.Variables, name, func(v Variable, name string) int { return strings.Compare(v.Name, name) })
-	if !ok {
-		return Variable{}, false
+	if i, ok := slices.BinarySearchFunc(m.Variables, name, Variable.compare); ok {
+		return m.Variables[i], true
 	}
-	return m.Variables[i], true
+	return Variable{}, false
 }
 
-// Output finds an output; declared is false when there is none of that name.
+// Output looks up an output.
 func (m *Module) Output(name string) (o Output, declared bool) {
-	i, ok := slices.BinarySearchFunc(m.Outputs, name, func(o Output, name string) int { return strings.Compare(o.Name, name) })
-	if !ok {
-		return Output{}, false
+	if i, ok := slices.BinarySearchFunc(m.Outputs, name, Output.compare); ok {
+		return m.Outputs[i], true
 	}
-	return m.Outputs[i], true
+	return Output{}, false
+}
+
+// ReadModule reads a directory, which may be missing. With tofu, NAME.tofu takes the place of NAME.tf.
+func ReadModule(tree fs.FS, dir string, tofu bool) *Module {
+	files := listFiles(tree, dir, tofu)
+	m := &Module{Complete: len(files) > 0, Calls: map[string]string{}, providerSources: map[string]string{}}
+	for _, f := range files {
+		data, err := fs.ReadFile(tree, f.path)
+		if err != nil {
+			m.Complete = false
+			continue
+		}
+		m.addFile(f.name, data)
+	}
+	maps.DeleteFunc(m.Calls, func(_, source string) bool { return !local(source) })
+	return m
 }
 
 // A Tree is a file system with the sources of one revision.
 type Tree interface {
 	fs.ReadDirFS
 	fs.ReadFileFS
-	// ID names the content at a path: equal ids mean equal content. It is "" when there is no telling.
+	// ID identifies the content at a path, or returns "" if that is unknown.
 	ID(path string) string
 }
 
-// A Reader reads each module once, however many Units use it and in however many revisions it is the same, and blocks that many modules
-// have alike once as well. The zero value is ready; it may be used concurrently.
+// A Reader caches modules by content, so that a shared module is parsed once instead of once per Unit and revision. The zero
+// value is ready, and safe for concurrent use.
 type Reader struct {
-	mu      sync.Mutex
-	modules map[moduleKey]*entry
-	texts   texts
+	modules sync.Map // moduleKey to func() *Module
 }
 
 type moduleKey struct {
@@ -100,145 +109,23 @@ type moduleKey struct {
 	tofu    bool
 }
 
-type entry struct {
-	once   sync.Once
-	module *Module
-}
-
-// Module reads the directory of a tree, with tofu as OpenTofu would: it prefers NAME.tofu to NAME.tf. A directory that is not there
-// is an empty module that is not Complete.
+// Module is like ReadModule, but the result is shared and must not be modified.
 func (r *Reader) Module(tree Tree, dir string, tofu bool) *Module {
 	dir = path.Clean(dir)
-	id := tree.ID(dir)
-	if id == "" {
-		return r.read(tree, dir, tofu)
+	read := sync.OnceValue(func() *Module { return ReadModule(tree, dir, tofu) })
+	if id := tree.ID(dir); id != "" {
+		cached, _ := r.modules.LoadOrStore(moduleKey{id, dir, tofu}, read)
+		read, _ = cached.(func() *Module)
 	}
-	key := moduleKey{id, dir, tofu}
-	r.mu.Lock()
-	e := r.modules[key]
-	if e == nil {
-		if r.modules == nil {
-			r.modules = map[moduleKey]*entry{}
-		}
-		e = &entry{}
-		r.modules[key] = e
-	}
-	r.mu.Unlock()
-	e.once.Do(func() { e.module = r.read(tree, dir, tofu) })
-	return e.module
+	return read()
 }
 
-func (r *Reader) read(tree Tree, dir string, tofu bool) *Module {
-	m := &Module{}
-	files := listFiles(tree, dir, tofu)
-	if len(files) == 0 {
-		return m
-	}
-	m.Complete = true
-	m.Files = make([]string, 0, len(files))
-	var parts []*Module
-	for _, f := range files {
-		m.Files = append(m.Files, f.name)
-		data, err := tree.ReadFile(f.path)
-		if err != nil {
-			m.Complete = false
-			continue
-		}
-		parts = append(parts, r.texts.read(f.name, data)...)
-	}
-	m.join(parts)
-	return m
-}
-
-// join takes in what all texts of the module say, in their order.
-func (m *Module) join(texts []*Module) {
-	variables, outputs := 0, 0
-	for _, text := range texts {
-		variables, outputs = variables+len(text.Variables), outputs+len(text.Outputs)
-	}
-	m.Variables, m.Outputs = make([]Variable, 0, variables), make([]Output, 0, outputs)
-	for _, text := range texts {
-		m.add(text)
-	}
-	m.Variables = oneOfEach(m.Variables, func(v Variable) string { return v.Name }, Variable.overriding)
-	m.Outputs = oneOfEach(m.Outputs, func(o Output) string { return o.Name }, Output.overriding)
-	maps.DeleteFunc(m.Calls, func(_, from string) bool { return !local(from) })
-	m.required = nil
-}
-
-// add takes in what a later text of the module says. Of two blocks with one name the later one counts, as overrides are read last.
-func (m *Module) add(text *Module) {
-	m.Complete = m.Complete && text.Complete
-	m.Broken = cmp.Or(m.Broken, text.Broken)
-	m.Variables = append(m.Variables, text.Variables...)
-	m.Outputs = append(m.Outputs, text.Outputs...)
-	m.Providers = m.Providers || text.Providers
-	m.AsksWorkspace = m.AsksWorkspace || text.AsksWorkspace
-	m.Backend = cmp.Or(text.Backend, m.Backend)
-	for name, from := range text.Calls {
-		put(&m.Calls, name, cmp.Or(from, m.Calls[name]))
-	}
-	for name, from := range text.required {
-		m.Complete = m.Complete && (m.required[name] == "" || m.required[name] == from)
-		put(&m.required, name, from)
-	}
-	for _, p := range text.Paths {
-		if !slices.Contains(m.Paths, p) {
-			m.Paths = append(m.Paths, p)
-		}
-	}
-}
-
-// overriding is a variable that is declared twice: an override file need only say what differs. What one of them calls a secret is one.
-func (v Variable) overriding(earlier Variable) Variable {
-	v.Type = cmp.Or(v.Type, earlier.Type)
-	v.Required, v.Secret = v.Required && earlier.Required, v.Secret || earlier.Secret
-	return v
-}
-
-func (o Output) overriding(earlier Output) Output {
-	o.Secret = o.Secret || earlier.Secret
-	return o
-}
-
-// oneOfEach sorts what is declared by name, and joins what has one name.
-func oneOfEach[D any](declared []D, name func(D) string, overriding func(later, earlier D) D) []D {
-	slices.SortStableFunc(declared, func(a, b D) int { return strings.Compare(name(a), name(b)) })
-	out := declared[:0]
-	for _, d := range declared {
-		if last := len(out) - 1; last >= 0 && name(out[last]) == name(d) {
-			out[last] = overriding(d, out[last])
-			continue
-		}
-		out = append(out, d)
-	}
-	return out
-}
-
-// put adds to a map that most modules have no need of.
-func put[V any](into *map[string]V, name string, value V) {
-	if *into == nil {
-		*into = map[string]V{}
-	}
-	(*into)[name] = value
-}
-
-func syntaxError(name string, diagnostics hcl.Diagnostics) string {
-	for _, d := range diagnostics {
-		if d.Severity == hcl.DiagError && d.Subject != nil {
-			return fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
-		}
-	}
-	return ""
-}
-
-// local tells whether a module's source is a path; Terraform takes nothing else for one.
+// local reports whether a module source is a path.
 func local(source string) bool {
 	return source == "." || source == ".." || strings.HasPrefix(source, "./") || strings.HasPrefix(source, "../")
 }
 
-// LocalModules are the directories of all local modules that a root module calls, directly or not, sorted. Directories outside of
-// the tree are left out.
+// LocalModules returns the sorted directories of the modules in the tree that root calls, directly or not.
 func (r *Reader) LocalModules(tree Tree, root string, tofu bool) []string {
 	root = path.Clean(root)
 	found := map[string]bool{root: true}

@@ -2,29 +2,33 @@ package config
 
 import (
 	"cmp"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+	hcljson "github.com/hashicorp/hcl/v2/json"
 )
 
 // A moduleFile is a file of a module directory.
 type moduleFile struct {
-	// name is the one by which Terraform knows it: what only OpenTofu reads is shown as the Terraform file that it stands for.
+	// name spells .tofu as .tf.
 	name string
 	path string
 }
 
-// listFiles lists the files of a directory that the tool reads, in the order in which it does: overrides last.
-func listFiles(tree Tree, dir string, tofu bool) []moduleFile {
-	entries, err := tree.ReadDir(dir)
+// listFiles returns a module's files in the order in which the tool loads them: overrides last.
+func listFiles(tree fs.FS, dir string, tofu bool) []moduleFile {
+	entries, err := fs.ReadDir(tree, dir)
 	if err != nil {
 		return nil
 	}
 	files := make([]moduleFile, 0, len(entries))
 	for _, e := range entries {
 		name, isTofu := terraformName(e.Name())
-		isTerraform := strings.HasSuffix(name, ".tf") || strings.HasSuffix(name, ".tf.json")
-		if isTerraform && (tofu || !isTofu) && !e.IsDir() && !ignored(name) {
+		if IsModuleFile(name) && (tofu || !isTofu) && !e.IsDir() && !strings.HasPrefix(name, ".") {
 			files = append(files, moduleFile{name, path.Join(dir, e.Name())})
 		}
 	}
@@ -40,12 +44,7 @@ func listFiles(tree Tree, dir string, tofu bool) []moduleFile {
 	return slices.CompactFunc(files, func(a, b moduleFile) bool { return a.name == b.name })
 }
 
-// ignored tells whether Terraform passes over a file, as editors' leftovers.
-func ignored(name string) bool {
-	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~") || strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#")
-}
-
-// terraformName is the name of the Terraform file that a file of OpenTofu takes the place of.
+// terraformName spells .tofu as .tf, and reports whether it did.
 func terraformName(name string) (string, bool) {
 	if stem, ok := strings.CutSuffix(name, ".tofu"); ok {
 		return stem + ".tf", true
@@ -56,8 +55,43 @@ func terraformName(name string) (string, bool) {
 	return name, false
 }
 
-// override tells whether a file's blocks are merged into those of the other files.
+// override reports whether a file's blocks are merged into those of the other files.
 func override(name string) bool {
 	stem := strings.TrimSuffix(strings.TrimSuffix(name, ".json"), ".tf")
 	return stem == "override" || strings.HasSuffix(stem, "_override")
+}
+
+// IsNativeFile reports whether a name has the extension of a module file in native syntax.
+func IsNativeFile(name string) bool { return path.Ext(name) == ".tf" || path.Ext(name) == ".tofu" }
+
+// IsModuleFile is like IsNativeFile, but accepts JSON syntax too.
+func IsModuleFile(name string) bool { return IsNativeFile(strings.TrimSuffix(name, ".json")) }
+
+// parse chooses the syntax by the file name. The file is never nil.
+func parse(name string, data []byte) (*hcl.File, hcl.Diagnostics) {
+	if strings.HasSuffix(name, ".json") {
+		return hcljson.Parse(data, name)
+	}
+	return hclsyntax.ParseConfig(data, name, hcl.InitialPos)
+}
+
+func parseFile(tree fs.FS, name string) (hcl.Body, error) {
+	data, err := fs.ReadFile(tree, name)
+	if err != nil {
+		return nil, err
+	}
+	file, diagnostics := parse(name, data)
+	if diagnostics.HasErrors() {
+		return nil, diagnostics
+	}
+	return file.Body, nil
+}
+
+// nativeBody returns an empty body for a file that is unreadable or in JSON syntax.
+func nativeBody(tree fs.FS, name string) *hclsyntax.Body {
+	body, _ := parseFile(tree, name) // the tool reports the error
+	if native, ok := body.(*hclsyntax.Body); ok {
+		return native
+	}
+	return &hclsyntax.Body{}
 }

@@ -9,10 +9,9 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// A Path is a file or directory above a module that a text in its configuration names: the argument of file() or of
-// templatefile(), the source of an archive.
+// A Path is a file or directory above a module that a string names, such as the argument of file().
 type Path struct {
-	// OfModule tells that it starts at the module; otherwise at the root module, where the tool runs.
+	// OfModule reports that Name is relative to the module instead of the root module.
 	OfModule bool
 	Name     string
 }
@@ -26,13 +25,13 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 				m.Paths = append(m.Paths, p)
 			}
 		case *hclsyntax.ScopeTraversalExpr:
-			m.AsksWorkspace = m.AsksWorkspace || IsWorkspace(expression.Traversal)
+			m.AsksWorkspace = m.AsksWorkspace || isWorkspace(expression)
 		}
 		return nil
 	})
 }
 
-// pathIn is the text as a path, up to the directory in which something stands that is known only to the tool.
+// pathIn reads a string as a path, up to the last directory before an unknown part.
 func pathIn(text *hclsyntax.TemplateExpr) Path {
 	var p Path
 	for i, part := range text.Parts {
@@ -40,8 +39,8 @@ func pathIn(text *hclsyntax.TemplateExpr) Path {
 			p.Name += literal.Val.AsString()
 			continue
 		}
-		if from := placeOf(part); i == 0 && from != "" {
-			p.OfModule, p.Name = from == "module", "."
+		if name := nameOf(part); i == 0 && strings.HasPrefix(name, "path.") {
+			p.OfModule, p.Name = name == "path.module", "."
 			continue
 		}
 		p.Name = p.Name[:strings.LastIndex(p.Name, "/")+1]
@@ -50,25 +49,10 @@ func pathIn(text *hclsyntax.TemplateExpr) Path {
 	return p
 }
 
-// placeOf is which of path.module, path.root and path.cwd an expression is, "" for any other.
-func placeOf(expression hclsyntax.Expression) string {
-	scope, ok := expression.(*hclsyntax.ScopeTraversalExpr)
-	if !ok || len(scope.Traversal) != 2 || scope.Traversal.RootName() != "path" {
-		return ""
-	}
-	attribute, _ := scope.Traversal[1].(hcl.TraverseAttr)
-	return attribute.Name
-}
-
 func leadsUp(name string) bool {
 	return !strings.HasPrefix(name, "/") && !strings.ContainsAny(name, "\n\x00") && slices.Contains(strings.Split(name, "/"), "..")
 }
 
-// IsWorkspace reports whether a traversal is terraform.workspace or one of its aliases.
-func IsWorkspace(t hcl.Traversal) bool {
-	if len(t) != 2 || t.RootName() != "terraform" && t.RootName() != "tofu" {
-		return false
-	}
-	attribute, ok := t[1].(hcl.TraverseAttr)
-	return ok && (attribute.Name == "workspace" || attribute.Name == "env")
+func isWorkspace(e hclsyntax.Expression) bool {
+	return slices.Contains([]string{"terraform.workspace", "terraform.env", "tofu.workspace", "tofu.env"}, nameOf(e))
 }

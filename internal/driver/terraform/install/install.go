@@ -1,6 +1,5 @@
-// Package install fetches exact versions of terraform and OpenTofu and verifies them: checksums signed by the makers'
-// keys. It refuses to know which version a Unit wants, and to accept anything unverified. It leaves the work to the
-// makers' own libraries, hc-install and tofudl.
+// Package install downloads exact versions of Terraform and OpenTofu and verifies their signed checksums, using the
+// vendors' libraries hc-install and tofudl.
 package install
 
 import (
@@ -21,16 +20,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
-// timeout bounds one download: the archives are of some 30 MB.
+// timeout limits one download of about 30 MB.
 const timeout = 5 * time.Minute
 
-// Releases installs from the makers' release sites, or from mirrors of them.
+// Releases installs from the vendors' release sites, or from mirrors of them.
 type Releases struct {
-	// Dir is an absolute directory for the programs, made when needed. Whoever can write there can run code as the driver.
+	// Dir is an absolute directory for the programs, created on demand. Anyone who can write to it can run code as the driver.
 	Dir string
 	// HTTPClient does the requests; nil is a plain client.
 	HTTPClient *http.Client
-	// Terraform is a mirror of the release site of terraform, OpenTofu one of OpenTofu's; zero is the maker's own.
+	// Terraform and OpenTofu are optional mirrors of the release sites.
 	Terraform TerraformMirror
 	OpenTofu  OpenTofuMirror
 }
@@ -38,7 +37,7 @@ type Releases struct {
 // A TerraformMirror is a site with the layout of the terraform release site.
 type TerraformMirror struct {
 	URL string
-	// PublicKey is the armored key that signs the checksums, "" for the maker's.
+	// PublicKey is the armored key that signs the checksums, "" for the vendor's.
 	PublicKey string
 }
 
@@ -46,7 +45,7 @@ type TerraformMirror struct {
 type OpenTofuMirror struct {
 	// APIURL lists the versions; DownloadTemplate is the URL of a file with {{ .Version }} and {{ .Artifact }}.
 	APIURL, DownloadTemplate string
-	// PublicKey is the armored key that signs the checksums, "" for the maker's.
+	// PublicKey is the armored key that signs the checksums, "" for the vendor's.
 	PublicKey string
 }
 
@@ -56,11 +55,11 @@ var _ terraform.Installer = Releases{}
 // refused download leaves nothing behind.
 func (r Releases) Install(ctx context.Context, p terraform.Product, version string) (path string, err error) {
 	if err := os.MkdirAll(r.Dir, 0o700); err != nil {
-		return "", fmt.Errorf("make the directory for tools: %w", err)
+		return "", fmt.Errorf("create the directory for tools: %w", err)
 	}
 	dir, err := os.MkdirTemp(r.Dir, fmt.Sprintf("%s-%s-", p, version))
 	if err != nil {
-		return "", fmt.Errorf("make the directory for %s: %w", p, err)
+		return "", fmt.Errorf("create the directory for %s: %w", p, err)
 	}
 	defer func() {
 		if err != nil {
@@ -89,8 +88,8 @@ func (r Releases) terraform(ctx context.Context, exact, dir string) (string, err
 	}
 	path, err := source.Install(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		// hc-install 0.10 loses the error of a refused archive and then misses the program. That it does is why every
-		// download has a fresh directory: in an older one it would find the older program.
+		// hc-install 0.10 drops the error of a rejected archive and then looks for the program, so it must not find one
+		// from an earlier download.
 		return "", errors.New("the archive was refused: its checksum does not match the signed one, or it holds no program")
 	}
 	return path, err
@@ -122,7 +121,7 @@ func (r Releases) openTofu(ctx context.Context, exact, dir string) (string, erro
 	return path, nil
 }
 
-// client never is nil: tofudl's default would change the process-wide transport.
+// client never returns nil, because tofudl's default would modify the process-wide transport.
 func (r Releases) client() *http.Client {
 	if r.HTTPClient != nil {
 		return r.HTTPClient

@@ -1,8 +1,8 @@
-package terraform
+package config
 
 import "testing"
 
-func TestKeeps(t *testing.T) {
+func TestBackendText(t *testing.T) {
 	t.Parallel()
 	const plain = "terraform {\n  backend \"s3\" {\n    bucket = \"states\"\n  }\n}\n"
 	for _, tt := range []struct {
@@ -31,7 +31,7 @@ func TestKeeps(t *testing.T) {
 				for name, text := range files {
 					data[name] = []byte(text)
 				}
-				texts[i] = (&Driver{}).StateLocation(data)
+				texts[i] = BackendText(data)
 			}
 			if got := texts[0] == texts[1]; got != tt.same {
 				t.Errorf("want the same: %t, got %q and %q", tt.same, texts[0], texts[1])

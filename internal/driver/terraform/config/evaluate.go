@@ -1,9 +1,6 @@
-package adopt
+package config
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/hashicorp/hcl/v2"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
@@ -93,14 +90,14 @@ func (s scope) repetitions(block hcl.Attributes) (scopes []scope) {
 	return scopes
 }
 
-// stringOf returns "" for null, and unknown for anything but a known scalar.
+// stringOf returns "" for null, and Unknown for anything but a known scalar.
 func stringOf(value cty.Value) string {
 	if value.IsNull() {
 		return ""
 	}
 	text, err := convert.Convert(value, cty.String)
 	if err != nil || !text.IsKnown() {
-		return unknown
+		return Unknown
 	}
 	return text.AsString()
 }
@@ -111,25 +108,4 @@ func fieldsOf(value cty.Value) map[string]cty.Value {
 		return nil
 	}
 	return value.AsValueMap()
-}
-
-// workspaceKeys returns the only workspaces in which the root can run: the keys common to the maps that terraform.workspace
-// indexes. It returns nil if they include the default workspace, which may or may not be deployed.
-func (r *root) workspaceKeys() (keys []string) {
-	if !r.usesWorkspaces() {
-		return nil
-	}
-	s := newScope(r.syntaxOf(r.dir), cty.DynamicVal, (&instance{root: r}).values())
-	for _, e := range s.workspaceMaps {
-		switch found := slices.Sorted(maps.Keys(fieldsOf(s.evaluate(e)))); {
-		case keys == nil:
-			keys = found
-		case found != nil:
-			keys = filter(keys, func(key string) bool { return slices.Contains(found, key) })
-		}
-	}
-	if slices.Contains(keys, defaultWorkspace) {
-		return nil
-	}
-	return keys
 }

@@ -1,4 +1,4 @@
-package fileusage
+package config
 
 import (
 	"encoding/json"
@@ -16,14 +16,15 @@ const (
 	maxPath = 4096
 )
 
-// A scope evaluates the strings of one module instance. Its keys are names such as "var.site" and "local.dir".
-type scope struct {
+// A stringScope evaluates the strings of one module instance. Its keys are names such as "var.site" and "local.dir".
+// Unlike a scope, it runs no functions or loops, so it is safe on untrusted input.
+type stringScope struct {
 	definitions map[string]hclsyntax.Expression
 	values      map[string]string
 }
 
-func newScope(dir string, blocks []*hclsyntax.Block, arguments map[string]string) *scope {
-	s := &scope{
+func newStringScope(dir string, blocks []*hclsyntax.Block, arguments map[string]string) *stringScope {
+	s := &stringScope{
 		definitions: map[string]hclsyntax.Expression{},
 		values:      map[string]string{"path.module": dir, "path.root": ".", "path.cwd": "."},
 	}
@@ -43,7 +44,7 @@ func newScope(dir string, blocks []*hclsyntax.Block, arguments map[string]string
 	return s
 }
 
-func (s *scope) eval(expr hclsyntax.Expression) string {
+func (s *stringScope) eval(expr hclsyntax.Expression) string {
 	switch e := expr.(type) {
 	case *hclsyntax.LiteralValueExpr:
 		if e.Val.Type() == cty.String {
@@ -66,12 +67,12 @@ func (s *scope) eval(expr hclsyntax.Expression) string {
 			return s.eval(e.Args[0])
 		}
 	case *hclsyntax.ScopeTraversalExpr:
-		return s.lookup(nameOf(e.Traversal))
+		return s.lookup(nameOf(e))
 	}
 	return Unknown
 }
 
-func (s *scope) lookup(name string) string {
+func (s *stringScope) lookup(name string) string {
 	if _, known := s.values[name]; !known {
 		s.values[name] = Unknown // ends cycles
 		s.values[name] = s.eval(s.definitions[name])
@@ -79,26 +80,26 @@ func (s *scope) lookup(name string) string {
 	return s.values[name]
 }
 
-// nameOf returns a two-part name such as "var.site", or "".
-func nameOf(t hcl.Traversal) string {
-	if len(t) == 2 {
-		if attribute, ok := t[1].(hcl.TraverseAttr); ok {
-			return t.RootName() + "." + attribute.Name
+// nameOf returns the name of a two-part reference such as var.site, or "" for any other expression.
+func nameOf(e hclsyntax.Expression) string {
+	if reference, ok := e.(*hclsyntax.ScopeTraversalExpr); ok && len(reference.Traversal) == 2 {
+		if attribute, ok := reference.Traversal[1].(hcl.TraverseAttr); ok {
+			return reference.Traversal.RootName() + "." + attribute.Name
 		}
 	}
 	return ""
 }
 
-// ReadVarFile returns the string variables of a .tfvars or .tfvars.json file, and none if it cannot be read.
-func ReadVarFile(tree fs.FS, name string) map[string]string {
-	values := map[string]string{}
-	if path.Ext(name) == ".json" {
-		if data, err := fs.ReadFile(tree, name); err == nil {
-			_ = json.Unmarshal(data, &values) // values of other types are not paths
+// StringVariables returns the strings that a module's automatic var files, and then the given ones, assign.
+func StringVariables(tree fs.FS, dir string, varFiles []string) map[string]string {
+	values, s := map[string]string{}, newStringScope(".", nil, nil)
+	for _, name := range append(AutoVarFiles(tree, dir), varFiles...) {
+		if name = path.Join(dir, name); path.Ext(name) == ".json" {
+			data, _ := fs.ReadFile(tree, name) // the tool reports an unreadable file
+			_ = json.Unmarshal(data, &values)  // values of other types are not paths
+			continue
 		}
-	} else if body := parseFile(tree, name); body != nil {
-		s := newScope(".", nil, nil)
-		for variable, attribute := range body.Attributes {
+		for variable, attribute := range nativeBody(tree, name).Attributes {
 			values[variable] = s.eval(attribute.Expr)
 		}
 	}

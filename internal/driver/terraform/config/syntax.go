@@ -1,15 +1,11 @@
-package adopt
+package config
 
 import (
 	"maps"
-	"path"
 	"strings"
 
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclparse"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // moduleSyntax holds the expressions of a module that determine which states it reads.
@@ -19,7 +15,7 @@ type moduleSyntax struct {
 	calls map[string]hcl.Attributes
 	// states are the arguments of the data sources that read a state, by TYPE.NAME.
 	states map[string]hcl.Attributes
-	// outputs are the outputs that the module reads unconditionally, by TYPE.NAME.
+	// outputs are the outputs that the module reads unconditionally, by TYPE.NAME. Names may repeat.
 	outputs map[string][]string
 	// workspaceMaps are the collections that are indexed by terraform.workspace unconditionally.
 	workspaceMaps []hcl.Expression
@@ -32,35 +28,16 @@ var moduleSchema = &hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{
 	{Type: "data", LabelNames: []string{"type", "name"}},
 }}
 
-func (repo *repository) parse(file string) (body hcl.Body, ok bool) {
-	data, err := repo.tree.ReadFile(file)
-	if err != nil {
-		return nil, false
-	}
-	parse := hclparse.NewParser().ParseHCL
-	if strings.HasSuffix(file, ".json") {
-		parse = hclparse.NewParser().ParseJSON
-	}
-	parsed, diagnostics := parse(data, file)
-	if diagnostics.HasErrors() {
-		return nil, false
-	}
-	return parsed.Body, true
-}
-
-func (repo *repository) syntaxOf(dir string) *moduleSyntax {
-	if m := repo.syntax[dir]; m != nil {
+// syntaxOf parses a module on first use. It prefers OpenTofu's files where they exist.
+func (e *Evaluator) syntaxOf(dir string) *moduleSyntax {
+	if m := e.syntax[dir]; m != nil {
 		return m
 	}
 	m := &moduleSyntax{defaults: hcl.Attributes{}, locals: hcl.Attributes{}, calls: map[string]hcl.Attributes{},
 		states: map[string]hcl.Attributes{}, outputs: map[string][]string{}}
-	repo.syntax[dir] = m
-	for _, name := range repo.moduleAt(dir).Files {
-		body, ok := repo.parse(path.Join(dir, strings.Replace(name, ".tf", ".tofu", 1)))
-		if !ok {
-			body, ok = repo.parse(path.Join(dir, name))
-		}
-		if ok {
+	e.syntax[dir] = m
+	for _, f := range listFiles(e.tree, dir, true) {
+		if body, err := parseFile(e.tree, f.path); err == nil {
 			m.add(body)
 		}
 	}
@@ -104,10 +81,10 @@ func (f *readFinder) Enter(node hclsyntax.Node) hcl.Diagnostics {
 	case *hclsyntax.ScopeTraversalExpr:
 		if steps := stepsOf(e.Traversal); len(steps) >= 5 && steps[0] == "data" && (steps[3] == "outputs" || strings.HasSuffix(steps[3], "values")) {
 			name := steps[1] + "." + steps[2]
-			f.module.outputs[name] = appendNew(f.module.outputs[name], steps[4])
+			f.module.outputs[name] = append(f.module.outputs[name], steps[4])
 		}
 	case *hclsyntax.IndexExpr:
-		if key, ok := e.Key.(*hclsyntax.ScopeTraversalExpr); ok && config.IsWorkspace(key.Traversal) {
+		if isWorkspace(e.Key) {
 			f.module.workspaceMaps = append(f.module.workspaceMaps, e.Collection)
 		}
 	}

@@ -1,8 +1,4 @@
-// Package fileusage finds the files that a Terraform configuration reads, without running Terraform.
-//
-// It follows strings through variables, locals and calls of local modules, and evaluates nothing else, so it is safe on
-// untrusted input. Modules in JSON syntax and remote modules are not analyzed.
-package fileusage
+package config
 
 import (
 	"fmt"
@@ -21,8 +17,9 @@ import (
 // maxCalls bounds the module instances of one analysis, since modules may call each other.
 const maxCalls = 500
 
-// Analyze analyzes the root module in dir. variables are the known values of its string variables.
-func Analyze(tree fs.FS, dir string, variables map[string]string) driver.FileUsage {
+// FileUsage finds the files that the root module in dir reads, given its string variables. It follows strings through
+// variables, locals and local modules. Modules in JSON syntax and remote modules are not analyzed.
+func FileUsage(tree fs.FS, dir string, variables map[string]string) driver.FileUsage {
 	a := analysis{tree: tree, root: dir, parsed: map[string][]*hclsyntax.Block{}}
 	a.module(".", variables)
 	slices.SortFunc(a.usage.Reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
@@ -44,7 +41,7 @@ func (a *analysis) module(dir string, arguments map[string]string) {
 		return
 	}
 	blocks := a.parse(path.Join(a.root, dir))
-	s := newScope(dir, blocks, arguments)
+	s := newStringScope(dir, blocks, arguments)
 	for _, block := range blocks {
 		_ = hclsyntax.Walk(block, &visitor{analysis: a, scope: s}) // the visitor reports no diagnostics
 		if block.Type != "module" {
@@ -68,34 +65,18 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 	}
 	entries, _ := fs.ReadDir(a.tree, dir)
 	for _, entry := range entries {
-		name := path.Join(dir, entry.Name())
-		if ext := path.Ext(name); ext != ".tf" && ext != ".tofu" || strings.HasPrefix(entry.Name(), ".") {
-			continue
-		}
-		if body := parseFile(a.tree, name); body != nil {
-			blocks = append(blocks, body.Blocks...)
+		if IsNativeFile(entry.Name()) && !strings.HasPrefix(entry.Name(), ".") {
+			blocks = append(blocks, nativeBody(a.tree, path.Join(dir, entry.Name())).Blocks...)
 		}
 	}
 	a.parsed[dir] = blocks
 	return blocks
 }
 
-func parseFile(tree fs.FS, name string) *hclsyntax.Body {
-	data, err := fs.ReadFile(tree, name)
-	if err != nil {
-		return nil
-	}
-	file, diagnostics := hclsyntax.ParseConfig(data, name, hcl.InitialPos)
-	if body, ok := file.Body.(*hclsyntax.Body); ok && !diagnostics.HasErrors() {
-		return body
-	}
-	return nil
-}
-
 // A visitor records the file usage of one block.
 type visitor struct {
 	*analysis
-	scope *scope
+	scope *stringScope
 	// discarding counts the enclosing nodes that keep a path out of the state.
 	discarding int
 }
@@ -121,7 +102,7 @@ func (v *visitor) Enter(node hclsyntax.Node) hcl.Diagnostics {
 			v.read(dir.Expr, "**")
 		}
 	case *hclsyntax.ScopeTraversalExpr:
-		if nameOf(n.Traversal) == "path.cwd" {
+		if nameOf(n) == "path.cwd" {
 			v.absolute(n)
 		}
 	}

@@ -1,4 +1,4 @@
-package fileusage
+package config
 
 import (
 	"strings"
@@ -6,7 +6,7 @@ import (
 	"testing/fstest"
 )
 
-func TestAnalyze(t *testing.T) {
+func TestFileUsage(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		block, reads string
@@ -26,7 +26,7 @@ func TestAnalyze(t *testing.T) {
 		{`locals { x = basename(abspath(path.module)) }`, "", 0},
 		{`locals { x = file(`, "", 0},
 	} {
-		usage := Analyze(fstest.MapFS{
+		usage := FileUsage(fstest.MapFS{
 			"live/app/main.tf": {Data: []byte(tc.block)},
 			"live/app/vars.tf": {Data: []byte("variable \"dir\" { default = \"default\" }\nlocals { config = \"${var.dir}/config\" }")},
 			"site/main.tf":     {Data: []byte(`locals { x = [fileset(var.dir, "*"), file("${path.module}/policy")] }`)},

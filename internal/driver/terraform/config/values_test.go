@@ -1,4 +1,4 @@
-package terraform
+package config
 
 import (
 	"strings"
@@ -17,7 +17,7 @@ func TestIsStringAt(t *testing.T) {
 		{accounts, "0 id", true}, {accounts, "0 mode", false}, {accounts, "0 other", false},
 		{"tuple([bool, string])", "1", true}, {"tuple([bool, string])", "0", false}, {"tuple([bool, string])", "2", false},
 	} {
-		if got := isStringAt(test.constraint, strings.Fields(test.keys)); got != test.want {
+		if got := (Variable{Type: test.constraint}).IsStringAt(strings.Fields(test.keys)); got != test.want {
 			t.Errorf("%q at %q: want %t, got %t", test.constraint, test.keys, test.want, got)
 		}
 	}

@@ -17,7 +17,7 @@ func (s *session) checkComplete(p *plan) error {
 	if p.partial == "" || s.unit.Redeploy && !strings.HasPrefix(p.partial, "-destroy") {
 		return nil
 	}
-	return &driver.Error{Op: s.tool.Name + " " + p.operation(), Err: driver.ErrIncomplete,
+	return &driver.Error{Op: s.cli.tool.Name + " " + p.operation(), Err: driver.ErrIncomplete,
 		Detail: "succeeded, but did not cover the whole Unit because of " + p.partial, Fix: "run again without it to finish"}
 }
 

@@ -1,0 +1,157 @@
+package terraform
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// A cli runs the tool's commands in a Unit's root module, with its environment and variables.
+type cli struct {
+	options *Options
+	unit    driver.Unit
+	spec    spec
+	tool    tool
+	dir     string
+	env     []string
+	module  *config.Module
+	// varFiles are in order of increasing precedence.
+	varFiles []string
+	// earlyVariables reports that the tool evaluates variables in every command, as OpenTofu does since 1.8.
+	earlyVariables bool
+}
+
+// A step is one command of the tool.
+type step struct {
+	name string // the subcommand
+	args []string
+	// env overrides variables of the session.
+	env []string
+	// stdout captures standard output, which is then not logged.
+	stdout io.Writer
+	// quiet keeps the output out of the log. held, if set, delays it until its secrets are known.
+	quiet bool
+	held  *heldText
+	// effects reports that the step changes more than the session's files.
+	effects bool
+	// progress receives the redacted output, line by line.
+	progress io.Writer
+	// ok lists the exit codes besides 0 that mean success.
+	ok []int
+}
+
+// run runs one step and returns its exit code. After a failure, plan.txt in the report holds the tool's output.
+func (c *cli) run(ctx context.Context, st step) (int, error) {
+	var output tailBuffer
+	logs := []io.Writer{&output}
+	switch {
+	case st.held != nil:
+		logs = append(logs, st.held)
+	case !st.quiet:
+		logs = append(logs, c.unit.Log)
+	}
+	if st.progress != nil {
+		logs = append(logs, st.progress)
+	}
+	command := c.command(st)
+	command.Log = io.MultiWriter(logs...)
+	before := recoveryFiles(c.dir)
+	err := c.saveRecoveryFiles(st, before, command.Run(ctx))
+	if code, exited := driver.ExitCode(err); err == nil || exited && ctx.Err() == nil && slices.Contains(st.ok, code) {
+		return code, nil
+	}
+	if st.held != nil {
+		c.maskStateSecrets(ctx)
+	}
+	text := c.options.Mask.String(output.String())
+	if text == "" {
+		text = command.Name + " failed without output\n"
+	}
+	if reportErr := copyToReport(c.unit, planTextName, strings.NewReader(text)); reportErr != nil {
+		return 0, errors.Join(err, reportErr)
+	}
+	return 0, c.explainLock(err, text)
+}
+
+func (c *cli) command(st step) driver.Command {
+	return driver.Command{
+		Name: c.tool.Name + " " + st.name, Path: c.tool.Path, Args: append([]string{st.name}, st.args...),
+		Dir: c.dir, Env: slices.Concat(c.env, st.env), Stdout: st.stdout,
+		Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, ReadOnly: !st.effects,
+	}
+}
+
+// jsonStep returns a step that prints JSON.
+func (c *cli) jsonStep(name string, args ...string) step {
+	return step{name: name, args: slices.Concat([]string{"-no-color", "-json"}, c.variableFlags(name), args)}
+}
+
+// note adds a line of the driver's own to the Unit's log.
+func (c *cli) note(text string) { _, _ = fmt.Fprintln(c.unit.Log, text) }
+
+// lockFlags sets the lock timeout of the commands that lock the state.
+func (c *cli) lockFlags() []string {
+	if wait := c.options.Timeouts.Lock; wait > 0 {
+		return []string{"-lock-timeout=" + wait.Round(time.Second).String()}
+	}
+	return nil
+}
+
+// wrongProgram is the error for a program that succeeds without behaving like Terraform.
+func (c *cli) wrongProgram(step, detail string, err error) error {
+	return &driver.Error{Op: c.tool.Name + " " + step, Detail: detail, Err: err,
+		Fix: "check that --terraform, the input terraform, GITOPSCTR_TERRAFORM or PATH selects terraform or tofu"}
+}
+
+// A tailBuffer keeps the last tailLimit bytes written to it.
+type tailBuffer struct{ data []byte }
+
+const tailLimit = 1 << 20
+
+func (b *tailBuffer) Write(p []byte) (int, error) {
+	b.data = append(b.data, p...)
+	if len(b.data) > 2*tailLimit {
+		b.data = append(b.data[:0], b.data[len(b.data)-tailLimit:]...)
+	}
+	return len(p), nil
+}
+
+func (b *tailBuffer) String() string { return string(b.data[max(0, len(b.data)-tailLimit):]) }
+
+var lockID = regexp.MustCompile(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
+
+// explainLock adds a remedy to the error of a command that could not lock the state.
+func (c *cli) explainLock(err error, output string) error {
+	var e *driver.Error
+	if !strings.Contains(output, "Error acquiring the state lock") || !errors.As(err, &e) {
+		return err
+	}
+	unlock := "remove the lock manually"
+	if m := lockID.FindStringSubmatch(output); m != nil {
+		unlock = "remove the lock with " + c.execCommand("force-unlock "+m[1])
+	}
+	explained := *e
+	explained.Fix = "another run holds the state's lock: run again when it has ended; if none is running, " + unlock
+	return &explained
+}
+
+// dataDir returns the directory in which init stores its metadata.
+func (c *cli) dataDir() string {
+	dir, _ := driver.Lookup(c.env, "TF_DATA_DIR")
+	switch {
+	case dir == "":
+		return filepath.Join(c.dir, ".terraform")
+	case filepath.IsAbs(dir):
+		return dir
+	}
+	return filepath.Join(c.dir, dir)
+}

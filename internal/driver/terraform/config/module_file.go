@@ -1,0 +1,103 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/hashicorp/terraform-config-inspect/tfconfig"
+)
+
+// addFile merges a file into the module. A broken file still contributes, for example its sensitive variables.
+func (m *Module) addFile(name string, data []byte) {
+	defer func() {
+		if recover() != nil { // tfconfig is not designed for untrusted files
+			m.Complete = false
+		}
+	}()
+	file, diagnostics := parse(name, data)
+	for _, d := range diagnostics {
+		if m.Broken == "" && d.Severity == hcl.DiagError && d.Subject != nil {
+			m.Broken = fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
+		}
+	}
+	m.readBlocks(file.Body)
+	declared := tfconfig.NewModule("")
+	if tfconfig.LoadModuleFromFile(file, declared).HasErrors() || diagnostics.HasErrors() || !understood(file.Body) {
+		m.Complete = false
+	}
+	m.merge(declared)
+	if native, ok := file.Body.(*hclsyntax.Body); ok {
+		m.Providers = m.Providers || slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })
+		m.readExpressions(native)
+	}
+}
+
+// merge adds the declarations of one file. An override file changes only the arguments that it sets, and a value that any
+// file marks as sensitive stays so.
+func (m *Module) merge(file *tfconfig.Module) {
+	for name, declared := range file.Variables {
+		i, found := slices.BinarySearchFunc(m.Variables, name, Variable.compare)
+		if !found {
+			m.Variables = slices.Insert(m.Variables, i, Variable{Name: name, Required: true})
+		}
+		v := &m.Variables[i]
+		v.Type, v.Required, v.Secret = cmp.Or(declared.Type, v.Type), v.Required && declared.Required, v.Secret || declared.Sensitive
+	}
+	for name, declared := range file.Outputs {
+		i, found := slices.BinarySearchFunc(m.Outputs, name, Output.compare)
+		if !found {
+			m.Outputs = slices.Insert(m.Outputs, i, Output{Name: name})
+		}
+		m.Outputs[i].Secret = m.Outputs[i].Secret || declared.Sensitive
+	}
+	for name, call := range file.ModuleCalls {
+		m.Calls[name] = cmp.Or(call.Source, m.Calls[name])
+	}
+	for name, provider := range file.RequiredProviders {
+		if earlier := m.providerSources[name]; provider.Source != "" {
+			m.Complete = m.Complete && (earlier == "" || earlier == provider.Source)
+			m.providerSources[name] = provider.Source
+		}
+	}
+}
+
+// readBlocks reads the settings that tfconfig leaves out.
+func (m *Module) readBlocks(body hcl.Body) {
+	top, _, _ := body.PartialContent(&hcl.BodySchema{
+		Blocks: []hcl.BlockHeaderSchema{{Type: "terraform"}, {Type: "variable", LabelNames: []string{"name"}}},
+	})
+	for _, block := range top.Blocks {
+		content, _, _ := block.Body.PartialContent(&hcl.BodySchema{
+			Attributes: []hcl.AttributeSchema{{Name: "ephemeral"}},
+			Blocks:     []hcl.BlockHeaderSchema{{Type: "encryption"}},
+		})
+		m.Ephemeral = m.Ephemeral || len(content.Attributes) > 0
+		m.Encryption = m.Encryption || len(content.Blocks) > 0
+		if block.Type == "terraform" {
+			m.readBackend(block.Body)
+		}
+	}
+}
+
+// blocks are the known top-level blocks. Any other is a typo or a newer language feature.
+var blocks = map[string]bool{
+	"terraform": true, "variable": true, "output": true, "locals": true, "module": true, "resource": true, "data": true, "provider": true,
+	"moved": true, "import": true, "removed": true, "check": true, "ephemeral": true, "action": true, "language": true,
+}
+
+// understood reports whether a file has only known blocks. JSON files cannot be checked.
+func understood(body hcl.Body) bool {
+	native, ok := body.(*hclsyntax.Body)
+	if !ok {
+		return true
+	}
+	for _, block := range native.Blocks {
+		if !blocks[block.Type] {
+			return false
+		}
+	}
+	return len(native.Attributes) == 0
+}

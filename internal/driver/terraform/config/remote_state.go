@@ -1,0 +1,98 @@
+package config
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/zclconf/go-cty/cty"
+)
+
+// An Evaluator computes expressions from variables, locals and the workspace. It is meant for the user's own repository, and
+// is not safe for concurrent use.
+type Evaluator struct {
+	tree   Tree
+	reader *Reader
+	syntax map[string]*moduleSyntax
+}
+
+// NewEvaluator returns an Evaluator for the modules of a tree.
+func NewEvaluator(tree Tree, reader *Reader) *Evaluator {
+	return &Evaluator{tree: tree, reader: reader, syntax: map[string]*moduleSyntax{}}
+}
+
+// A StateRead is one instance of a terraform_remote_state or tfe_outputs data source. Its strings may be Unknown.
+type StateRead struct {
+	Name, Backend, Workspace string
+	Settings                 map[string]string
+	// Outputs are those that must exist, because the module reads them unconditionally.
+	Outputs []string
+}
+
+// StateReads returns the states that the root module in dir and its local modules read.
+func (e *Evaluator) StateReads(dir, workspace string, variables Values) []StateRead {
+	return e.stateReads(newScope(e.syntaxOf(dir), cty.StringVal(workspace), variables), []string{dir})
+}
+
+// stateReads evaluates the module whose directory is the last element of stack.
+func (e *Evaluator) stateReads(s scope, stack []string) (reads []StateRead) {
+	for _, key := range slices.Sorted(maps.Keys(s.states)) {
+		for _, each := range s.repetitions(s.states[key]) {
+			reads = append(reads, each.stateRead(key, s.states[key]))
+		}
+	}
+	dir := stack[len(stack)-1]
+	calls := e.reader.Module(e.tree, dir, true).Calls
+	readsState := func(dir string) bool { return len(e.syntaxOf(dir).states) > 0 }
+	for _, name := range slices.Sorted(maps.Keys(calls)) {
+		child := path.Join(dir, calls[name])
+		if slices.Contains(stack, child) || !slices.ContainsFunc(append(e.reader.LocalModules(e.tree, child, true), child), readsState) {
+			continue
+		}
+		for _, each := range s.repetitions(s.calls[name]) {
+			arguments := Values{}
+			for argument, attribute := range s.calls[name] {
+				arguments[argument] = each.evaluate(attribute.Expr)
+			}
+			reads = append(reads, e.stateReads(newScope(e.syntaxOf(child), s.workspace, arguments), append(stack, child))...)
+		}
+	}
+	return reads
+}
+
+func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
+	kind, name, _ := strings.Cut(key, ".")
+	read := StateRead{Name: name, Workspace: stringOf(s.argument(block, "workspace")), Settings: map[string]string{}}
+	if block["defaults"] == nil { // otherwise an output may be absent
+		read.Outputs = s.outputs[key]
+	}
+	if kind == "tfe_outputs" {
+		read.Backend, read.Settings["organization"] = "remote", cmp.Or(stringOf(s.argument(block, "organization")), Unknown)
+		return read
+	}
+	read.Backend = stringOf(s.argument(block, "backend"))
+	for name, value := range fieldsOf(s.argument(block, "config")) {
+		read.Settings[name] = stringOf(value)
+		for field, nested := range fieldsOf(value) {
+			read.Settings[name+"."+field] = stringOf(nested)
+		}
+	}
+	return read
+}
+
+// WorkspaceKeys returns the keys common to the maps that the module in dir indexes by terraform.workspace.
+func (e *Evaluator) WorkspaceKeys(dir string, variables Values) (keys []string) {
+	s := newScope(e.syntaxOf(dir), cty.DynamicVal, variables)
+	for _, collection := range s.workspaceMaps {
+		switch found := slices.Sorted(maps.Keys(fieldsOf(s.evaluate(collection)))); {
+		case keys == nil:
+			keys = found
+		case found != nil:
+			keys = slices.DeleteFunc(keys, func(key string) bool { return !slices.Contains(found, key) })
+		}
+	}
+	return keys
+}

@@ -1,0 +1,99 @@
+package terraform
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// externalInputs returns the Unit's configuration files, and the local modules and files outside its directory that it uses.
+func (a *analyzer) externalInputs() []driver.Part {
+	tree, dir := a.subject.Tree, a.dir
+	parts := a.spec.Terraform.inputs(tree, dir)
+	if !a.module(dir).Complete {
+		return parts
+	}
+	outside := func(at, kind string) {
+		real, exists := tree.Real(at)
+		if exists && (real == dir || dir == "." || strings.HasPrefix(real, dir+"/")) {
+			return
+		}
+		if from, err := filepath.Rel(dir, at); err == nil {
+			parts = append(parts, driver.Part{Path: at, Name: kind + " " + from})
+		}
+	}
+	modules := a.driver.modules.LocalModules(tree, dir, a.tofu)
+	for _, at := range modules {
+		outside(at, "local module")
+	}
+	for _, module := range append([]string{dir}, modules...) {
+		m := a.module(module)
+		calls := slices.Collect(maps.Values(m.Calls))
+		for _, named := range m.Paths {
+			if slices.Contains(calls, named.Name) {
+				continue // already added as a module
+			}
+			at := path.Join(dir, named.Name)
+			if named.OfModule {
+				at = path.Join(module, named.Name)
+			}
+			// A parent of the Unit is only the start of a longer path. As an input, it would make every commit a change.
+			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
+			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
+			if _, exists := tree.Real(at); exists && !above && !known {
+				outside(at, "file")
+			}
+		}
+	}
+	return parts
+}
+
+// inputs returns the files that configure the Unit. They count as inputs even if source.inputs leaves them out.
+func (s settings) inputs(tree fs.FS, dir string) []driver.Part {
+	var parts []driver.Part
+	for _, name := range slices.Concat(s.VarFiles, s.BackendFiles) {
+		if at := path.Join(dir, name); fs.ValidPath(at) {
+			parts = append(parts, driver.Part{Path: at, Name: "file " + name})
+		}
+	}
+	if p, err := findVersionFile(tree, dir, productNamed(s.Tool)); err == nil && s.Version == "" && p.version != "" && path.Dir(p.from) != dir {
+		parts = append(parts, driver.Part{Path: p.from, Name: "file " + p.from, Relevant: func(tree driver.Tree) string {
+			selected, _ := findVersionFile(tree, dir, productNamed(s.Tool)) // an invalid file selects nothing
+			return string(selected.product) + " " + selected.version
+		}})
+	}
+	return parts
+}
+
+// files finds the files that the module reads, given its string variables in Terraform's order of precedence.
+func (a *analyzer) files() driver.FileUsage {
+	values, unit, env := map[string]string{}, a.spec.Terraform, a.driver.options.Env
+	overrides, _ := driver.ResolveOverrides(a.spec.Settings, env, nil) // the runner reports missing secrets
+	for _, entry := range overrides.Apply(env) {
+		if assignment, ok := strings.CutPrefix(entry, "TF_VAR_"); ok {
+			name, value, _ := strings.Cut(assignment, "=")
+			values[name] = value
+		}
+	}
+	maps.Copy(values, config.StringVariables(a.subject.Tree, a.dir, unit.VarFiles))
+	for _, variable := range document.As[document.Table[*string]](unit.Variables) {
+		values[variable.Name] = config.Unknown
+		if variable.Value != nil {
+			values[variable.Name] = *variable.Value
+		}
+	}
+	return config.FileUsage(a.subject.Tree, a.dir, values)
+}
+
+// loads reports whether a file in the root module is read automatically, or selects the tool or its providers.
+func loads(name string) bool {
+	return config.IsModuleFile(name) || config.IsAutoVarFile(name) ||
+		slices.Contains([]string{lockFile, ".terraform-version", ".opentofu-version"}, name)
+}

@@ -1,0 +1,135 @@
+package terraform
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// erroredState is the file for a state that the backend rejected. It is the only record of the new resources.
+const erroredState = "errored.tfstate"
+
+// A fileStamp changes when its file is written.
+type fileStamp struct {
+	size    int64
+	changed time.Time
+}
+
+// recoveryFiles lists the unsaved state and the crash logs in dir.
+func recoveryFiles(dir string) map[string]fileStamp {
+	found := map[string]fileStamp{}
+	entries, _ := os.ReadDir(dir) // the tool reports an unreadable directory
+	for _, e := range entries {
+		crash := strings.HasPrefix(e.Name(), "crash.") && strings.HasSuffix(e.Name(), ".log")
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && (crash || e.Name() == erroredState) {
+			found[e.Name()] = fileStamp{info.Size(), info.ModTime()}
+		}
+	}
+	return found
+}
+
+// crashed is the tool's exit code after a panic.
+const crashed = 11
+
+// saveRecoveryFiles copies the files that a failed step wrote out of the checkout, and adds their paths and a remedy to the error.
+func (c *cli) saveRecoveryFiles(st step, before map[string]fileStamp, failure error) error {
+	var e *driver.Error
+	if !errors.As(failure, &e) {
+		return failure
+	}
+	explained := *e
+	if code, ok := driver.ExitCode(failure); ok && code == crashed && st.effects {
+		explained.EffectUnknown = true
+	}
+	var names []string
+	for name, now := range recoveryFiles(c.dir) {
+		if now != before[name] {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 && explained.EffectUnknown == e.EffectUnknown {
+		return failure
+	}
+	slices.Sort(names)
+	left := &driver.Leftover{Blocks: st.effects}
+	for _, name := range names {
+		path, err := saveFile(c.unit, c.dir, name)
+		if err != nil {
+			explained.Detail += fmt.Sprintf("\n%s could not be saved: %v", name, err)
+			explained.EffectUnknown = explained.EffectUnknown || st.effects
+			continue
+		}
+		left.Files = append(left.Files, path)
+		if name == erroredState {
+			left.Next = c.pushCommand(path)
+		}
+	}
+	if len(left.Files) > 0 {
+		explained.Detail += "\n" + c.tool.Name + " left recovery files, saved with mode 0600: " + strings.Join(left.Files, ", ")
+		explained.Leftover = left
+	}
+	return &explained
+}
+
+// saveFile copies a file to the Unit's recovery directory without overwriting an earlier one.
+func saveFile(u driver.Unit, dir, name string) (string, error) {
+	if u.KeepDir == "" {
+		return "", errors.New("there is no recovery directory")
+	}
+	if err := outfile.MkdirAll(u.KeepDir, privateDir, u.ReportTrees...); err != nil {
+		return "", err
+	}
+	in, err := os.Open(filepath.Join(dir, name))
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = in.Close() }()
+	for n := 1; ; n++ {
+		path := filepath.Join(u.KeepDir, name)
+		if n > 1 {
+			path = filepath.Join(u.KeepDir, fmt.Sprintf("%d.%s", n, name))
+		}
+		out, err := outfile.CreateNew(path, privateFile, u.ReportTrees...)
+		if errors.Is(err, os.ErrExist) {
+			continue
+		}
+		if err != nil {
+			return "", err
+		}
+		_, err = io.Copy(out, in)
+		return path, errors.Join(err, out.Sync(), out.Close())
+	}
+}
+
+// pushCommand returns the command that uploads a saved state to the Unit's backend.
+func (c *cli) pushCommand(path string) string {
+	var b strings.Builder
+	if workspace, _ := driver.Lookup(c.env, "TF_WORKSPACE"); workspace != "" {
+		b.WriteString("export TF_WORKSPACE=" + shellWord(workspace) + " && ")
+	}
+	fmt.Fprintf(&b, "git checkout %s && cd %s && %s init", c.spec.Source.Revision, shellWord(c.spec.Source.Path), c.tool.Name)
+	for _, entry := range c.spec.Terraform.backendConfig() {
+		b.WriteString(" " + shellWord("-backend-config="+entry))
+	}
+	fmt.Fprintf(&b, " && %s state push %s", c.tool.Name, shellWord(path))
+	return b.String()
+}
+
+// shellWord quotes a word for a shell, where that is needed.
+func shellWord(word string) string {
+	plain := func(r rune) bool {
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=:,@+%", r)
+	}
+	if word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
