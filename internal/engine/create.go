@@ -11,10 +11,12 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -39,7 +41,7 @@ func (e *ExistsError) Error() string {
 // Create writes a new document, and returns its path in the repository and its text. Nothing is committed.
 func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error) {
 	if u, isUnit := r.Document.(scaffold.Unit); isUnit {
-		r.Document = co.unitOfSource(u)
+		r.Document = adopt.Fit(ownership.Worktree{FS: co.work, Dir: co.root}, u)
 	}
 	stem, suffix, err := co.place(r)
 	if err != nil {
@@ -77,7 +79,7 @@ func (co *Checkout) withDefaults(u scaffold.Unit, units string) scaffold.Unit {
 	}
 	var bundles []string
 	for name, other := range authored.Units(co.work, units) {
-		if other.Kind == "ViteOciBundle" {
+		if kind, _ := resource.UnitKindOf(other.Kind); kind.Artifacts["frontend"] != (resource.GVK{}) {
 			bundles = append(bundles, name)
 		}
 	}

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -56,7 +54,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
-		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: co.existingUnits(layout)})
+		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: adopt.ExistingUnits(co.work, layout)})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
@@ -84,20 +82,6 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		}
 	}
 	return result, nil
-}
-
-func (co *Checkout) existingUnits(layout scaffold.Layout) (existing []adopt.ExistingUnit) {
-	environments, _ := fs.ReadDir(co.work, layout.EnvironmentsPath) // absent before the first run
-	for _, dir := range environments {
-		units := authored.Units(co.work, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
-		for _, name := range slices.Sorted(maps.Keys(units)) {
-			if u := units[name]; u.Kind == "Terraform" {
-				existing = append(existing, adopt.ExistingUnit{Environment: dir.Name(), Name: name,
-					SourcePath: u.Spec.Path("source", "path").Str(), Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
-			}
-		}
-	}
-	return existing
 }
 
 func (co *Checkout) addWorkflow(result *InitResult, dir string, proposal adopt.Proposal) {
@@ -168,20 +152,6 @@ func (co *Checkout) WorkflowsOf() string {
 		return ".gitea/workflows"
 	}
 	return ""
-}
-
-// unitOfSource fits a Terraform Unit to the module at its source path. Other Units are returned unchanged.
-func (co *Checkout) unitOfSource(u scaffold.Unit) scaffold.Document {
-	if u.Kind != "Terraform" || !fs.ValidPath(path.Clean(u.SourcePath)) {
-		return u
-	}
-	if _, err := fs.Stat(co.work, path.Clean(u.SourcePath)); errors.Is(err, os.ErrNotExist) {
-		return u
-	}
-	if found, ok := adopt.Unit(ownership.Worktree{FS: co.work, Dir: co.root}, u.SourcePath, u.Environment, u.Name); ok {
-		return found
-	}
-	return u
 }
 
 // Summary counts the files: "7 files, 2 kept, 1 Unit skipped".

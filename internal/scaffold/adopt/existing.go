@@ -1,0 +1,37 @@
+package adopt
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+)
+
+// ExistingUnits lists the Terraform Units that a repository already has.
+func ExistingUnits(tree *authored.Tree, layout scaffold.Layout) (existing []ExistingUnit) {
+	environments, _ := fs.ReadDir(tree, layout.EnvironmentsPath) // absent before the first run
+	for _, dir := range environments {
+		units := authored.Units(tree, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
+		for _, name := range slices.Sorted(maps.Keys(units)) {
+			if u := units[name]; u.Kind == "Terraform" {
+				existing = append(existing, ExistingUnit{Environment: dir.Name(), Name: name,
+					SourcePath: u.Spec.Path("source", "path").Str(), Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
+			}
+		}
+	}
+	return existing
+}
+
+// Fit fits a new Terraform Unit to the module at its source path, if that is readable. Other Units are returned unchanged.
+func Fit(tree driver.Tree, u scaffold.Unit) scaffold.Document {
+	if _, exists := tree.Real(path.Clean(u.SourcePath)); u.Kind == "Terraform" && exists {
+		if found, ok := Unit(tree, u.SourcePath, u.Environment, u.Name); ok {
+			return found
+		}
+	}
+	return u
+}
