@@ -64,20 +64,19 @@ type Subject struct {
 type Tree interface {
 	fs.ReadDirFS
 	fs.ReadFileFS
-	// ID names the content at a path, with all that links lead to: equal ids mean equal content; "" when there is no telling.
+	// ID identifies the content at a path, including link targets. It returns "" if that is unknown.
 	ID(path string) string
-	// Real is the path of what is at a path once links are followed, false when nothing is.
+	// Real resolves the links in a path, and reports whether it exists.
 	Real(path string) (string, bool)
 }
 
-// A Claim is one thing in the world that only one Unit may manage, for example a Terraform state: what two Units share, each
-// of them destroys for the other.
+// A Claim is a resource that only one Unit may manage, such as a Terraform state.
 type Claim struct {
-	// Key is equal for equal things. It may be made of secrets: never show it.
+	// Key identifies the resource. It may contain secrets: never print it.
 	Key string
-	// Shown is the thing in words, without secrets: "the s3 state dev/app.tfstate in bucket states".
+	// Shown describes it without secrets: "the s3 state dev/app.tfstate in bucket states".
 	Shown string
-	// Pointer is the part of the spec that says what is claimed.
+	// Pointer locates the field of the spec that names the resource.
 	Pointer string
 }
 
@@ -85,7 +84,7 @@ type Claim struct {
 type Part struct {
 	// Path is where it is in the tree.
 	Path string
-	// Name says how people know it: "local module ../../modules/m".
+	// Name is used in messages: "local module ../../modules/m".
 	Name string
 	// Relevant, if set, extracts the content that matters to the Unit. An edit that leaves it equal is not a change.
 	Relevant func(Tree) string

@@ -15,18 +15,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// DefaultGrace is how long a tool has after SIGINT when nothing else is said: enough for terraform to store its state
-// and release the state's lock.
+// DefaultGrace is the default time between SIGINT and SIGKILL: enough for Terraform to store and unlock its state.
 const DefaultGrace = 60 * time.Second
 
 // drainTime bounds how long Run reads on after everything in the tool's process group is gone. Only a process that left
 // the group (setsid) can still hold the pipe then.
 const drainTime = 2 * time.Second
 
-// A Command is one run of a foreign program: a stranger (chapter G 1.2). It runs in a process group of its own with
-// exactly the environment given, an empty standard input unless one is given, and no controlling terminal's signals.
+// A Command runs an untrusted program in its own process group, with only the given environment and standard input.
 type Command struct {
-	// Name says what runs in the words of a message: "terraform apply". It must hold no argument that could be secret.
+	// Name is used in messages: "terraform apply". It must not contain secrets.
 	Name string
 	// Path is the program. One without a slash is looked up in the PATH of Env, see LookPath.
 	Path string
@@ -45,18 +43,16 @@ type Command struct {
 	Mask *Masker
 	// Grace is how long the tool has after SIGINT before it is killed; 0 is DefaultGrace.
 	Grace time.Duration
-	// ReadOnly tells that the tool changes nothing outside, so that killing it leaves no unknown effect.
+	// ReadOnly reports that the tool has no side effects, so it is safe to kill.
 	ReadOnly bool
-	// Install says how to get the program, for the error that it is missing.
+	// Install is the remedy if the program is missing.
 	Install string
 }
 
-// Run runs the command to its end. When ctx ends, the whole process group gets SIGINT once (a second one makes terraform
-// give up its state), then Grace to end by itself, then SIGKILL. Nothing of the process group survives Run.
+// Run waits for the command and its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
+// state), and SIGKILL after Grace. A tool that exits with 0 despite SIGINT has succeeded.
 //
-// The error is an *Error without arguments, with the last lines of the log as detail. It wraps ctx's cause when the tool
-// failed after ctx had ended, and says EffectUnknown when the tool was killed while it might have been changing things.
-// A tool that ends successfully in spite of SIGINT has succeeded. ExitCode tells the exit status.
+// The error is an *Error with the last lines of the log. It wraps the cause of ctx if that ended first. See also ExitCode.
 func (c Command) Run(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return &Error{Op: c.Name, Detail: "not started: " + context.Cause(ctx).Error(), Err: context.Cause(ctx)}

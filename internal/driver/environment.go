@@ -11,9 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// Withheld are the variables that a tool does not get: a name, or the beginning of names with a "*" behind it. They would let it
-// act as the runner or as the controller, or change later steps of the job: the runner's services and tokens, its file
-// commands, the Action's inputs, gitopsctr's settings, and the tokens of the forge.
+// Withheld lists the variables that tools do not inherit; "*" ends a prefix. With them a tool could act as the runner or the
+// controller, or change later steps of the job.
 func Withheld() []string {
 	return []string{
 		"ACTIONS_*", "INPUT_*", "GITOPSCTR_*",
@@ -22,10 +21,7 @@ func Withheld() []string {
 	}
 }
 
-// Environment returns the part of an environment ("NAME=value") that a tool may see: everything (cloud credentials,
-// proxies, TF_* and the like) except what is Withheld.
-//
-// allow lists names that stay all the same, because the user asked for it, see CheckAllowed. The order of parent is kept.
+// Environment removes the Withheld variables from parent ("NAME=value"), except those in allow. See CheckAllowed.
 func Environment(parent []string, allow ...string) []string {
 	withheld := Withheld()
 	out := make([]string, 0, len(parent))
@@ -63,7 +59,7 @@ func reserved(name string) bool {
 
 var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-// matches tells whether a name is one of the names, or begins as one that ends in "*".
+// matches reports whether a name equals a pattern, or starts with one that ends in "*".
 func matches(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(p string) bool {
 		start, open := strings.CutSuffix(p, "*")
@@ -81,8 +77,7 @@ func Lookup(env []string, name string) (string, bool) {
 	return "", false
 }
 
-// LookPath returns the program that a name means in an environment: the name itself when it holds a slash, else the
-// first executable file of that name in PATH. Relative parts of PATH are passed over. The error wraps exec.ErrNotFound.
+// LookPath is like exec.LookPath, but searches the PATH of env and skips its relative directories.
 func LookPath(env []string, name string) (string, error) {
 	if filepath.Base(name) != name {
 		return name, nil

@@ -2,19 +2,19 @@ package driver
 
 import "errors"
 
-// An Error is a driver's failure: what failed, and the tool's last words. Its text holds no argv and no secret.
+// An Error is a driver's failure. Its message contains no command line and no secret.
 type Error struct {
-	// Op is what was tried: "terraform apply".
+	// Op is the operation that failed: "terraform apply".
 	Op string
-	// Detail is what the tool said, or what is wrong with the Unit.
+	// Detail is the tool's message, or the problem with the Unit.
 	Detail string
 	// Pointer is the JSON Pointer below spec that caused it, "" when no single field did.
 	Pointer string
-	// Fix says what to do next, "" when the detail says it.
+	// Fix is the remedy, or "".
 	Fix string
-	// EffectUnknown tells that the tool was killed, so that it may or may not have changed something.
+	// EffectUnknown reports that the tool was killed and may have made changes.
 	EffectUnknown bool
-	// Leftover is what the tool left for people, nil for nothing.
+	// Leftover lists files for an operator, or is nil.
 	Leftover *Leftover
 	Err      error
 }

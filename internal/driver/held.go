@@ -9,8 +9,8 @@ import (
 
 type heldKey struct{}
 
-// WithHeld lets every tool that runs in the context inherit an open file, nil for none. A file that is locked stays locked as
-// long as one of them lives, whatever becomes of us: so the next run knows that a killed one's tool is still at work.
+// WithHeld makes every tool that runs in the context inherit f, which may be nil. A lock on f then lasts while any of them lives, so
+// the next run waits for the tools of a killed one.
 func WithHeld(ctx context.Context, f *os.File) context.Context {
 	if f == nil {
 		return ctx
@@ -18,7 +18,7 @@ func WithHeld(ctx context.Context, f *os.File) context.Context {
 	return context.WithValue(ctx, heldKey{}, f)
 }
 
-// held are the files that a tool inherits, as its descriptors from 3 on.
+// held returns the files that a tool inherits, from descriptor 3.
 func held(ctx context.Context) []*os.File {
 	f, _ := ctx.Value(heldKey{}).(*os.File)
 	if f == nil || !platform.Inherits {

@@ -2,18 +2,17 @@ package driver
 
 import "errors"
 
-// A Leftover is what a tool left behind for people, since it could not finish its own books: a state that it could not store,
-// the record of a crash.
+// A Leftover describes files that a failed tool left for an operator, such as an unsaved state or a crash log.
 type Leftover struct {
 	// Files are the absolute paths of the kept files.
 	Files []string
-	// Next is what a person does with them: a command.
+	// Next is the command that recovers from them.
 	Next string
-	// Blocks tells that another run would do harm before that was done.
+	// Blocks reports that the Unit must not run again before that.
 	Blocks bool
 }
 
-// LeftoverOf returns what a driver's failure left behind, nil for nothing.
+// LeftoverOf returns the Leftover of an error, or nil.
 func LeftoverOf(err error) *Leftover {
 	var failed *Error
 	for errors.As(err, &failed) {

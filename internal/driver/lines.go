@@ -13,7 +13,7 @@ import (
 const (
 	// maxLine is the longest line in bytes that is handed on in one piece; longer ones are cut into such pieces.
 	maxLine = 64 << 10
-	// lastLines and lastBytes bound what an error repeats of the log.
+	// lastLines and lastBytes limit the log excerpt in an error.
 	lastLines = 20
 	lastBytes = 4 << 10
 )
@@ -25,12 +25,11 @@ type lineWriter struct {
 	mask    *Masker
 	pending []byte
 	tail    []string
-	// fault is the first line in which the tool names an error, "" as long as there is none: what follows may be long.
-	fault string
+	// firstError is the tool's first error line, or "". The excerpt may not reach back to it.
+	firstError string
 }
 
-// NewLines returns a writer that hands a tool's text on line by line, as Command.Log does. Close hands on an unfinished last
-// line and returns the first error of to.
+// NewLines returns a writer that redacts and forwards whole lines. Close flushes the last line and returns the first write error.
 func NewLines(to io.Writer, mask *Masker) io.WriteCloser {
 	checked := &checkedWriter{to: to}
 	return closingLines{newLineWriter(checked, mask), checked}
@@ -116,8 +115,8 @@ func (w *lineWriter) emit(line string) {
 	if len(line) > lastBytes {
 		line = strings.ToValidUTF8(line[:lastBytes], "") + " …"
 	}
-	if _, names := wording.ToolError(line); names && w.fault == "" {
-		w.fault = line
+	if _, names := wording.ToolError(line); names && w.firstError == "" {
+		w.firstError = line
 	}
 	w.tail = append(w.tail, line)
 	if len(w.tail) > lastLines {
@@ -132,8 +131,8 @@ func (w *lineWriter) last() []string {
 		from--
 		size += len(w.tail[from])
 	}
-	if w.fault != "" && !slices.Contains(w.tail[from:], w.fault) {
-		return append([]string{w.fault}, w.tail[from:]...)
+	if w.firstError != "" && !slices.Contains(w.tail[from:], w.firstError) {
+		return append([]string{w.firstError}, w.tail[from:]...)
 	}
 	return w.tail[from:]
 }

@@ -11,22 +11,20 @@ import (
 	"sync/atomic"
 )
 
-// minSecret is the length in bytes below which a value is not masked: a shorter one would hide half of the log and could
-// be guessed from what is hidden (the runner's own masks suffer from both).
+// minSecret is the length in bytes of the shortest redacted value. Shorter ones would garble the log and could be guessed from it.
 const minSecret = 6
 
 const masked = "***"
 
-// A Masker hides secret values in text, and learns more of them while a run goes on: what a tool calls sensitive is known
-// only when the tool has read its source. It is safe for concurrent use; a nil *Masker hides nothing and learns nothing.
+// A Masker redacts secrets, which may be added during a run. It is safe for concurrent use. A nil Masker redacts nothing.
 type Masker struct {
-	mu      sync.Mutex
-	secrets map[string]bool
-	hiding  atomic.Pointer[hiding]
+	mu        sync.Mutex
+	secrets   map[string]bool
+	redaction atomic.Pointer[redaction]
 }
 
-// hiding is what a Masker hides at one moment.
-type hiding struct {
+// redaction is an immutable snapshot of a Masker's secrets.
+type redaction struct {
 	replacer *strings.Replacer
 	longest  int
 }
@@ -38,9 +36,7 @@ func NewMasker(values ...string) *Masker {
 	return m
 }
 
-// Add lets the Masker hide more values, from the next text on. A value of several lines is hidden line by line; lines of
-// less than six bytes after trimming stay visible. The forms of a value that tools print are hidden too: escaped for JSON and
-// for HCL, encoded for a URL, in base64.
+// Add redacts the values and their SecretForms from now on. It works line by line, and skips lines of fewer than six bytes.
 func (m *Masker) Add(values ...string) {
 	if m == nil {
 		return
@@ -55,7 +51,7 @@ func (m *Masker) Add(values ...string) {
 		m.add(SecretForms(value))
 	}
 	if len(m.secrets) > before {
-		m.hiding.Store(newHiding(m.secrets))
+		m.redaction.Store(newRedaction(m.secrets))
 	}
 }
 
@@ -89,7 +85,7 @@ func escapedForms(value string) []string {
 	return forms
 }
 
-func newHiding(found map[string]bool) *hiding {
+func newRedaction(found map[string]bool) *redaction {
 	secrets := make([]string, 0, len(found))
 	for s := range found {
 		secrets = append(secrets, s)
@@ -105,7 +101,7 @@ func newHiding(found map[string]bool) *hiding {
 	for _, s := range secrets {
 		pairs = append(pairs, s, masked)
 	}
-	return &hiding{replacer: strings.NewReplacer(pairs...), longest: len(secrets[0])}
+	return &redaction{replacer: strings.NewReplacer(pairs...), longest: len(secrets[0])}
 }
 
 // String returns s with every secret replaced by "***".
@@ -113,7 +109,7 @@ func (m *Masker) String(s string) string {
 	if m == nil {
 		return s
 	}
-	if h := m.hiding.Load(); h != nil {
+	if h := m.redaction.Load(); h != nil {
 		return h.replacer.Replace(s)
 	}
 	return s
@@ -132,7 +128,7 @@ func (m *Masker) longest() int {
 	if m == nil {
 		return 0
 	}
-	if h := m.hiding.Load(); h != nil {
+	if h := m.redaction.Load(); h != nil {
 		return h.longest
 	}
 	return 0

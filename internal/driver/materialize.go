@@ -25,19 +25,18 @@ type Rendering struct {
 	Untrusted *Distrust
 }
 
-// A Payload are the files of one Unit below materialized/<qualified name>/, and what its document says of them beside their
-// digest (chapter B, section 8).
+// A Payload holds the files of one Unit below materialized/<qualified name>/ (docs/spec/b-apply-references.md, section 8).
 type Payload struct {
 	// Files are the contents by slash-separated path; at least one.
 	Files map[string][]byte
-	// MediaType and Metadata are members of spec.materialization, in the kind's shape and key order.
+	// MediaType and Metadata are stored in spec.materialization.
 	MediaType string
 	Metadata  *document.Node
 	// Warnings are reported by the run that renders the payload.
 	Warnings []string
 }
 
-// Materializer is what renders Units of a kind, nil when nothing does.
+// Materializer returns the Materializer of a kind, or nil.
 func (r Registry) Materializer(kind string) Materializer {
 	m, _ := r[kind].(Materializer)
 	return m

@@ -7,14 +7,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// A Plan says what a Reconcile would change.
+// A Plan previews a Reconcile.
 type Plan struct {
 	Changes Changes
 	// Text is the tool's own human-readable plan, sensitive values hidden; "" when there is none.
 	Text string
-	// Warnings are what the tool warned of, each with its explanation.
+	// Warnings are the tool's warnings, with their explanations.
 	Warnings []string
-	// Outputs are the output values that the plan shows as known after apply would be done; nil when unknown.
+	// Outputs holds the planned outputs whose values are known, or is nil.
 	Outputs *document.Node
 }
 
@@ -37,12 +37,12 @@ type Changes struct {
 	Unrefreshed bool
 }
 
-// Any tells whether the plan changes anything.
+// Any reports whether the plan changes anything.
 func (c Changes) Any() bool {
 	return c.Create+c.Update+c.Replace+c.Destroy+c.Forget+c.Move+c.Import+c.Outputs > 0
 }
 
-// Resourceful tells whether the plan changes a resource, and not only outputs.
+// Resourceful reports whether the plan changes a resource, and not only outputs.
 func (c Changes) Resourceful() bool {
 	c.Outputs = 0
 	return c.Any()
@@ -82,16 +82,16 @@ type ResourceChange struct {
 	ForcedBy string
 }
 
-// Actions are what can happen to a resource, what is lost first.
+// Actions lists the actions on a resource, the most destructive first.
 func Actions() []string {
 	return []string{"destroy", "replace", "forget", "update", "move", "import", "create"}
 }
 
 // A Result is the evidence of a Reconcile.
 type Result struct {
-	// Result is status.result of the Receipt, in the kind's shape and key order (chapter G, 1.5).
+	// Result is status.result of the Receipt.
 	Result *document.Node
-	// Artifacts are the payloads of the declared artifacts by name: the members that follow producer, in order.
+	// Artifacts holds the payload of each declared Artifact: the fields that follow producer.
 	Artifacts map[string]*document.Node
 	// Inventory, if set, is stored with the Receipt for Unit.Ownership.
 	Inventory *Inventory
@@ -99,7 +99,7 @@ type Result struct {
 	State string
 	// Deferred is the reason why part of the work was postponed. The Unit is not clean until a run returns "".
 	Deferred string
-	// Changes is what the applied plan said, Text its own words, and Warnings what the tool warned of, for reports only.
+	// Changes, Text and Warnings describe the applied plan, for reports only.
 	Changes  Changes
 	Text     string
 	Warnings []string
@@ -111,8 +111,8 @@ type Drift struct {
 	Changes Changes
 	// Text is the tool's own description of the drift, sensitive values hidden.
 	Text string
-	// Warnings are what the tool warned of, whether the Unit has drifted or not.
+	// Warnings are reported even without drift.
 	Warnings []string
-	// Outputs are the values that the world has now of what a result records as outputs; nil when the driver does not say.
+	// Outputs holds the live values of the recorded outputs, or is nil.
 	Outputs *document.Node
 }

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// SecretsFromEnv returns the values of an environment ("NAME=value") that a log must not show: those of variables whose
-// name speaks of a secret, and what is secret inside of other values: passwords in URLs and connection strings, tokens in
-// queries and headers, secret members of JSON. Names that speak of a file, a path or an address are no secrets as a whole.
+// SecretsFromEnv returns the secrets in an environment ("NAME=value"): the values of variables whose names suggest a secret, and
+// passwords and tokens within URLs, connection strings, headers and JSON.
 func SecretsFromEnv(parent []string) []string {
 	var secrets []string
 	for _, entry := range parent {
@@ -26,7 +25,7 @@ func SecretsFromEnv(parent []string) []string {
 	return secrets
 }
 
-// secretName tells whether the value of a variable of this name is a secret.
+// secretName reports whether a variable's name suggests a secret.
 func secretName(name string) bool {
 	name = strings.ToUpper(name)
 	for _, suffix := range []string{"_FILE", "_PATH", "_DIR", "_URI", "_ENDPOINT", "_HOST", "_SOCK"} {
@@ -54,7 +53,7 @@ func secretName(name string) bool {
 }
 
 var (
-	// userInfo is the part of a URL before its host, wherever in a text the URL stands.
+	// userInfo matches the credentials of a URL.
 	userInfo = regexp.MustCompile(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
 	// login is "user:password@place", an address without scheme as database drivers and git take it.
 	login = regexp.MustCompile(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
@@ -69,7 +68,7 @@ var (
 // minToken is the length from which a URL's user without password is taken for a token rather than for a name.
 const minToken = 16
 
-// secretsInside returns what is secret in a value that may be shown otherwise.
+// secretsInside returns the secret parts of a value.
 func secretsInside(value string) []string {
 	var secrets []string
 	add := func(text string) {
@@ -89,7 +88,7 @@ func secretsInside(value string) []string {
 		if both {
 			add(password)
 		}
-		noPassword := password == "" || password == "x-oauth-basic" //nolint:gosec // the fixed word that forges take beside a token
+		noPassword := password == "" || password == "x-oauth-basic" //nolint:gosec // a placeholder that accompanies a token
 		if (!both || noPassword) && len(user) >= minToken {
 			add(user)
 		}
@@ -109,16 +108,16 @@ func secretsInside(value string) []string {
 		add(value)
 	}
 	if strings.HasPrefix(strings.TrimSpace(value), "{") {
-		var members map[string]any
-		if json.Unmarshal([]byte(value), &members) == nil {
-			secrets = append(secrets, secretMembers(members)...)
+		var fields map[string]any
+		if json.Unmarshal([]byte(value), &fields) == nil {
+			secrets = append(secrets, secretFields(fields)...)
 		}
 	}
 	slices.Sort(secrets)
 	return slices.Compact(secrets)
 }
 
-// secretKey tells whether a name inside of a value, "AccountKey" or "client-secret", is that of a secret.
+// secretKey reports whether a key such as "AccountKey" or "client-secret" suggests a secret.
 func secretKey(name string) bool {
 	plain := strings.NewReplacer("_", "", "-", "", ".", "", " ", "").Replace(strings.ToLower(name))
 	switch plain {
@@ -134,21 +133,21 @@ func secretKey(name string) bool {
 	return false
 }
 
-// secretMembers are the texts below members with a secret's name, at any depth.
-func secretMembers(value any) []string {
+// secretFields returns the strings under such keys, at any depth.
+func secretFields(value any) []string {
 	var secrets []string
 	switch v := value.(type) {
 	case map[string]any:
-		for name, member := range v {
-			if text, ok := member.(string); ok && secretKey(name) && len(text) >= minSecret {
+		for name, field := range v {
+			if text, ok := field.(string); ok && secretKey(name) && len(text) >= minSecret {
 				secrets = append(secrets, text)
 				continue
 			}
-			secrets = append(secrets, secretMembers(member)...)
+			secrets = append(secrets, secretFields(field)...)
 		}
 	case []any:
 		for _, item := range v {
-			secrets = append(secrets, secretMembers(item)...)
+			secrets = append(secrets, secretFields(item)...)
 		}
 	}
 	slices.Sort(secrets)

@@ -25,8 +25,7 @@ type pipe struct {
 	to          io.Writer
 }
 
-// connect gives cmd its outputs: one pipe for everything that is logged, a second one when standard output is captured.
-// The tool gets the pipe itself for both of its outputs, so the kernel keeps their order.
+// connect gives cmd one pipe for all logged output, which keeps its order, and a second if standard output is captured.
 func (c Command) connect(cmd *exec.Cmd, log io.Writer) (*streams, error) {
 	s := &streams{}
 	logged, err := s.open(log)
@@ -52,8 +51,7 @@ func (c Command) connect(cmd *exec.Cmd, log io.Writer) (*streams, error) {
 	return s, nil
 }
 
-// outlive lets the tool hold the reading ends of its own outputs. When we are killed in the middle of an effect it can go on writing, and
-// so store what it did: a broken pipe would end it at its next word.
+// outlive gives the tool the read ends of its own pipes. If we are killed, it gets no SIGPIPE and can still store its state.
 func (s *streams) outlive(cmd *exec.Cmd) error {
 	for _, p := range s.pipes {
 		raw, err := p.read.SyscallConn() // Fd would make the pipe a blocking one for ourselves as well
@@ -75,7 +73,7 @@ func (s *streams) outlive(cmd *exec.Cmd) error {
 	return nil
 }
 
-// drop closes what only the tool needs.
+// drop closes our copies of the tool's pipe ends.
 func (s *streams) drop() {
 	for _, f := range s.kept {
 		_ = f.Close()
@@ -91,10 +89,10 @@ func (s *streams) open(to io.Writer) (*os.File, error) {
 	return w, nil
 }
 
-// buffers are what tools' outputs are read through: a large environment runs tens of thousands of them.
+// buffers are pooled because a large environment runs tens of thousands of tools.
 var buffers = sync.Pool{New: func() any { b := make([]byte, 32<<10); return &b }}
 
-// start begins to read. A reader that fails to hand on what it read goes on reading, so that the tool never blocks.
+// start begins reading. Readers continue after a write error, so that the tool never blocks.
 func (s *streams) start() {
 	s.drop()
 	for _, p := range s.pipes {
@@ -102,7 +100,7 @@ func (s *streams) start() {
 		s.running.Add(1)
 		go func() {
 			defer s.running.Done()
-			buffer, _ := buffers.Get().(*[]byte) // it holds nothing else
+			buffer, _ := buffers.Get().(*[]byte) // the pool has one type
 			defer buffers.Put(buffer)
 			from := struct{ io.Reader }{p.read} // without the file's own way to copy, which takes a new buffer each time
 			if _, err := io.CopyBuffer(struct{ io.Writer }{p.to}, from, *buffer); err != nil {
@@ -112,7 +110,7 @@ func (s *streams) start() {
 	}
 }
 
-// finish reads what is left after the tool has ended.
+// finish drains the pipes after the tool has exited.
 func (s *streams) finish() {
 	for _, p := range s.pipes {
 		_ = p.read.SetReadDeadline(time.Now().Add(drainTime))
@@ -132,8 +130,7 @@ func (s *streams) abandon() {
 	}
 }
 
-// An Answer keeps what a tool is asked for on its standard output, a line or a small document. A tool that says more than Most
-// bytes is not asked for more memory than that: the rest is dropped, and Bytes is an error.
+// An Answer captures up to Most bytes of a tool's standard output.
 type Answer struct {
 	Most int
 
@@ -147,7 +144,7 @@ func (a *Answer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Bytes are all that the tool said.
+// Bytes returns the output, or an error if it exceeded the limit.
 func (a *Answer) Bytes() ([]byte, error) {
 	if a.all > a.Most {
 		return nil, fmt.Errorf("it printed %d bytes where at most %d make sense", a.all, a.Most)

@@ -23,7 +23,7 @@ type Unit struct {
 	// SourceDir is an absolute, private directory with the tree of source.revision: the driver may write into it.
 	// It is "" for a Unit without source.
 	SourceDir string
-	// Unlike names what SourceDir lacks of a checkout of git, or has otherwise, such as the files of submodules; nil without a source.
+	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
 	Unlike func() []string
 	// Env overrides the job's environment for every tool and API client of this Unit.
 	Env Overrides
@@ -31,17 +31,16 @@ type Unit struct {
 	TempDir string
 	// ReportDir is the absolute directory for plan files that the user asked for, "" for none.
 	ReportDir string
-	// ReportTrees are directories besides clones whose content is a stranger's, such as a job's workspace; see outfile.
+	// ReportTrees are further directories with untrusted content, such as a job's workspace; see outfile.
 	ReportTrees []string
-	// KeepDir is the absolute directory for what a tool leaves for people after a failure; it need not exist. "" is none.
+	// KeepDir is the absolute directory for a Leftover, or "". It need not exist.
 	KeepDir string
-	// Payload are the files that were rendered for the Unit, by their paths with slashes; nil for a kind that renders none.
+	// Payload holds the rendered files by slash-separated path; nil for a kind that renders none.
 	Payload map[string][]byte
 	// Published is, for a Plan of a document that is not published yet, the payload that the desired ref has: empty for a new
 	// Unit. Otherwise it is nil.
 	Published map[string][]byte
-	// SameAt tells whether another commit of the desired ref has this very Unit, its payload included; false for a commit that is
-	// not of the ref. Never nil in a run.
+	// SameAt reports whether a commit is on the desired branch and has the same Unit and payload. It is never nil in a run.
 	SameAt func(ctx context.Context, revision string) (bool, error)
 	// Previous is status.result of the Unit's last Receipt, nil when there is none.
 	Previous *document.Node
@@ -59,31 +58,25 @@ type Unit struct {
 	Redeploy, Clean bool
 	// RolledBack is set while the hold of a rollback freezes the Unit.
 	RolledBack bool
-	// Recorded are the artifacts of the Unit's last Receipt by their names, when that is about this very document and they are
-	// sound: what others pinned. nil is none.
+	// Recorded holds the intact Artifacts of a Receipt for this same document, which consumers have pinned.
 	Recorded map[string]*document.Node
-	// Earlier are the artifacts of the last Receipt when that is about an older document which built the same from the same files, so that
-	// what it made serves this one as well; nil when there are none. It may ask the remote: call it only before a build.
+	// Earlier returns the Artifacts of an older document with the same build inputs, or nil. It may fetch: call it only before a build.
 	Earlier func(ctx context.Context) map[string]*document.Node
-	// AcceptNewResult tells that a result which differs from Recorded may take its place.
+	// AcceptNewResult allows a result that differs from Recorded.
 	AcceptNewResult bool
-	// ExternalInputs names the content of what the Unit depends on outside of its source, "" when there is nothing of the sort: the
-	// input hash does not cover it. nil is a Unit without source.
+	// ExternalInputs returns a hash of the Unit's external inputs, or "" if it has none. It is nil without a source.
 	ExternalInputs func(ctx context.Context) (string, error)
-	// Rebuild tells that what the Unit builds is to be built anew, bases included, although it is there already.
-	// For Terraform it allows starting from an empty state although the Unit has a Receipt.
+	// Rebuild forces a build with fresh base images. For a stateful driver it allows an empty state despite a Receipt.
 	Rebuild bool
 	// Replace lists the addresses of resources to replace even if they have not changed.
 	Replace []string
 	// Repository is the web address of the source's repository, "" when the remote has none.
 	Repository string
-	// Claim is told what the Unit manages once the driver knows that for certain, and before it does anything; its error says
-	// that another Unit manages the same, and ends the call. nil accepts everything.
+	// Claim, if set, must be called before any change. It fails if another Unit has the same claim.
 	Claim func(Claim) error
-	// MovedFrom names what the Unit managed by the document that its last Receipt is about, when that is something else than by
-	// this one; "" when it is the same, or not known. nil is for a Unit that was not applied before.
+	// MovedFrom describes the claim of the last deployed document if it is known to differ. It is nil without a Receipt.
 	MovedFrom func(ctx context.Context) string
-	// Tool is told which program does the work, as "terraform 1.11.4", once that is known; nil for nobody.
+	// Tool, if set, receives the name and version of the tool: "terraform 1.11.4".
 	Tool func(name string)
 	// Journal records attempts to change the Unit; nil records nothing.
 	Journal Journal

@@ -2,5 +2,5 @@ package driver
 
 import "golang.org/x/sys/unix"
 
-// widen lets a pipe hold as much as a user's may: what a tool says after our death stays in it, and when it is full the tool stops.
+// widen enlarges a pipe. If we are killed, the tool can continue only until the pipe is full.
 func widen(fd int) { _, _ = unix.FcntlInt(uintptr(fd), unix.F_SETPIPE_SZ, 1<<20) }

@@ -66,7 +66,7 @@ func (b *Builder) analyze(ctx context.Context) error {
 	parallel.Each(len(trees), func(i int) {
 		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
 			analysis := b.Drivers.Analyze(d.Kind(), b.subject(d, tree))
-			analyzer[i], errs[i] = &analysis, ownership.FaultsAt(d.Unit, analysis)
+			analyzer[i], errs[i] = &analysis, ownership.ErrorsAt(d.Unit, analysis)
 		}
 	})
 	for i, analysis := range analyzer {

@@ -97,7 +97,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 		if other, err := ownership.Conflict(ctx, m, byKey[m.Claim.Key]); err != nil {
 			return err
 		} else if other != nil {
-			errs = append(errs, ownership.Fault(m, other))
+			errs = append(errs, ownership.ConflictError(m, other))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {

@@ -23,7 +23,7 @@ func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 		return nil
 	}
 	if broken := b.cache.analyses[d.Name()].Broken; broken != nil && !marked {
-		return ownership.FaultsAt(d.Unit, driver.Analysis{Errors: []*driver.Error{broken}})
+		return ownership.ErrorsAt(d.Unit, driver.Analysis{Errors: []*driver.Error{broken}})
 	}
 	return validation.CheckDriver(b.Drivers, d.File, d.Unit)
 }

@@ -12,26 +12,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// maxFaults is how many faults of one document are told: each has to be found in it.
-const maxFaults = 100
+// maxErrors limits the errors per document, because locating each takes time.
+const maxErrors = 100
 
-// FaultsAt are the errors of an analysis, located in an authored document.
-func FaultsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
-	var faults []error
+// ErrorsAt returns the errors of an analysis with their positions in an authored document.
+func ErrorsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
+	var errs []error
 	for i, f := range analysis.Errors {
-		if i == maxFaults {
-			faults = append(faults, &document.Error{File: u.File, Line: 1,
+		if i == maxErrors {
+			errs = append(errs, &document.Error{File: u.File, Line: 1,
 				Message: fmt.Sprintf("has %d more errors like these", len(analysis.Errors)-i), Fix: "correct these first"})
 			break
 		}
 		line, column := u.Spec.Locate(f.Pointer)
-		faults = append(faults, &document.Error{File: u.File, Line: line, Column: column,
+		errs = append(errs, &document.Error{File: u.File, Line: line, Column: column,
 			Pointer: u.At + "/spec" + f.Pointer, Message: f.Detail, Fix: f.Fix})
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// A Worktree are the files of a worktree as static analysis reads them: as they are on disk. Dir tells it from other worktrees.
+// A Worktree is a driver.Tree of files on disk. Dir identifies it.
 type Worktree struct {
 	fs.FS
 	Dir string
@@ -40,7 +40,7 @@ type Worktree struct {
 // ReadFile implements driver.Tree.
 func (w Worktree) ReadFile(name string) ([]byte, error) { return fs.ReadFile(w.FS, name) }
 
-// ReadDir implements driver.Tree. What a link leads to is shown in its place.
+// ReadDir implements driver.Tree.
 func (w Worktree) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(w.FS, name)
 	for i, e := range entries {

@@ -11,14 +11,14 @@ import (
 )
 
 // A document with a million mistakes is not searched a million times.
-func TestFaultsAtTellsTheFirstOnes(t *testing.T) {
+func TestErrorsAtIsLimited(t *testing.T) {
 	t.Parallel()
 	u := &resource.AuthoredUnit{File: "a.yaml", Spec: document.NewMap(document.NewField("x", document.NewString("y")))}
 	analysis := driver.Analysis{Errors: make([]*driver.Error, 1_000_000)}
 	for i := range analysis.Errors {
 		analysis.Errors[i] = &driver.Error{Pointer: "/x", Detail: "is wrong"}
 	}
-	lines := strings.Split(ownership.FaultsAt(u, analysis).Error(), "\n")
+	lines := strings.Split(ownership.ErrorsAt(u, analysis).Error(), "\n")
 	if last := lines[len(lines)-1]; len(lines) != 101 || last != "a.yaml:1: has 999900 more errors like these; correct these first" {
 		t.Errorf("%d lines, the last is %q", len(lines), last)
 	}

@@ -21,10 +21,10 @@ type Analyzer struct {
 
 	mu    sync.Mutex
 	trees map[string]*source.Index // by revision, and below it by directory for a part of one
-	// findings are the claims of desired Units that were looked at.
+	// findings caches the claims of desired Units.
 	findings map[desiredFile]finding
 
-	// here are the claims of the documents in the worktree, by the environment of the run.
+	// here caches the claims of the worktree's documents, by the environment of the run.
 	hereMu sync.Mutex
 	here   map[string]*authoredClaims
 }
@@ -40,7 +40,7 @@ func (s *Analyzer) Index(ctx context.Context, revision string) (*source.Index, e
 	return s.Part(ctx, revision, ".")
 }
 
-// Part is one directory of a revision's tree at its place: whoever reads no more of many revisions need not list them whole.
+// Part indexes only one directory of a revision, which is cheaper than Index.
 func (s *Analyzer) Part(ctx context.Context, revision, dir string) (*source.Index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -29,7 +29,7 @@ type Origin struct {
 	exact                 string                 // source.path of Units that are looked at in their own revision all the same
 }
 
-// claimant analyzes one desired Unit; nil when it claims nothing, or nobody can tell, which known says.
+// claimant returns the claim of a desired Unit, or nil. known is false if its source cannot be read.
 func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string, u *resource.Unit) (c *Claimant, known bool) {
 	if !s.drivers.Capabilities(u.Kind).Claims {
 		return nil, true
@@ -60,8 +60,7 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 	return c, true
 }
 
-// InOtherEnvironments are the desired Units of all environments of the Project but one, "" for all, that claim something. Their refs are read
-// in one fetch.
+// InOtherEnvironments returns the desired claimants of all environments except but, with one fetch.
 func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
 	exact string) ([]*Claimant, error) {
 	environments := map[string]string{} // desired ref → environment
@@ -79,7 +78,7 @@ func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.S
 		}
 		env, _, err := environment.Load(tree, scope.Project, name)
 		if err != nil {
-			continue // told by whoever works on it
+			continue // reported by runs on that environment
 		}
 		if refs, err := scope.Project.Refs(env, resource.RefOverrides{}); err == nil && refs.Desired != scope.Refs.Desired {
 			environments[refs.Desired] = name
@@ -111,15 +110,15 @@ func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.S
 // claim was read from, "" when that was the Unit's own revision.
 type desiredFile struct{ run, ref, path, blob, present string }
 
-// A finding is what was found of a desired Unit's claim.
+// A finding is the cached claim of a desired Unit.
 type finding struct {
 	*Claimant // nil when it claims nothing
 	// source is the Unit's source.path.
 	source string
 }
 
-// Desired are the Units of a desired tree that claim something. decoded are those that the caller has read already, nil for the others.
-// Documents of kinds that claim nothing are not decoded, and none is looked at twice: a run that tears down many Units asks before each.
+// Desired returns the claimants of a desired tree. decoded returns a Unit that the caller has already read, or nil. Results are
+// cached, because every teardown needs them.
 func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree, decoded func(name string) *resource.Unit) ([]*Claimant, error) {
 	present := ""
 	if from.Present != nil {
@@ -151,7 +150,7 @@ func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree,
 					return nil
 				}
 				if u, err = resource.DecodeUnit(f.Path, data); err != nil {
-					return nil //nolint:nilerr // nothing runs from what cannot be read
+					return nil //nolint:nilerr // an invalid Unit cannot run
 				}
 			}
 			c, known := s.claimant(ctx, from, name, f.Path, u)
@@ -159,7 +158,7 @@ func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree,
 			if c != nil && c.Confirm != nil {
 				c.Confirm = s.confirmFile(from, tree, f.Path)
 				if key.present = present; present == "" {
-					return nil // nobody can tell that source from another one
+					return nil // a source without an ID cannot be cached
 				}
 			}
 			if known && u.Source() != nil {
@@ -188,7 +187,7 @@ func (s *Analyzer) confirmFile(from Origin, tree observed.Tree, file string) fun
 	}
 }
 
-// found is what was found of a document in the Unit's own revision or, for Units that are not at the path exact, in the same source.
+// found returns a claim that was cached for the Unit's own revision or, unless its path is exact, for the source present.
 func (s *Analyzer) found(d desiredFile, present, exact string) (*Claimant, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -207,7 +206,7 @@ func (s *Analyzer) keep(d desiredFile, f finding) {
 	s.findings[d] = f
 }
 
-// MayClaim tells whether a document may be of a kind that claims something.
+// MayClaim reports whether a document may be of a kind that has claims.
 func (s *Analyzer) MayClaim(data []byte) bool {
 	for kind := range s.drivers {
 		if s.drivers.Capabilities(kind).Claims && bytes.Contains(data, []byte(kind)) {
@@ -217,8 +216,7 @@ func (s *Analyzer) MayClaim(data []byte) bool {
 	return false
 }
 
-// authoredHere are the Units of the documents in the worktree that claim something: a document that is about to be applied
-// counts in a teardown, although its Unit is not desired yet.
+// authoredHere returns the claimants among the worktree's documents. They block a teardown even before they are desired.
 func (s *Analyzer) authoredHere(scope *environment.Scope) []*Claimant {
 	s.hereMu.Lock()
 	defer s.hereMu.Unlock()
@@ -231,15 +229,15 @@ func (s *Analyzer) authoredHere(scope *environment.Scope) []*Claimant {
 	return known.all
 }
 
-// authoredClaims are the claims of the worktree's documents, and what told these documents from others: they may change during a run.
+// authoredClaims caches the claims of the worktree's documents, which may change during a run.
 type authoredClaims struct {
 	documents string
 	all       []*Claimant
 }
 
-// documentsHere says which documents the worktree has now, with size and time.
+// documentsHere returns a fingerprint of the worktree's documents.
 func (s *Analyzer) documentsHere(scope *environment.Scope) string {
-	names, _ := environment.Names(s.environments.Work, scope.Project) // told by whoever reads them
+	names, _ := environment.Names(s.environments.Work, scope.Project) // reported when the documents are read
 	var out strings.Builder
 	for _, name := range names {
 		files, _ := authored.Documents(s.environments.Work, authored.UnitsOf(scope.Project.EnvironmentsPath, name))

@@ -1,10 +1,7 @@
-// Package ownership knows what a Unit alone may manage, and says when two Units would destroy each other's work. Its Analyzer reads the sources
-// of Units, at any revision, without running anything.
+// Package ownership keeps two Units from managing the same resource, such as a Terraform state: each would destroy the other's work.
 //
-// What a Unit alone may manage, a Terraform state for example, is its claim. Two Units with one claim destroy each other's
-// resources: each takes what the other made for something that its own source does not have any more. So a claim is looked for
-// among the documents of a run, the desired Units of its environment and those of all other environments of the Project,
-// before anything is published or run, and again by the driver, which knows it for certain, before it does anything.
+// Such a resource is a Unit's claim. Before publishing, the Analyzer finds claims by static analysis of the documents and of the
+// desired Units of all environments. Before making changes, a driver checks its actual claim with the Guard.
 package ownership
 
 import (
@@ -23,7 +20,7 @@ type Claimant struct {
 	Where string
 	UID   string
 	Claim driver.Claim
-	// Desired tells that the Unit is on a desired ref; Deleting that it is marked there.
+	// Desired reports that the Unit is on a desired branch, and Deleting that it is marked for deletion.
 	Desired, Deleting bool
 	// Authored is its document in this run, nil for others.
 	Authored *resource.AuthoredUnit
@@ -31,7 +28,7 @@ type Claimant struct {
 	Confirm func(context.Context) (*driver.Claim, error)
 }
 
-// Same tells whether both are one Unit.
+// Same reports whether both are the same Unit.
 func (c *Claimant) Same(o *Claimant) bool { return c.Environment == o.Environment && c.Unit == o.Unit }
 
 func (c *Claimant) String() string {
@@ -49,8 +46,7 @@ func (e *SharedError) Error() string {
 		e.Unit, e.Environment, e.Other, e.Shown, e.Fix)
 }
 
-// Conflict is a Unit that really claims what m claims, nil when there is none. A Unit of this run comes first: its document is
-// the one at hand.
+// Conflict returns the first other Unit that is confirmed to have m's claim, or nil.
 func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, error) {
 	for _, c := range all {
 		if c == m || c.Same(m) {
@@ -70,8 +66,8 @@ func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, err
 	return nil, nil
 }
 
-// Fault is that of a document that claims what another Unit has.
-func Fault(m, other *Claimant) error {
+// ConflictError returns the error for a Unit whose claim belongs to other.
+func ConflictError(m, other *Claimant) error {
 	message := fmt.Sprintf("%s also has %s: each would destroy the other's resources", other, m.Claim.Shown)
 	fix := Remedy(m, other)
 	if m.Authored == nil {
@@ -82,7 +78,7 @@ func Fault(m, other *Claimant) error {
 		Pointer: m.Authored.At + "/spec" + m.Claim.Pointer, Message: message, Fix: fix}
 }
 
-// Remedy says what to do about a shared claim.
+// Remedy explains how to resolve a shared claim.
 func Remedy(m, other *Claimant) string {
 	own := "give Unit " + m.Unit + " one of its own"
 	if other.Desired && other.Authored == nil && other.UID != "" {

@@ -9,12 +9,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// What a Unit's outcome depends on may lie outside of its inputs: local Terraform modules above source.path, targets of links.
-// The input hash does not cover it, by its format. So where such parts are there, their content is compared between the revision
-// that a Unit is pinned to and the one of the run, and a difference moves the revision (chapter B, 3.4). Only content ids are
-// compared, and only for Units that have such parts.
+// The input hash does not cover external inputs, such as local modules and link targets. If their content differs between the Unit's
+// revision and the run's, the Unit moves to the run's revision (docs/spec/b-apply-references.md, section 3.4).
 
-// LinkTargets are the targets of links outside of a Unit's source.
+// LinkTargets returns the link targets outside a Unit's source.
 func LinkTargets(tree *source.Index, src *resource.Source) []driver.Part {
 	var parts []driver.Part
 	for _, target := range tree.LinksOut(src) {
@@ -42,7 +40,7 @@ func (s *Analyzer) ChangedParts(ctx context.Context, parts []driver.Part, tree *
 	return changed, nil
 }
 
-// ExternalInputCauses are the same for a desired Unit of which an earlier document is known, as far as their revisions can be read.
+// ExternalInputCauses lists the external inputs that changed between two desired documents, if their revisions can be read.
 func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
 	before, now := prior.Source(), current.Source()
 	if before == nil || now == nil || before.Revision == now.Revision || before.Revision == "" {
@@ -65,7 +63,7 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 	return changed
 }
 
-// IsExternal tells whether a cause is of changedParts.
+// IsExternal reports whether a cause comes from ExternalInputCauses.
 func IsExternal(cause string) bool {
 	return strings.HasSuffix(cause, " changed") &&
 		(strings.HasPrefix(cause, "local module ") || strings.HasPrefix(cause, "link target ") || strings.HasPrefix(cause, "Dockerfile ") ||

@@ -10,37 +10,34 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Guard answers drivers that say what their Unit manages, once they know it for certain and before they do anything. It
-// compares with what is on the desired refs of all environments, and with what this run's other Units said: a claim that nobody
-// could read from the documents is known only then.
+// A Guard checks a driver's actual claim against the desired Units of all environments and the earlier Units of the run. It catches
+// claims that static analysis cannot find.
 type Guard struct {
 	analyzer *Analyzer
 	scope    *environment.Scope
 
 	mu sync.Mutex
-	// known are the claims on the desired refs, by key, nil before they were read. Runs for effect of one run share them.
+	// known holds the claims on the desired branches by key; nil until they are read.
 	known map[string][]*Claimant
-	// said is which Unit of this run said that it has a claim.
-	said map[string]string
+	// claimed maps the claims made in this run to their Units.
+	claimed map[string]string
 }
 
 // NewGuard is for one run on one environment.
 func NewGuard(analyzer *Analyzer, s *environment.Scope) *Guard {
-	return &Guard{analyzer: analyzer, scope: s, said: map[string]string{}}
+	return &Guard{analyzer: analyzer, scope: s, claimed: map[string]string{}}
 }
 
-// Check refuses a claim that another Unit has. A teardown looks anew, since what it destroys is gone, and minds the Units that
-// stay only.
+// Check refuses a claim that another Unit has. A teardown reads the branches again, and ignores Units that are being deleted.
 //
-// present is the source of the Unit in dir, by which the claims of other Units are told as well where they are at other paths:
-// few of their own revisions need be read then.
+// present is the source tree of the Unit in dir. Units at other paths are analyzed in it too, to avoid reading their revisions.
 func (g *Guard) Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	teardown := action == report.Destroy
 	if g.known == nil || teardown {
 		if err := g.read(ctx, present, dir); err != nil {
-			return fmt.Errorf("is %s anybody else's: %w", claim.Shown, err)
+			return fmt.Errorf("check the ownership of %s: %w", claim.Shown, err)
 		}
 	}
 	me := &Claimant{Environment: g.scope.Environment, Unit: unit, Claim: claim}
@@ -66,11 +63,11 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 	if other != nil {
 		return g.refusal(me, other, teardown)
 	}
-	if by := g.said[claim.Key]; by != "" && by != unit {
+	if by := g.claimed[claim.Key]; by != "" && by != unit {
 		return g.refusal(me, &Claimant{Environment: g.scope.Environment, Unit: by, Where: "which ran before in this run"}, teardown)
 	}
 	if !teardown {
-		g.said[claim.Key] = unit
+		g.claimed[claim.Key] = unit
 	}
 	return nil
 }

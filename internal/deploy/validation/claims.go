@@ -29,10 +29,10 @@ func (v *validation) analyze(u *resource.AuthoredUnit) error {
 		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
 			Message: w.Detail, Fix: w.Fix})
 	}
-	return ownership.FaultsAt(u, analysis)
+	return ownership.ErrorsAt(u, analysis)
 }
 
-// run is the environment that the validation is about, "" when there are several.
+// run returns the validated environment, or "" if there are several.
 func (v *validation) run() string {
 	if len(v.request.Environments) == 1 {
 		return v.request.Environments[0]
@@ -67,7 +67,7 @@ func (v *validation) claims() error {
 			}
 		}
 	}
-	var faults []error
+	var errs []error
 	first := map[string]*ownership.Claimant{}
 	for _, c := range all {
 		other := first[c.Claim.Key]
@@ -79,10 +79,10 @@ func (v *validation) claims() error {
 			c, other = other, c
 		}
 		if v.asked(c) {
-			faults = append(faults, ownership.Fault(c, other))
+			errs = append(errs, ownership.ConflictError(c, other))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // asked reports whether a Unit's document was selected.

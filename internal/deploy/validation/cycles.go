@@ -58,7 +58,7 @@ func unknownProducer(u *resource.AuthoredUnit, producer string, known []string) 
 		Message: fmt.Sprintf("no document of this environment defines the Unit %q that it reads", producer), Fix: fix}
 }
 
-// referenceTo is the place of a Unit's first reference to a producer.
+// referenceTo locates a Unit's first reference to a producer.
 func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
 	at := report.Position{File: u.File}
 	if i := slices.Index(u.Spec.Get("dependsOn").Strs(), producer); i >= 0 {

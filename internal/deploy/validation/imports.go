@@ -9,8 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// artifactImports warns of imports of a Stack that change nothing (chapter E, 8): nobody reads the artifact, or it is read of a
-// Unit that the environment has.
+// artifactImports warns about a Stack's imports that are unused, or that name a Unit of the environment.
 func (v *validation) artifactImports(environment string, s *resource.AuthoredStack, units []stack.Unit) {
 	entries := s.Spec.Get("artifactImports")
 	if entries.IsNull() {
@@ -22,7 +21,7 @@ func (v *validation) artifactImports(environment string, s *resource.AuthoredSta
 	}
 	for _, u := range units {
 		made[u.Name] = true
-		_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // a fault is told where the Unit is checked
+		_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // reported when the Unit is checked
 			if r.Kind == expression.FromArtifact {
 				read[key(r.Unit, r.Name, r.APIVersion, r.ArtifactKind)] = true
 			}

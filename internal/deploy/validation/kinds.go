@@ -15,9 +15,9 @@ func (v *validation) supported(file string, n *document.Node) error {
 	line, column := KindPosition(n)
 	switch {
 	case kind.Materializes() && v.drivers.Materializer(name) == nil:
-		fault := desired.NotRendered(file, name)
-		fault.Line, fault.Column = line, column
-		return fault
+		problem := desired.NotRendered(file, name)
+		problem.Line, problem.Column = line, column
+		return problem
 	case v.drivers[name] == nil:
 		v.warn(&document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s: apply takes the Unit, but plan and converge fail on it", name),
@@ -26,7 +26,7 @@ func (v *validation) supported(file string, n *document.Node) error {
 	return nil
 }
 
-// KindPosition is where a document says its kind, 0 when it is not known.
+// KindPosition returns the position of a document's kind, or zeros.
 func KindPosition(n *document.Node) (line, column int32) {
 	if kind := n.Get("kind"); kind != nil {
 		return kind.Line, kind.Column

@@ -30,9 +30,9 @@ func (v *validation) promotions(env *resource.Environment, units map[string]*res
 				return // allowedSources reports them
 			}
 		}
-		faults, doubts := desired.CheckPromotionReferences(u, sources)
-		for _, fault := range faults {
-			v.fail(fault)
+		errs, doubts := desired.CheckPromotionReferences(u, sources)
+		for _, problem := range errs {
+			v.fail(problem)
 		}
 		for _, d := range doubts {
 			at := report.Position{File: u.File, Pointer: "/spec" + d.Reference.At}
@@ -62,7 +62,7 @@ func (v *validation) allowedSources(env *resource.Environment) {
 	}
 }
 
-// knownSources are the environments that may be promoted from, as far as they exist.
+// knownSources returns the allowed promotion sources that exist.
 func (v *validation) knownSources(env *resource.Environment) []string {
 	known, err := environment.Names(v.tree, v.project)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 // maxSkippedNames is how many files a note about skipped ones names.
 const maxSkippedNames = 10
 
-// Skipped names the files in dir that are no documents, "" when there are none.
+// Skipped names the files in dir that are not documents, or returns "".
 func Skipped(dir string, skipped []string) string {
 	if len(skipped) == 0 {
 		return ""

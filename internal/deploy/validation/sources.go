@@ -32,7 +32,7 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	if err != nil {
 		return err
 	}
-	var fault *source.InputError
+	var problem *source.InputError
 	err = trees.check(s)
 	if err == nil {
 		analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
@@ -41,36 +41,36 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 			v.fileUsage(u, analysis, trees.files)
 		}
 	}
-	if !errors.As(err, &fault) {
+	if !errors.As(err, &problem) {
 		return err
 	}
-	if errors.Is(fault, source.ErrMissing) || errors.Is(fault, source.ErrNoMatch) {
-		v.warn(v.missingSource(u, fault))
+	if errors.Is(problem, source.ErrMissing) || errors.Is(problem, source.ErrNoMatch) {
+		v.warn(v.missingSource(u, problem))
 		return nil
 	}
 	for _, of := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
-		if errors.Is(fault, of) {
-			pointer := "/spec" + fault.Pointer()
-			line, column := u.Spec.Locate(fault.Pointer())
-			return &document.Error{File: u.File, Line: line, Column: column, Pointer: pointer, Message: fault.Error()}
+		if errors.Is(problem, of) {
+			pointer := "/spec" + problem.Pointer()
+			line, column := u.Spec.Locate(problem.Pointer())
+			return &document.Error{File: u.File, Line: line, Column: column, Pointer: pointer, Message: problem.Error()}
 		}
 	}
 	return nil
 }
 
-// missingSource says that a Unit has no such source, and which directory was probably meant.
-func (v *validation) missingSource(u *resource.AuthoredUnit, fault *source.InputError) *document.Error {
-	at, what, fix := fault.Pointer(), fmt.Sprintf("%q matches no file", fault.Pattern), "correct the pattern, or remove it"
-	if fault.Index == source.NoIndex {
-		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", fault.Pattern), "correct the path"
+// missingSource reports a missing source and suggests a similar directory.
+func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.InputError) *document.Error {
+	at, what, fix := problem.Pointer(), fmt.Sprintf("%q matches no file", problem.Pattern), "correct the pattern, or remove it"
+	if problem.Index == source.NoIndex {
+		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", problem.Pattern), "correct the path"
 		var near []string
-		entries, err := fs.ReadDir(v.tree, path.Dir(path.Clean(fault.Pattern)))
+		entries, err := fs.ReadDir(v.tree, path.Dir(path.Clean(problem.Pattern)))
 		for _, e := range entries {
 			if e.IsDir() && err == nil {
-				near = append(near, path.Join(path.Dir(path.Clean(fault.Pattern)), e.Name()))
+				near = append(near, path.Join(path.Dir(path.Clean(problem.Pattern)), e.Name()))
 			}
 		}
-		if meant := wording.Nearest(path.Clean(fault.Pattern), near); meant != "" {
+		if meant := wording.Nearest(path.Clean(problem.Pattern), near); meant != "" {
 			fix = fmt.Sprintf("did you mean %q?", meant)
 		}
 	}
@@ -104,7 +104,7 @@ func (c inputTrees) check(s *resource.Source) error {
 	}
 	selected, err = c.committed.Select(s)
 	if err != nil {
-		return nil //nolint:nilerr // the worktree is what is validated
+		return nil //nolint:nilerr // only the worktree is validated
 	}
 	return c.committed.CheckPointers(selected)
 }

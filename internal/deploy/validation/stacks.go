@@ -65,7 +65,7 @@ func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[
 		return nil, nil
 	}
 	if template.Spec.Has("source") {
-		return nil, nil // what it has is known once it is acquired
+		return nil, nil // its content is unknown until it is fetched
 	}
 	content, err := stack.NewTemplate(file, template.Name, template.Spec)
 	if err != nil {
@@ -78,7 +78,7 @@ func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[
 	}
 	v.artifactImports(environment, s, units)
 	out := map[string]stackUnit{}
-	var faults []error
+	var errs []error
 	for _, u := range units {
 		made := stackUnit{}
 		for _, d := range u.DependsOn {
@@ -94,9 +94,9 @@ func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[
 		if err == nil && v.request.Portable { // a parameter may supply an added field
 			v.failOnce(s.Name, desired.Below(made.unit.At, resource.CheckPortable(file, stack.Concrete(s.Name, u, units))))
 		}
-		faults = append(faults, desired.Below(stack.UnitTemplate(u.Name), err))
+		errs = append(errs, desired.Below(stack.UnitTemplate(u.Name), err))
 	}
-	return out, errors.Join(faults...)
+	return out, errors.Join(errs...)
 }
 
 // A stackUnit is a Unit that a Stack makes, with the qualified names of those that its template puts before it.
@@ -114,7 +114,7 @@ func (v *validation) warnStack(s *resource.AuthoredStack, pointer string, at *do
 	v.add(report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
 }
 
-// checkTemplate checks what a StackTemplate says in itself. What it takes from elsewhere is read by plan and apply.
+// checkTemplate checks a StackTemplate's own content. Plan and apply check external templates.
 func checkTemplate(t *resource.AuthoredStackTemplate) error {
 	if from := t.Spec.Path("source", "fromGit"); from != nil {
 		return checkRepository(t.File, from.Get("repository"))
@@ -152,19 +152,18 @@ func checkStem(file, name string) error {
 	return resource.CheckPath(file, stem, name)
 }
 
-// checkRepository refuses an address that is none of a repository, or that holds a password, which everybody who reads the document
-// would know.
+// checkRepository refuses an invalid repository URL, and one that contains a password.
 func checkRepository(file string, address *document.Node) error {
-	fault := func(message, fix string) error {
+	problem := func(message, fix string) error {
 		return &document.Error{File: file, Line: address.Line, Column: address.Column,
 			Pointer: "/spec/source/fromGit/repository", Message: message, Fix: fix}
 	}
 	if _, err := transport.RepositoryIdentity(address.Str(), ".", ""); err != nil {
-		return fault(err.Error(), "")
+		return problem(err.Error(), "")
 	}
 	if u, err := url.Parse(address.Str()); err == nil && u.User != nil {
 		if _, has := u.User.Password(); has || strings.HasPrefix(u.Scheme, "http") {
-			return fault("contains a user name or password, visible to every reader of this repository",
+			return problem("contains a user name or password, visible to every reader of this repository",
 				"remove and revoke it, then pass credentials as described in docs/stacks.md")
 		}
 	}

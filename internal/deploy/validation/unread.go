@@ -30,7 +30,7 @@ func (v *validation) unread(dir string, environments []string) {
 	})
 }
 
-// noEnvironment warns of a project without environments, and says where there is one.
+// noEnvironment warns about a project without environments, and points to a misplaced one.
 func (v *validation) noEnvironment() {
 	fix := "create one: gitopsctr create environment --name NAME"
 	v.eachLikely(".", nil, func(file, kind string) {
@@ -48,7 +48,7 @@ func (v *validation) eachLikely(dir string, skipped map[string]bool, found func(
 	_ = fs.WalkDir(v.tree, path.Clean(dir), func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-			return nil //nolint:nilerr // what cannot be read is told by those who need it
+			return nil //nolint:nilerr // reported if the file is needed
 		case entry.IsDir() && (skipped[file] || isToolDirectory(entry.Name())):
 			return fs.SkipDir
 		case entry.IsDir() || !entry.Type().IsRegular() || !looksRead(file):
@@ -71,7 +71,7 @@ func looksRead(file string) bool {
 	return authored.IsDocument(file) || strings.EqualFold(path.Ext(file), ".txt")
 }
 
-// isRead tells whether the file is the Project or the document of an Environment.
+// isRead reports whether the file is the Project or the document of an Environment.
 func (v *validation) isRead(file, kind string, environments []string) bool {
 	if kind == "Project" {
 		return slices.Contains(resource.ProjectFileNames(), file)
@@ -82,7 +82,7 @@ func (v *validation) isRead(file, kind string, environments []string) bool {
 		slices.Contains(environments, path.Base(dir))
 }
 
-// placeOf says where a document of the kind belongs.
+// placeOf returns the remedy for a misplaced document.
 func (v *validation) placeOf(file, kind string, environments []string) string {
 	name := "ENVIRONMENT"
 	if rest, below := strings.CutPrefix(file, path.Clean(v.project.EnvironmentsPath)+"/"); below {

@@ -22,11 +22,11 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	}
 	file := path.Clean(spec.Build.Dockerfile)
 	analysis.Warnings = recipeWarnings(spec.Source, file, s.Tree)
-	analysis.ExternalInputs = func() []driver.Part { return besideSource(path.Clean(spec.Source.Path), file, s.Tree) }
-	var fault *driver.Error
-	if _, err := readSettings(s.Tree, file); errors.As(err, &fault) {
-		fault.Detail = strings.TrimPrefix(fault.Op, "read ") + ": " + fault.Detail
-		analysis.Errors = append(analysis.Errors, fault)
+	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), file, s.Tree) }
+	var failure *driver.Error
+	if _, err := readSettings(s.Tree, file); errors.As(err, &failure) {
+		failure.Detail = strings.TrimPrefix(failure.Op, "read ") + ": " + failure.Detail
+		analysis.Errors = append(analysis.Errors, failure)
 	}
 	if !isFile(s.Tree, file) {
 		analysis.Errors = append(analysis.Errors, noDockerfile(file))
@@ -34,15 +34,15 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	return analysis
 }
 
-// besideSource is what the image is made from outside of source.path. Of a Dockerfile that takes the whole repository that is nothing: every commit
-// would build a new image.
-func besideSource(dir, file string, tree fs.FS) (parts []driver.Part) {
+// externalInputs returns the build's inputs outside source.path. A COPY of the whole repository is ignored, because every commit would
+// then build an image.
+func externalInputs(dir, file string, tree fs.FS) (parts []driver.Part) {
 	if dir == "." {
 		return nil
 	}
 	if !below(dir, file) {
 		parts = append(parts, driver.Part{Path: file, Name: "Dockerfile " + file})
-		for _, other := range besideDockerfile(file) {
+		for _, other := range companionFiles(file) {
 			parts = append(parts, driver.Part{Path: other, Name: "Dockerfile " + file + "'s " + other})
 		}
 	}
@@ -64,8 +64,8 @@ func besideSource(dir, file string, tree fs.FS) (parts []driver.Part) {
 	return parts
 }
 
-// besideDockerfile are the files that a build reads with a Dockerfile, where they are there.
-func besideDockerfile(file string) []string {
+// companionFiles lists the optional files that a build reads with a Dockerfile.
+func companionFiles(file string) []string {
 	return []string{file + settingsSuffix, file + ".dockerignore", ".dockerignore"}
 }
 
@@ -74,8 +74,7 @@ func isFile(tree fs.FS, name string) bool {
 	return err == nil && !info.IsDir()
 }
 
-// isExternal tells of a path in the build context whether it names something outside of a directory. A pattern has no content that could be
-// compared, and what holds the directory is more than was meant.
+// isExternal reports whether a path of the build context is outside dir. Patterns and parents of dir do not count.
 func isExternal(dir, name string) bool {
 	return name != "" && !below(dir, name) && !below(name, dir) && !strings.ContainsAny(name, "*?[")
 }
@@ -84,8 +83,7 @@ func below(dir, name string) bool {
 	return dir == "." || name == dir || strings.HasPrefix(name, dir+"/")
 }
 
-// recipeWarnings say what changes the image without changing the input hash. A Dockerfile that cannot be read is a fault that the build
-// tells.
+// recipeWarnings warns about inputs that change the image but not the input hash. The build reports an unreadable Dockerfile.
 func recipeWarnings(source resource.Source, dockerfile string, tree fs.FS) (warnings []*driver.Error) {
 	notes, bases := recipeNotes(source, dockerfile, tree)
 	for _, note := range notes {
@@ -94,21 +92,21 @@ func recipeWarnings(source resource.Source, dockerfile string, tree fs.FS) (warn
 	}
 	if len(bases) > 0 {
 		warnings = append(warnings, &driver.Error{Op: "read " + dockerfile, Pointer: "/build/dockerfile",
-			Detail: dockerfile + ": " + movingNote(bases), Fix: pinBases})
+			Detail: dockerfile + ": " + unpinnedNote(bases), Fix: pinBases})
 	}
 	return warnings
 }
 
 const (
-	widen    = `let the source have all that the image is made from, for example source: {path: ".", inputs: ["app/**", "shared/**"]}`
+	widen    = `include all build inputs in the source, for example source: {path: ".", inputs: ["app/**", "shared/**"]}`
 	pinBases = "pin it by digest (IMAGE:TAG@sha256:…), or rebuild periodically with gitopsctr reconcile --rebuild"
 )
 
-func movingNote(bases []string) string {
+func unpinnedNote(bases []string) string {
 	return "a newer " + strings.Join(bases, ", ") + " builds no new image: tags are mutable"
 }
 
-// recipeNotes are what the input hash leaves out, and the bases that may change.
+// recipeNotes returns the inputs that the hash does not cover, and the base images that are not pinned.
 func recipeNotes(source resource.Source, dockerfile string, tree fs.FS) (notes, bases []string) {
 	text, err := fs.ReadFile(tree, dockerfile)
 	if err != nil {
@@ -122,8 +120,8 @@ func recipeNotes(source resource.Source, dockerfile string, tree fs.FS) (notes, 
 	var files []string
 	if below(dir, dockerfile) {
 		missing := func(name string) bool { return !isFile(tree, name) }
-		files = append([]string{dockerfile}, slices.DeleteFunc(besideDockerfile(dockerfile), missing)...)
+		files = append([]string{dockerfile}, slices.DeleteFunc(companionFiles(dockerfile), missing)...)
 	}
 	hashed := covered(source.Path, source.Inputs, func(name string) bool { return isFile(tree, name) })
-	return r.notes(files, func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) }), r.moving()
+	return r.notes(files, func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) }), r.unpinned()
 }

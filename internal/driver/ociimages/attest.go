@@ -18,18 +18,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// What vouches for an image stands beside it before the image gets its tag: whoever finds the tag finds all of it.
+// Attestations are attached before an image is tagged, so a tagged image always has all of them.
 
-// A beside is a document that stands beside an image, or beside that of one platform.
-type beside struct {
+// A referrer is a document for an image, or for one of its platforms.
+type referrer struct {
 	digest string
 	registry.Attached
 }
 
-// attest puts the documents beside an image, which it pushes without a tag for that.
+// attest pushes an image by digest and attaches its documents.
 func (s *session) attest(ctx context.Context, i *image, r registry.Repository, digest string) error {
 	if i.from != nil && i.from.Text == r.Text {
-		return nil // it stands there
+		return nil // already attached
 	}
 	if !i.stated {
 		if err := s.state(ctx, i, digest); err != nil {
@@ -37,18 +37,18 @@ func (s *session) attest(ctx context.Context, i *image, r registry.Repository, d
 		}
 		i.stated = true
 	}
-	if len(i.beside) == 0 {
+	if len(i.referrers) == 0 {
 		return nil
 	}
 	if err := remote.Push(r.Digest(digest), i.content, s.access.Remote(ctx, r)...); err != nil {
 		return s.access.Error("push "+r.At(digest), r, err)
 	}
-	for _, b := range i.beside {
+	for _, b := range i.referrers {
 		if err := s.access.Attach(ctx, r, b.digest, b.Attached); err != nil {
 			return err
 		}
 	}
-	s.say("ATTEST  %s with %s", r.At(digest), strings.Join(i.statedAs, ", "))
+	s.logf("ATTEST  %s with %s", r.At(digest), strings.Join(i.statedAs, ", "))
 	return nil
 }
 
@@ -60,17 +60,17 @@ func (s *session) state(ctx context.Context, i *image, digest string) error {
 		if err != nil {
 			return err
 		}
-		i.beside, i.statedAs = append(i.beside, beside{about, a}), append(i.statedAs, name)
+		i.referrers, i.statedAs = append(i.referrers, referrer{about, a}), append(i.statedAs, name)
 		return nil
 	}
 	if i.from != nil {
 		all := func(registry.Attached) bool { return true }
 		err := s.access.EachAttached(ctx, *i.from, digest, all, func(a registry.Attached) bool {
-			i.beside, i.statedAs = append(i.beside, beside{digest, a}), []string{"what stands beside the original"}
+			i.referrers, i.statedAs = append(i.referrers, referrer{digest, a}), []string{"the attestations of the original"}
 			return true
 		})
 		if err != nil && !policy.Signs() && !policy.Requires() {
-			s.say("NOTE    only the image is copied: %v", err)
+			s.logf("NOTE    only the image is copied: %v", err)
 			return nil
 		}
 		return err
@@ -115,10 +115,10 @@ func (s *session) origin() attestation.Origin {
 // A content is the image of one platform, and where on disk syft finds it.
 type content struct{ digest, place string }
 
-// contents are the images of all platforms.
+// contents returns the images of all platforms.
 func (s *session) contents(i *image, digest string) ([]content, error) {
 	fail := func(err error) ([]content, error) {
-		return nil, &driver.Error{Op: "read the built image", Detail: s.hide(err.Error()), Err: err}
+		return nil, &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
 	}
 	index, ok := i.content.(v1.ImageIndex)
 	if !ok {
@@ -150,7 +150,7 @@ func (s *session) contents(i *image, digest string) ([]content, error) {
 	return all, nil
 }
 
-// checkAttest sees before a build that may take long that the program is there which lists what is in the image.
+// checkAttest looks for the SBOM tool before a build, which may take long.
 func (s *session) checkAttest() error {
 	if !s.driver.options.Attestations.SBOM() {
 		return nil
@@ -163,7 +163,7 @@ func (s *session) checkAttest() error {
 
 const installSyft = "install syft (anchore/sbom-action/download-syft in a workflow), or take sbom out of GITOPSCTR_ATTEST_IMAGES"
 
-// listPackages lets syft list what is in an image, as an SPDX document.
+// listPackages runs syft to produce an SPDX document.
 func (s *session) listPackages(ctx context.Context, place string) (json.RawMessage, error) {
 	file := filepath.Join(s.unit.TempDir, "sbom.json")
 	c := s.command("syft", "syft", "scan", place, "--quiet", "--output", "spdx-json="+file)
@@ -173,7 +173,7 @@ func (s *session) listPackages(ctx context.Context, place string) (json.RawMessa
 	}
 	list, err := os.ReadFile(file)
 	if err == nil && !json.Valid(list) {
-		err = errors.New("it is no JSON")
+		err = errors.New("it is not JSON")
 	}
 	if err != nil {
 		return nil, &driver.Error{Op: "read the SBOM of syft", Detail: err.Error(), Err: err}
@@ -193,11 +193,11 @@ func (s *session) checkSigned(ctx context.Context, found []lookup) error {
 	return nil
 }
 
-// sign sees that an image which is there is signed as the run says.
-func (s *session) sign(ctx context.Context, r registry.Repository, digest string, vouched bool) error {
-	signed, err := s.driver.options.Attestations.Vouch(ctx, s.access, r, digest, vouched || s.unit.AcceptNewResult)
+// sign applies the signing policy to a published image.
+func (s *session) sign(ctx context.Context, r registry.Repository, digest string, trusted bool) error {
+	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, r, digest, trusted || s.unit.AcceptNewResult)
 	if signed {
-		s.say("ATTEST  %s with a signature", r.At(digest))
+		s.logf("ATTEST  %s with a signature", r.At(digest))
 	}
 	return err
 }

@@ -55,8 +55,8 @@ func (k keyPair) isRequired(o attestation.Options) attestation.Options {
 	return o
 }
 
-// beside are the types of the documents beside an image.
-func (s *server) beside(path, digest string) (types []string) {
+// referrers are the types of the documents beside an image.
+func (s *server) referrers(path, digest string) (types []string) {
 	s.t.Helper()
 	index, err := remote.Referrers(s.ref(path).Context().Digest(digest))
 	if err != nil {
@@ -99,7 +99,7 @@ func TestSignaturesStandBesideTheImage(t *testing.T) {
 			if diff := cmp.Diff([]string{"a=" + s.Host + "/a@" + digest}, f.uris(f.with("{"+first+"}"))); diff != "" {
 				t.Errorf("the digest of the build stays (-want +got):\n%s", diff)
 			}
-			if diff := cmp.Diff([]string{signatureBundle}, s.beside("a", digest)); diff != "" {
+			if diff := cmp.Diff([]string{signatureBundle}, s.referrers("a", digest)); diff != "" {
 				t.Errorf("beside the image (-want +got):\n%s", diff)
 			}
 
@@ -107,7 +107,7 @@ func TestSignaturesStandBesideTheImage(t *testing.T) {
 			both := "{" + first + ", b: {type: registry, repository: " + s.Host + "/b}}"
 			f.Options.Attestations = attestation.New(ours.isRequired(attestation.Options{}))
 			f.uris(f.with(both))
-			if diff := cmp.Diff([]string{signatureBundle}, s.beside("b", digest)); diff != "" {
+			if diff := cmp.Diff([]string{signatureBundle}, s.referrers("b", digest)); diff != "" {
 				t.Errorf("beside the copy (-want +got):\n%s", diff)
 			}
 
@@ -135,13 +135,13 @@ func TestOnlyVouchedImagesGetASignatureLater(t *testing.T) {
 	if _, err := f.reconcile(u); err == nil || !strings.Contains(err.Error(), "verify the signature of") {
 		t.Errorf("want a stranger's image refused, got %v", err)
 	}
-	if got := s.beside("a", digest); len(got) > 0 {
+	if got := s.referrers("a", digest); len(got) > 0 {
 		t.Errorf("want no signature, got %s", got)
 	}
 	u = record(u, "a", s.Host+"/a@"+digest)
 	f.uris(u)
 	f.uris(u) // signed once
-	if diff := cmp.Diff([]string{signatureBundle}, s.beside("a", digest)); diff != "" {
+	if diff := cmp.Diff([]string{signatureBundle}, s.referrers("a", digest)); diff != "" {
 		t.Errorf("an image that a Receipt recorded (-want +got):\n%s", diff)
 	}
 }
@@ -179,7 +179,7 @@ func TestUnsignedStatements(t *testing.T) {
 	f.Options.Attestations = attestation.New(attestation.Options{SBOM: true, Provenance: true, Builder: "https://forge.example/acme/shop/.github/workflows/deploy.yml@refs/heads/main"})
 	f.uris(f.with("{a: {type: registry, repository: " + s.Host + "/a}}"))
 	digest := s.digest("a", authn.Anonymous)
-	if diff := cmp.Diff([]string{"application/spdx+json", "application/vnd.in-toto+json"}, s.beside("a", digest)); diff != "" {
+	if diff := cmp.Diff([]string{"application/spdx+json", "application/vnd.in-toto+json"}, s.referrers("a", digest)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -199,7 +199,7 @@ func TestSyftListsWhatIsInside(t *testing.T) {
 			}
 			f.Options.Attestations = attestation.New(attestation.Options{SBOM: true})
 			f.uris(f.with("{a: {type: registry, repository: " + s.Host + "/a}}"))
-			if diff := cmp.Diff([]string{"application/spdx+json"}, s.beside("a", s.digest("a", authn.Anonymous))); diff != "" {
+			if diff := cmp.Diff([]string{"application/spdx+json"}, s.referrers("a", s.digest("a", authn.Anonymous))); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})

@@ -22,30 +22,30 @@ import (
 
 // A builder is a way of the docker command to make an image. Both build the same: the source's root is the context.
 type builder struct {
-	// name says to people what builds.
+	// name identifies the builder in messages.
 	name  string
 	build func(context.Context) (*image, error)
 }
 
-// build builds the image with the best builder that there is. It publishes nothing.
+// build builds the image with the best available builder. It publishes nothing.
 func (s *session) build(ctx context.Context) (*image, error) {
 	file, err := s.dockerfile()
 	if err != nil {
 		return nil, err
 	}
-	if err := s.hideSecrets(s.settings); err != nil {
+	if err := s.redactSecrets(s.settings); err != nil {
 		return nil, err
 	}
 	if s.unit.Unlike != nil {
 		for _, difference := range s.unit.Unlike() {
-			s.say("NOTE    unlike in a checkout of git, %s", difference)
+			s.logf("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}
 	if s.settings.lacksCacheToken(s.env()) {
-		s.say("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
+		s.logf("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
 	}
 	b := s.builder(ctx, file)
-	s.say("BUILD   %s for %s with %s", s.spec.Build.Dockerfile, s.spec.Build.Platform, b.name)
+	s.logf("BUILD   %s for %s with %s", s.spec.Build.Dockerfile, s.spec.Build.Platform, b.name)
 	i, err := b.build(ctx)
 	if err != nil {
 		return nil, s.explainBuild(err)
@@ -53,8 +53,7 @@ func (s *session) build(ctx context.Context) (*image, error) {
 	return i, s.checkPlatform(i)
 }
 
-// dockerfile is the path of the Dockerfile on disk. The source may hold links that lead out of it, which mean something in an image only:
-// none of what docker reads here itself may be one.
+// dockerfile returns the Dockerfile's path on disk. No file that the Docker client reads may be a link out of the source.
 func (s *session) dockerfile() (string, error) {
 	root, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
@@ -79,7 +78,7 @@ func noDockerfile(file string) *driver.Error {
 		Fix: "correct the path, which is relative to the root of the repository, or add the file"}
 }
 
-// common are the options of a build by either builder. The labels say where the image is from: they vouch for it when it is copied.
+// common returns the options for both builders. The labels record the origin, which is checked before the image is copied.
 func (s *session) common(buildx bool) []string {
 	args := []string{"--platform", s.spec.Build.Platform}
 	if s.unit.Rebuild {
@@ -97,7 +96,7 @@ func (s *session) common(buildx bool) []string {
 	return append(args, s.settings.options(buildx)...)
 }
 
-// read returns a file of the source, nil when it cannot be read: the build tells.
+// read returns a file of the source, or nil. The build reports unreadable files.
 func (s *session) read(name string) []byte {
 	root, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
@@ -114,9 +113,8 @@ func (s *session) read(name string) []byte {
 // hashLabel is the label with the input hash that an image was built for.
 const hashLabel = "dev.gitopsctr.input-hash"
 
-// builder chooses BuildKit with an OCI layout, which needs no copy in the engine and keeps the exact manifest, where the
-// job has it. The plain engine takes over where there is no buildx, where its builder cannot write a layout, and where
-// the user asks for the classic builder.
+// builder prefers BuildKit with an OCI layout, which needs no copy in the engine and keeps the exact manifest. It falls back to the
+// engine if buildx is missing or cannot write a layout, or if the user selects the classic builder.
 func (s *session) builder(ctx context.Context, file string) builder {
 	engine := builder{"docker build", func(ctx context.Context) (*image, error) { return s.buildInEngine(ctx, file) }}
 	if kit, ok := driver.Lookup(s.env(), "DOCKER_BUILDKIT"); ok {
@@ -148,25 +146,25 @@ func (s *session) builder(ctx context.Context, file string) builder {
 	}}
 }
 
-// A buildKit is what docker says of its BuildKit. It is asked once for all Units of a run.
+// A buildKit caches the features of Docker's BuildKit for a run.
 type buildKit struct {
-	// layouts tells that it can write OCI layouts.
+	// layouts reports that it can write OCI layouts.
 	layouts            bool
 	version, inspected string
 }
 
 func (s *session) findBuildKit(ctx context.Context) (k buildKit) {
 	var ok bool
-	if k.version, ok = s.ask(ctx, "buildx", "version"); !ok {
+	if k.version, ok = s.query(ctx, "buildx", "version"); !ok {
 		return k
 	}
-	if k.inspected, ok = s.ask(ctx, "buildx", "inspect"); !ok {
+	if k.inspected, ok = s.query(ctx, "buildx", "inspect"); !ok {
 		return k
 	}
 	k.layouts = true
 	if kind := driverLine.FindStringSubmatch(k.inspected); kind == nil || kind[1] == "docker" {
 		// The engine's own BuildKit writes layouts only when the engine keeps its images in containerd.
-		status, ok := s.ask(ctx, "info", "--format", "{{json .DriverStatus}}")
+		status, ok := s.query(ctx, "info", "--format", "{{json .DriverStatus}}")
 		k.layouts = ok && strings.Contains(status, "io.containerd.snapshotter")
 	}
 	return k
@@ -175,11 +173,11 @@ func (s *session) findBuildKit(ctx context.Context) (k buildKit) {
 var (
 	driverLine    = regexp.MustCompile(`(?m)^Driver:\s*(\S+)`)
 	buildxVersion = regexp.MustCompile(`\bv0\.(\d+)\.`)
-	// kitVersion is that of the builder behind buildx.
+	// kitVersion matches the version of the builder behind buildx.
 	kitVersion = regexp.MustCompile(`(?m)^\s*BuildKit(?: version)?:\s*v0\.(\d+)\.`)
 )
 
-// rewritesTimes tells whether a builder can give the files that its steps write the time of the sources: BuildKit 0.13 and later.
+// rewritesTimes reports whether a builder can rewrite file timestamps, as BuildKit 0.13 and later do.
 func rewritesTimes(inspected string) bool {
 	found := kitVersion.FindStringSubmatch(inspected)
 	if found == nil {
@@ -203,7 +201,7 @@ func (s *session) buildLayout(ctx context.Context, file, version, inspected stri
 	args = append(args, "--output", output+"dest="+archive, "--file", file, s.unit.SourceDir)
 	c := s.command("docker buildx build", "docker", args...)
 	c.Env = slices.Concat(c.Env, []string{fmt.Sprintf("SOURCE_DATE_EPOCH=%d",
-		s.sourceTime().Unix())}) // buildx makes a build argument of it
+		s.sourceTime().Unix())}) // buildx passes it as a build argument
 	if err := s.runBuild(ctx, c); err != nil {
 		return nil, err
 	}
@@ -214,8 +212,7 @@ func (s *session) buildLayout(ctx context.Context, file, version, inspected stri
 	return i, nil
 }
 
-// buildInEngine builds with docker build, by the classic builder or BuildKit as the caller's DOCKER_BUILDKIT says, and
-// takes the image out of the engine. The tagged image stays there: it is the cache of the next build.
+// buildInEngine runs docker build and exports the image. The tagged image stays in the engine as a cache.
 func (s *session) buildInEngine(ctx context.Context, file string) (*image, error) {
 	c := s.command("docker build", "docker", append(append([]string{"build"}, s.common(false)...), "--file", file, "--tag",
 		s.spec.Local, s.unit.SourceDir)...)
@@ -244,8 +241,7 @@ func (s *session) buildInEngine(ctx context.Context, file string) (*image, error
 	return &image{content: built, single: func() (v1.Image, error) { return built, nil }, archive: archive}, nil
 }
 
-// lostSibling tells whether a build failed only because an image that has nothing to do with it was removed meanwhile: the classic
-// builder looks for a cached layer among all images of the same base, and gives up when one of them vanishes.
+// lostSibling reports whether a build failed because an unrelated image was removed while the classic builder searched its cache.
 func lostSibling(err error) bool {
 	var e *driver.Error
 	return errors.As(err, &e) && strings.Contains(e.Detail, `unable to find image "sha256:`)
@@ -260,8 +256,8 @@ func (s *session) command(name, tool string, args ...string) driver.Command {
 	}
 }
 
-// ask runs a docker command that only tells something; ok is false when it cannot.
-func (s *session) ask(ctx context.Context, args ...string) (answer string, ok bool) {
+// query runs a read-only docker command. ok is false if it fails.
+func (s *session) query(ctx context.Context, args ...string) (answer string, ok bool) {
 	var out bytes.Buffer
 	c := s.command("docker "+args[0], "docker", args...)
 	c.Log, c.Stdout, c.ReadOnly = io.Discard, &out, true

@@ -133,8 +133,8 @@ END`)
 			case test.fails == "" && err != nil:
 				t.Fatal(err)
 			case test.fails != "":
-				var fault *driver.Error
-				if want := strings.ReplaceAll(test.fails, "HOME", f.home()); !errors.As(err, &fault) || !strings.Contains(said, want) {
+				var failure *driver.Error
+				if want := strings.ReplaceAll(test.fails, "HOME", f.home()); !errors.As(err, &failure) || !strings.Contains(said, want) {
 					t.Errorf("want a driver error with %q, got %v", want, err)
 				}
 			default:

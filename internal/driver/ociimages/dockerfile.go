@@ -13,19 +13,19 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/shell"
 )
 
-// A recipe is what a Dockerfile says of what the image is made from.
+// A recipe lists the inputs of a Dockerfile.
 type recipe struct {
-	// Taken are the paths of the build context that it reads, Bases the images that it begins with.
+	// Taken holds the paths read from the build context, and Bases the base images.
 	Taken, Bases []mention
 }
 
-// A mention is a text of a Dockerfile and the line of its instruction.
+// A mention is a string in a Dockerfile and the line of its instruction.
 type mention struct {
 	Text string
 	Line int
 }
 
-// readRecipe reads a Dockerfile as BuildKit does. What only a build can know, a path with a variable that has no default, is left out.
+// readRecipe parses a Dockerfile with BuildKit's parser. It skips paths with a variable that has no default.
 func readRecipe(text []byte) (r recipe, err error) {
 	parsed, err := parser.Parse(bytes.NewReader(text))
 	if err != nil {
@@ -78,7 +78,7 @@ func expander(escape rune, arguments []instructions.ArgCommand) instructions.Sin
 	return expand
 }
 
-// contextPaths are the paths of the build context that an instruction reads, clean and relative to its root.
+// contextPaths returns the cleaned paths that an instruction reads from the build context.
 func contextPaths(c instructions.Command, expand instructions.SingleWordExpander) []string {
 	var paths []string
 	switch c := c.(type) {
@@ -115,8 +115,7 @@ func lineOf(at []parser.Range) int {
 	return at[0].Start.Line
 }
 
-// notes say what changes the image and not its hash, so that no new image is built for it.
-// files are those beside the Dockerfile, itself included, that the build reads.
+// notes describes the inputs that the hash does not cover. files holds the Dockerfile and its companion files.
 func (r recipe) notes(files []string, covers func(string) bool) (notes []string) {
 	var outside []string
 	for _, file := range files {
@@ -136,8 +135,8 @@ func (r recipe) notes(files []string, covers func(string) bool) (notes []string)
 	return notes
 }
 
-// moving are the bases that may be another image tomorrow.
-func (r recipe) moving() (bases []string) {
+// unpinned returns the base images that are not pinned by digest.
+func (r recipe) unpinned() (bases []string) {
 	for _, m := range r.Bases {
 		if text := fmt.Sprintf("%s (line %d)", m.Text, m.Line); !strings.Contains(m.Text, "@sha256:") {
 			bases = append(bases, text)
@@ -153,8 +152,8 @@ func shownPath(p string) string {
 	return p
 }
 
-// covered tells of paths of the build context whether the input hash covers them: of a file whether it is selected, of a directory
-// whether something in it is. inputs are patterns relative to dir, nil for everything in it.
+// covered returns a test for whether the input hash covers a file, or any file in a directory. inputs are patterns relative to dir;
+// nil selects everything.
 func covered(dir string, inputs []string, isFile func(string) bool) func(string) bool {
 	if inputs == nil {
 		inputs = []string{"**"}
@@ -172,11 +171,11 @@ func parts(p string) []string {
 	return strings.Split(p, "/")
 }
 
-// reaches tells whether a pattern selects a file, or something in a directory; of the root itself only whether it selects all.
+// reaches reports whether a pattern selects a file, or anything in a directory. For the root it must select everything.
 func reaches(pattern, name []string, file bool) bool {
 	switch {
 	case len(pattern) == 0:
-		return true // what selects a directory selects all in it
+		return true // selecting a directory selects its content
 	case len(name) == 0 && file:
 		return !slices.ContainsFunc(pattern, func(part string) bool { return part != "**" })
 	case len(name) == 0:

@@ -143,8 +143,8 @@ func TestRealEngineTellsWhatIsWrong(t *testing.T) {
 	f.Options.Env = env
 	f.write(filepath.Join(f.Source, "app", "Dockerfile"), "FROM scratch\nCOPY absent.txt /\n")
 	_, err := f.reconcile(f.with("{a: {type: registry, repository: " + s.Host + "/a}}"))
-	var fault *driver.Error
-	if !errors.As(err, &fault) || !strings.Contains(err.Error(), "absent.txt") || !strings.Contains(f.Log.String(), "absent.txt") {
+	var failure *driver.Error
+	if !errors.As(err, &failure) || !strings.Contains(err.Error(), "absent.txt") || !strings.Contains(f.Log.String(), "absent.txt") {
 		t.Errorf("want a driver error and a transcript that name absent.txt, got %v\n%s", err, f.Log)
 	}
 	f.Options = ociimages.Options{Env: slices.Concat(env, []string{"DOCKER_HOST=unix:///nowhere.sock"})}

@@ -16,37 +16,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// runBuild runs a build. Its error begins with the first line that told of an error: the last lines are often only what came of it.
+// runBuild runs a build. Its error starts with the first error line, because the last lines are often only consequences.
 func (s *session) runBuild(ctx context.Context, c driver.Command) error {
-	first := &firstFault{to: c.Log}
+	first := &firstError{to: c.Log}
 	c.Log = first
 	err := c.Run(ctx)
 	var e *driver.Error
 	if errors.As(err, &e) && first.line != "" && !strings.Contains(e.Detail, first.line) {
-		e.Detail = s.hide(first.line) + "\n" + e.Detail
+		e.Detail = s.redact(first.line) + "\n" + e.Detail
 	}
 	return err
 }
 
-// A firstFault passes a transcript on, line by line, and keeps the first line that tells of an error.
-type firstFault struct {
+// A firstError forwards a log and keeps its first error line.
+type firstError struct {
 	to   io.Writer
 	line string
 }
 
 var faultLine = regexp.MustCompile(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
 
-func (f *firstFault) Write(p []byte) (int, error) {
+func (f *firstError) Write(p []byte) (int, error) {
 	if f.line == "" && faultLine.Match(p) {
 		f.line = string(bytes.TrimSpace(p))
 	}
 	return f.to.Write(p)
 }
 
-// missingFile is what the builders say of a COPY whose source is not in the build context.
+// missingFile matches the builders' errors for a COPY source that is not in the build context.
 var missingFile = regexp.MustCompile(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
 
-// explainBuild adds the way out to the failures of docker that people meet most.
+// explainBuild adds remedies to common Docker failures.
 func (s *session) explainBuild(err error) error {
 	var e *driver.Error
 	if !errors.As(err, &e) {
@@ -54,8 +54,8 @@ func (s *session) explainBuild(err error) error {
 	}
 	for _, known := range []struct{ said, fix string }{
 		{"Cannot connect to the Docker daemon",
-			"start the Docker engine, or let the job reach one (DOCKER_HOST, or /var/run/docker.sock mounted into the container)"},
-		{"permission denied while trying to connect to the Docker daemon", "let this user access the socket of the Docker engine"},
+			"start the Docker engine, or give the job access to one (DOCKER_HOST, or /var/run/docker.sock mounted into the container)"},
+		{"permission denied while trying to connect to the Docker daemon", "give this user access to the socket of the Docker engine"},
 		{"buildx component is missing or broken", "install docker buildx, or unset DOCKER_BUILDKIT"},
 		{"is too old. Minimum supported API version", "install a newer docker command: the engine does not talk to this one"},
 		{"is too new. Maximum supported API version", "set DOCKER_API_VERSION to the version that the engine has"},

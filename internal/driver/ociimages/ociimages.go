@@ -1,10 +1,8 @@
-// Package ociimages is the driver of OciImages Units: it builds one container image from the Unit's source and publishes
-// it to registries and local clusters (specification, chapter G 3 and 3.1).
+// Package ociimages is the driver of OciImages Units. It builds one container image and publishes it to registries and local clusters
+// (docs/spec/g-drivers.md, section 3.1).
 //
-// Its central idea is that the tag made of the Unit's input hash is the cache key: an image whose tag is in every registry
-// is never built again, and one that is in some of them is copied from there. Building is left to the docker command, with
-// which people reproduce a build in a terminal; everything that concerns registries is done in this process, so that
-// credentials stay in memory: none is ever an argument, a line of the log or part of the evidence.
+// The tag is derived from the input hash and acts as a cache key: an image that any target has is copied, not rebuilt. The docker
+// command builds. Registry requests are made in this process, so credentials stay in memory.
 package ociimages
 
 import (
@@ -26,23 +24,22 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the complete environment of the tools ("NAME=value"), already scrubbed (driver.Environment). DOCKER_CONFIG and
-	// HOME in it say where the docker configuration is.
+	// Env is the filtered environment of the tools. Its DOCKER_CONFIG and HOME locate the Docker configuration.
 	Env []string
-	// Logins are credentials besides those of the docker configuration, which win over them.
+	// Logins are used where the Docker configuration has no credentials.
 	Logins []registry.Login
 	// AWS returns the SDK's configuration for a region; nil is the SDK's default chain.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
-	// PlanBuild makes Plan build what is not published yet, without publishing it.
+	// PlanBuild makes Plan build an unpublished image without pushing it.
 	PlanBuild bool
 	// Transport does the requests to registries; nil is a transport with time limits.
 	Transport http.RoundTripper
-	// LookupTime is that of registry.Options.
+	// LookupTime is passed to registry.Options.
 	LookupTime time.Duration
-	// Attestations say what images are given and what they must have; nil is nothing.
+	// Attestations is the signing policy, or nil.
 	Attestations *attestation.Policy
 	Timeouts     driver.Timeouts
-	// Mask hides secrets in the transcript and in errors.
+	// Mask redacts the log and errors.
 	Mask *driver.Masker
 }
 
@@ -77,8 +74,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true, BuildContext: true}
 }
 
-// Plan says what Reconcile would build and where it would publish it. A registry that cannot be asked counts as one that
-// lacks the image, and the text says so: whoever plans a proposed change often may not read the registry.
+// Plan previews the build and its targets. Plan jobs often cannot read a registry; it then counts as lacking the image.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -93,7 +89,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err := ctx.Err(); err != nil {
 		return driver.Plan{}, &driver.Error{Op: "plan the images", Err: context.Cause(ctx)}
 	}
-	// What would end a converge ends its plan.
+	// An error that would fail the converge fails its plan.
 	if err := errors.Join(agree(found), s.checkRecorded(found)); err != nil {
 		return driver.Plan{}, err
 	}
@@ -108,21 +104,21 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		p.text += s.settings.text()
 	}
 	if len(bases) > 0 && !p.build {
-		p.text += "  " + movingNote(bases) + "\n"
+		p.text += "  " + unpinnedNote(bases) + "\n"
 	}
 	for i, note := range notes {
-		notes[i] = s.hide(spec.Build.Dockerfile + ": " + note + "; " + widen)
+		notes[i] = s.redact(spec.Build.Dockerfile + ": " + note + "; " + widen)
 		p.text += "  " + notes[i] + "\n"
 	}
 	for line := range strings.Lines(p.text) {
-		s.say("%s", strings.TrimSuffix(line, "\n"))
+		s.logf("%s", strings.TrimSuffix(line, "\n"))
 	}
 	if d.options.PlanBuild && p.build {
 		if _, err := s.build(ctx); err != nil {
 			return driver.Plan{}, err
 		}
 	}
-	return driver.Plan{Changes: p.changes, Text: s.hide(p.text), Warnings: notes}, nil
+	return driver.Plan{Changes: p.changes, Text: s.redact(p.text), Warnings: notes}, nil
 }
 
 // Reconcile makes every target hold the image and returns the artifact "containers", which names one image per target:
@@ -181,7 +177,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	}, nil
 }
 
-// Destroy removes nothing: others may run the images. The evidence says that they were retained.
+// Destroy retains the images, because they may still be in use.
 func (*Driver) Destroy(_ context.Context, u driver.Unit) (*document.Node, error) {
 	if _, err := fmt.Fprintf(u.Log, "RETAIN  the images of %s stay in their registries\n", u.QualifiedName); err != nil {
 		return nil, &driver.Error{Op: "write the log", Err: err}

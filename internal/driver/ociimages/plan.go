@@ -7,11 +7,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A planned says what a reconcile would do with what was found.
+// A planned describes the work that Reconcile would do.
 type planned struct {
 	changes driver.Changes
 	text    string
-	// build tells that the image would be built: no registry has it.
+	// build reports that no registry has the image.
 	build bool
 }
 
@@ -29,7 +29,7 @@ func planOf(spec spec, found []lookup) planned {
 		switch {
 		case f.err != nil:
 			lacking = true
-			add(name, fmt.Sprintf("  push %s, unless it is there: it could not be looked up (%s)", name, f.err))
+			add(name, fmt.Sprintf("  push %s, unless it exists: it could not be looked up (%s)", name, f.err))
 		case f.digest == "" && source != nil:
 			lacking = true
 			add(name, fmt.Sprintf("  copy %s to %s", source.target.Repository.At(source.digest), name))

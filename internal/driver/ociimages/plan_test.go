@@ -85,7 +85,7 @@ func TestPlanDoesWithoutARegistryThatCannotBeAsked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Would build app/Dockerfile", "unless it is there: it could not be looked up", "401 Unauthorized"} {
+	for _, want := range []string{"Would build app/Dockerfile", "unless it exists: it could not be looked up", "401 Unauthorized"} {
 		if !strings.Contains(got.Text, want) {
 			t.Errorf("want %q in:\n%s", want, got.Text)
 		}

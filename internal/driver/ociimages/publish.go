@@ -17,25 +17,25 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// An image is what is published: built here, or found in a registry.
+// An image was built here or found in a registry.
 type image struct {
 	// content is the image, or the index of the images of several platforms.
 	content remote.Taggable
 	// single is the image of the Unit's platform.
 	single func() (v1.Image, error)
-	// multiple tells that content is an index.
+	// multiple reports that content is an index.
 	multiple bool
-	// archive is a file of it as docker save writes it, under the Unit's local name; "" when there is none yet.
+	// archive is the output of docker save, or "".
 	archive string
 	// from is the repository that it is copied from, nil for a new one.
 	from *registry.Repository
-	// beside are the documents about it, once they were stated, and statedAs their names for people.
-	beside   []beside
-	statedAs []string
-	stated   bool
+	// referrers holds the attestations once they are created, and statedAs their names for the log.
+	referrers []referrer
+	statedAs  []string
+	stated    bool
 }
 
-// digest is that of the top manifest, which an index is as well.
+// digest returns the digest of the top manifest or index.
 func (i *image) digest() (string, error) {
 	manifest, err := i.content.RawManifest()
 	if err != nil {
@@ -45,8 +45,7 @@ func (i *image) digest() (string, error) {
 	return digest.String(), err
 }
 
-// publish brings the image to every target that lacks it and fills in the digests. It builds only what no registry has:
-// a copy from one registry to another keeps the digest, which a second build may not.
+// publish pushes the image to every target that lacks it and fills in the digests. It prefers a copy, which keeps the digest.
 func (s *session) publish(ctx context.Context, found []lookup) error {
 	lacking := false
 	for _, f := range found {
@@ -61,7 +60,7 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 	}
 	digest, err := i.digest()
 	if err != nil {
-		return &driver.Error{Op: "read the image", Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read the image", Detail: s.redact(err.Error()), Err: err}
 	}
 	for n := range found {
 		f := &found[n]
@@ -71,7 +70,7 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 		if err := s.keepReplaced(ctx, *f, digest); err != nil {
 			return err
 		}
-		s.say("PUSH    %s", f.target.Repository.Tagged(s.spec.Tag))
+		s.logf("PUSH    %s", f.target.Repository.Tagged(s.spec.Tag))
 		if err := s.attest(ctx, i, f.target.Repository, digest); err != nil {
 			return err
 		}
@@ -82,7 +81,7 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 		if err := s.tagMore(ctx, i, f.target.Repository); err != nil {
 			return err
 		}
-		s.say("PUSHED  %s", f.target.Repository.At(f.digest))
+		s.logf("PUSHED  %s", f.target.Repository.At(f.digest))
 	}
 	for _, l := range s.spec.Locals {
 		if err := s.load(ctx, i, l); err != nil {
@@ -92,15 +91,14 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 	return nil
 }
 
-// image is the one that a registry has under the tag; else the recorded one, where only its tag was lost; else a new one. After a
-// build it is what another run published meanwhile, if one did: the first publisher wins.
+// image returns the tagged image, else the recorded one, else a new build. If another run publishes during the build, its image wins.
 func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 	if from := existing(found); from != nil {
 		i, err := s.copyOf(ctx, from.target.Repository, from.digest)
 		if err != nil {
 			return nil, err
 		}
-		return i, s.checkVouched(found, *from, i)
+		return i, s.checkOrigin(found, *from, i)
 	}
 	for _, f := range found {
 		if f.recorded == "" {
@@ -116,7 +114,7 @@ func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 			}
 			return s.copyOf(ctx, f.target.Repository, f.recorded)
 		}
-		s.say("GONE    %s, which was recorded, is in the registry no more", f.target.Repository.At(f.recorded))
+		s.logf("GONE    %s, which was recorded, is in the registry no more", f.target.Repository.At(f.recorded))
 	}
 	if !s.unit.Rebuild {
 		if i, err := s.fromEarlier(ctx); i != nil || err != nil {
@@ -140,11 +138,11 @@ func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 		return nil, err
 	}
 	if from := existing(found); from != nil {
-		s.say("ADOPT   another run published %s meanwhile", from.target.Repository.At(from.digest))
+		s.logf("ADOPT   another run published %s meanwhile", from.target.Repository.At(from.digest))
 		if i, err = s.copyOf(ctx, from.target.Repository, from.digest); err != nil {
 			return nil, err
 		}
-		return i, s.checkVouched(found, *from, i)
+		return i, s.checkOrigin(found, *from, i)
 	}
 	return i, s.checkRebuilt(found, i)
 }
@@ -157,11 +155,11 @@ func (s *session) fromEarlier(ctx context.Context) (*image, error) {
 	for _, f := range document.As[containers](s.unit.Earlier(ctx)["containers"]).Images {
 		text, digest, ok := strings.Cut(f.Value.URI, "@")
 		r, err := registry.ParseRepository(text)
-		if !ok || err != nil || s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.say("%s", line) })[text] != nil {
+		if !ok || err != nil || s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.logf("%s", line) })[text] != nil {
 			continue
 		}
 		if there, err := s.access.HeadDigest(ctx, r, digest); err == nil && there {
-			s.say("SAME    only the targets changed since %s was built", r.At(digest))
+			s.logf("SAME    only the targets changed since %s was built", r.At(digest))
 			if err := s.sign(ctx, r, digest, true); err != nil {
 				return nil, err
 			}
@@ -171,19 +169,19 @@ func (s *session) fromEarlier(ctx context.Context) (*image, error) {
 	return nil, nil
 }
 
-// tagMore gives a published image the tags for people.
+// tagMore adds the extra tags of the build settings.
 func (s *session) tagMore(ctx context.Context, i *image, r registry.Repository) error {
 	for _, tag := range s.settings.Tags {
 		if err := remote.Tag(r.Tag(tag), i.content, s.access.Remote(ctx, r)...); err != nil {
 			return s.access.Error("tag "+r.Tagged(tag), r, err)
 		}
-		s.say("TAG     %s", r.Tagged(tag))
+		s.logf("TAG     %s", r.Tagged(tag))
 	}
 	return nil
 }
 
 func (s *session) copyOf(ctx context.Context, r registry.Repository, digest string) (*image, error) {
-	s.say("COPY    %s", r.At(digest))
+	s.logf("COPY    %s", r.At(digest))
 	return s.pull(ctx, r, digest)
 }
 
@@ -192,7 +190,7 @@ func (s *session) load(ctx context.Context, i *image, l localTarget) error {
 	if err := s.writeArchive(i); err != nil {
 		return err
 	}
-	s.say("LOAD    %s into %s", s.spec.Local, l)
+	s.logf("LOAD    %s into %s", s.spec.Local, l)
 	c := s.command("kind load", "kind", "load", "image-archive", i.archive, "--name", l.Cluster)
 	if l.Type == "minikube" {
 		c = s.command("minikube image load", "minikube", "--profile", l.Cluster, "image", "load", i.archive)
@@ -206,7 +204,7 @@ func (s *session) writeArchive(i *image) error {
 		return nil
 	}
 	fail := func(err error) error {
-		return &driver.Error{Op: "write an archive of the image", Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "write an archive of the image", Detail: s.redact(err.Error()), Err: err}
 	}
 	single, err := i.single()
 	if err != nil {

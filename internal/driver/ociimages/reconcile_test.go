@@ -197,8 +197,8 @@ func TestReconcileErrors(t *testing.T) {
 				test.prepare(f, s)
 			}
 			_, err := f.reconcile(f.with("{app: {type: registry, repository: " + s.Host + "/app}}"))
-			var fault *driver.Error
-			if !errors.As(err, &fault) {
+			var failure *driver.Error
+			if !errors.As(err, &failure) {
 				t.Fatalf("want a driver error, got %v", err)
 			}
 			for _, want := range test.want {

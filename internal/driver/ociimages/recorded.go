@@ -6,8 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// What a Receipt recorded, others have pinned: their documents hold the digest. So an image of the same document with another
-// digest is refused before anything is pushed or a tag moved, unless the user accepts it.
+// Consumers pin the recorded digest. A different digest for the same document is refused before any push, unless the user accepts it.
 
 // checkRecorded is an error when a tag is another image than the recorded one.
 func (s *session) checkRecorded(found []lookup) error {
@@ -30,14 +29,14 @@ func (s *session) checkRecorded(found []lookup) error {
 func (s *session) checkRebuilt(found []lookup, i *image) error {
 	digest, err := i.digest()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
 	}
 	for _, f := range found {
 		if f.recorded == "" || f.recorded == digest {
 			continue
 		}
 		if s.unit.AcceptNewResult {
-			s.say("ACCEPT  %s in place of %s", digest, f.recorded)
+			s.logf("ACCEPT  %s in place of %s", digest, f.recorded)
 			continue
 		}
 		return &driver.Error{

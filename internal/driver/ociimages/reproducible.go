@@ -11,11 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// buildTime is the time that images say they were built at: that of the files of a checkout, so that the same source gives the same
-// image on every machine.
+// buildTime is the fixed creation time of images, which makes builds reproducible. It equals the file times of a checkout.
 var buildTime = time.Unix(315619200, 0).UTC()
 
-// sourceTime is the time that an image says it was made at: the job's own, if it sets one, as everywhere where builds are reproducible.
+// sourceTime returns the job's SOURCE_DATE_EPOCH, or buildTime.
 func (s *session) sourceTime() time.Time {
 	text, _ := driver.Lookup(s.env(), "SOURCE_DATE_EPOCH")
 	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
@@ -24,8 +23,7 @@ func (s *session) sourceTime() time.Time {
 	return buildTime
 }
 
-// timeless takes out of an engine's image what differs from build to build of the same files: when its steps ran and in which
-// container.
+// timeless removes the timestamps and container IDs that differ between builds.
 func timeless(built v1.Image, at time.Time) (v1.Image, error) {
 	config, err := built.ConfigFile()
 	if err != nil {
@@ -52,17 +50,17 @@ func (s *session) checkPlatform(i *image) error {
 	}
 	single, err := i.single()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
 	}
 	config, err := single.ConfigFile()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
 	}
 	if got := *config; got.OS != "" && got.OS != want.OS || got.Architecture != "" && got.Architecture != want.Architecture {
 		return &driver.Error{
 			Op: "spec/build/platform", Pointer: "/build/platform",
 			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", got.OS, got.Architecture, s.spec.Build.Platform),
-			Fix:    "take --platform out of the Dockerfile's FROM, or let the job have docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
+			Fix:    "take --platform out of the Dockerfile's FROM, or install docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
 		}
 	}
 	return nil

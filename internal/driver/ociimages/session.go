@@ -14,18 +14,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A session is one operation on one Unit: its spec, its logins, and what hides their secrets.
+// A session is one operation on one Unit.
 type session struct {
-	driver *Driver
-	unit   driver.Unit
-	spec   spec
-	// settings are those of the build.
+	driver   *Driver
+	unit     driver.Unit
+	spec     spec
 	settings settings
-	// access is that to the registries.
-	access *registry.Session
+	access   *registry.Session
 }
 
-// A lookup is what one registry answered for the Unit's tag.
+// A lookup is one registry's response for the Unit's tag.
 type lookup struct {
 	target registryTarget
 	// digest is "" while the registry lacks the tag.
@@ -34,7 +32,7 @@ type lookup struct {
 	recorded string
 	// replaces is the digest that a new build takes the tag from, "" for none.
 	replaces string
-	// err tells that the registry could not be asked.
+	// err is set if the request failed.
 	err error
 }
 
@@ -45,7 +43,7 @@ func (d *Driver) open(u driver.Unit, spec spec) *session {
 // env returns the environment of the Unit's tools.
 func (s *session) env() []string { return s.unit.Env.Apply(s.driver.options.Env) }
 
-// readSource reads what the source says of the build: its settings, what the input hash leaves out, and the bases that may change.
+// readSource reads the build settings and analyzes the Dockerfile.
 func (s *session) readSource() (notes, bases []string, err error) {
 	root, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
@@ -59,7 +57,8 @@ func (s *session) readSource() (notes, bases []string, err error) {
 	return notes, bases, nil
 }
 
-// lookupAll logs in and asks every registry for the tag, all at once. Errors are in the answers: a plan can do without.
+// lookupAll logs in and looks up the tag in all registries concurrently. Errors are returned per registry, because a plan tolerates
+// them.
 func (s *session) lookupAll(ctx context.Context) []lookup {
 	found := make([]lookup, len(s.spec.Registries))
 	failed := s.loginAll(ctx)
@@ -73,20 +72,20 @@ func (s *session) lookupAll(ctx context.Context) []lookup {
 			})
 		}
 	}
-	_ = group.Wait() // no function of it fails
+	_ = group.Wait() // the functions return no error
 	for _, f := range found {
 		switch name := f.target.Repository.Tagged(s.spec.Tag); {
 		case f.err != nil:
 		case f.digest == "":
-			s.say("LOOKUP  %s: absent", name)
+			s.logf("LOOKUP  %s: absent", name)
 		default:
-			s.say("LOOKUP  %s: %s", name, f.digest)
+			s.logf("LOOKUP  %s: %s", name, f.digest)
 		}
 	}
 	return found
 }
 
-// lookup asks a registry for the tag. An image that was recorded when the tag named the input hash alone counts too.
+// lookup looks up the tag. A recorded image is also found under the tag without external inputs.
 func (s *session) lookup(ctx context.Context, r registry.Repository, recorded string) (digest string, err error) {
 	digest, err = s.access.Head(ctx, r, s.spec.Tag)
 	if err == nil && digest == "" && recorded != "" && registry.HashTag(s.spec.Source) != s.spec.Tag {
@@ -97,7 +96,7 @@ func (s *session) lookup(ctx context.Context, r registry.Repository, recorded st
 	return digest, err
 }
 
-// lookAgain asks the registries that lacked the tag whether they still do: a build takes long enough for another run to publish.
+// lookAgain repeats the lookups that found nothing, because another run may have published during the build.
 func (s *session) lookAgain(ctx context.Context, found []lookup) error {
 	var group errgroup.Group
 	for i := range found {
@@ -121,21 +120,21 @@ func recordedDigest(u driver.Unit, t registryTarget) string {
 	return ""
 }
 
-// loginAll finds the credentials for every repository; the errors are by the repository's text.
+// loginAll finds credentials for every repository, and returns the errors by repository.
 func (s *session) loginAll(ctx context.Context) (failed map[string]error) {
 	var repositories []registry.Repository
 	for _, t := range s.spec.Registries {
 		repositories = append(repositories, t.Repository)
 	}
-	return s.access.LogIn(ctx, repositories, func(line string) { s.say("%s", line) })
+	return s.access.LogIn(ctx, repositories, func(line string) { s.logf("%s", line) })
 }
 
-// hide replaces every secret in a text.
-func (s *session) hide(text string) string {
-	return s.access.Hide(text)
+// redact redacts a string.
+func (s *session) redact(text string) string {
+	return s.access.Redact(text)
 }
 
-// say writes one line to the transcript.
-func (s *session) say(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.hide(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
+// logf logs one line.
+func (s *session) logf(format string, args ...any) {
+	_, _ = fmt.Fprintln(s.unit.Log, s.redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
 }

@@ -12,17 +12,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// settingsSuffix is what follows the Dockerfile's name in that of the file with the settings of its build. The Unit's document has no
-// place for them: it is shared with programs that know none. They build with the Dockerfile's defaults.
+// settingsSuffix is appended to the Dockerfile's name for the file of build settings. The Python implementation ignores that file.
 const settingsSuffix = ".build.yaml"
 
-// settings are what a build is given besides the Dockerfile.
+// settings are the options of a build.
 type settings struct {
 	// Args are build arguments, NAME=VALUE, in the order of the file.
 	Args []string
 	// Target is the stage to build, "" for the last.
 	Target string
-	// Secrets are ids and the environment variables with their values.
+	// Secrets pairs the IDs of build secrets with their environment variables.
 	Secrets []secret
 	// SSH, CacheFrom and CacheTo are as docker takes them.
 	SSH, CacheFrom, CacheTo []string
@@ -38,7 +37,7 @@ var (
 	tagName      = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$`)
 )
 
-// readSettings reads the settings of a Dockerfile; without a file there are none.
+// readSettings reads the optional settings file of a Dockerfile.
 func readSettings(tree fs.FS, dockerfile string) (settings, error) {
 	file := dockerfile + settingsSuffix
 	data, err := fs.ReadFile(tree, file)
@@ -98,7 +97,7 @@ func (s *settings) set(f document.Field) error {
 
 func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string)) error {
 	if n == nil || n.Kind != document.Map {
-		return errors.New("is no mapping")
+		return errors.New("is not a mapping")
 	}
 	for _, f := range n.Fields() {
 		var value string
@@ -111,7 +110,7 @@ func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string
 			return fmt.Errorf("%s has no text as its value; put it in quotes", f.Key)
 		}
 		if !name.MatchString(f.Key) {
-			return fmt.Errorf("%q is no name", f.Key)
+			return fmt.Errorf("%q is not a valid name", f.Key)
 		}
 		add(f.Key, value)
 	}
@@ -120,7 +119,7 @@ func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string
 
 func texts(n *document.Node, to *[]string) error {
 	if n == nil || n.Kind != document.List {
-		return errors.New("is no list")
+		return errors.New("is not a list")
 	}
 	for _, item := range n.Items() {
 		if item.Kind != document.String || item.Text == "" {
@@ -131,7 +130,7 @@ func texts(n *document.Node, to *[]string) error {
 	return nil
 }
 
-// options are those of the docker command. buildx tells that it is buildx, which alone writes caches.
+// options returns the arguments for docker. Only buildx writes caches.
 func (s settings) options(buildx bool) []string {
 	var args []string
 	add := func(option string, values ...string) {
@@ -154,7 +153,7 @@ func (s settings) options(buildx bool) []string {
 	return args
 }
 
-// text says in a plan what the build is given, "" for nothing.
+// text describes the settings in a plan, or returns "".
 func (s settings) text() string {
 	var parts []string
 	add := func(what string, values []string) {
@@ -178,8 +177,8 @@ func (s settings) text() string {
 	return "  with " + strings.Join(parts, "; ") + "\n"
 }
 
-// hideSecrets lets nothing show the values of the build's secrets, which must be there.
-func (s *session) hideSecrets(given settings) error {
+// redactSecrets redacts the build secrets, and fails if one is missing.
+func (s *session) redactSecrets(given settings) error {
 	for _, secret := range given.Secrets {
 		value, ok := driver.Lookup(s.env(), secret.variable)
 		if !ok {

@@ -82,13 +82,13 @@ func TestFaultsOfSettings(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"arg: {}\n":               "app/Dockerfile.build.yaml:1:1: /arg: is not a setting of a build",
-		"args: [a]\n":             "/args: is no mapping",
-		"args: {a-b: c}\n":        `/args: "a-b" is no name`,
+		"args: [a]\n":             "/args: is not a mapping",
+		"args: {a-b: c}\n":        `/args: "a-b" is not a valid name`,
 		"args: {a: [1]}\n":        "/args: a has no text as its value",
 		"target: --x\n":           "/target: names no stage",
 		"tags: [input-a]\n":       `/tags: "input-a" cannot be a tag`,
-		"cacheFrom: type=gha\n":   "/cacheFrom: is no list",
-		"secrets: {'a,b': TOK}\n": `/secrets: "a,b" is no name`,
+		"cacheFrom: type=gha\n":   "/cacheFrom: is not a list",
+		"secrets: {'a,b': TOK}\n": `/secrets: "a,b" is not a valid name`,
 	} {
 		f := newFixture(t, nil)
 		f.write(filepath.Join(f.Source, "app", "Dockerfile.build.yaml"), text)

@@ -105,7 +105,7 @@ func (s *spec) checkBuild() error {
 	case s.Build == nil:
 		return nil
 	case !filepath.IsLocal(s.Build.Dockerfile):
-		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q does not lead into the source", s.Build.Dockerfile),
+		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q is outside the repository", s.Build.Dockerfile),
 			"give the path of the Dockerfile, relative to the root of the repository")
 	case s.Build.Platform == "":
 		return driver.Invalid("/build/platform", "is empty", "name the platform of the image, for example linux/amd64")
@@ -119,7 +119,7 @@ func (s *spec) checkBuild() error {
 	return nil
 }
 
-// platformPattern is what the builders take: an operating system, an architecture, or both with a variant.
+// platformPattern matches an operating system, an architecture, or both with an optional variant.
 var platformPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]+(\([a-zA-Z0-9_.-]+\))?(/[a-zA-Z0-9_.-]+){0,2}$`)
 
 func (s *spec) parseTargets() error {
@@ -147,7 +147,7 @@ func (s *spec) parseTargets() error {
 			field := map[string]string{"kind": "cluster", "minikube": "profile"}[kind]
 			name := cmp.Or(f.Value.Cluster, f.Value.Profile)
 			if name == "" || strings.HasPrefix(name, "-") {
-				return driver.Invalid(at+"/"+field, fmt.Sprintf("%q is no name", name), "name the "+field)
+				return driver.Invalid(at+"/"+field, fmt.Sprintf("%q is not a valid name", name), "name the "+field)
 			}
 			s.Locals = append(s.Locals, localTarget{f.Name, kind, name})
 		default:

@@ -90,8 +90,8 @@ func TestCheck(t *testing.T) {
 	} {
 		f := newFixture(t, nil)
 		err := ociimages.New(f.Options).Analyze(driver.Subject{Spec: f.unit(spec).Spec}).Invalid
-		var fault *driver.Error
-		if errors.As(err, &fault) != (want != "") || fault != nil && fault.Pointer != want {
+		var failure *driver.Error
+		if errors.As(err, &failure) != (want != "") || failure != nil && failure.Pointer != want {
 			t.Errorf("%s: want a fault at %q, got %v", spec, want, err)
 		}
 	}
@@ -131,12 +131,12 @@ func TestSpecsThatCannotRun(t *testing.T) {
 			_, planErr := d.Plan(t.Context(), u)
 			_, err := d.Reconcile(t.Context(), u)
 			for _, err := range []error{planErr, err} {
-				var fault *driver.Error
-				if !errors.As(err, &fault) {
+				var failure *driver.Error
+				if !errors.As(err, &failure) {
 					t.Fatalf("want a driver error, got %v", err)
 				}
-				if fault.Pointer != test.pointer || fault.Fix == "" {
-					t.Errorf("want a fix and the pointer %s, got %q in: %v", test.pointer, fault.Pointer, err)
+				if failure.Pointer != test.pointer || failure.Fix == "" {
+					t.Errorf("want a fix and the pointer %s, got %q in: %v", test.pointer, failure.Pointer, err)
 				}
 			}
 			if calls := f.calls(u); len(calls) > 0 {

@@ -14,11 +14,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// Whoever may push to one target could bring an image into all others, which this job may push to and they may not. So an image that
-// is found under the Unit's tag goes no further unless something vouches for it: the Receipt, or the label that every build sets.
+// Anyone who can push to one target could have this job copy an image to all others. An image found under the Unit's tag is therefore
+// copied only if the Receipt or its label confirms its origin.
 
-// checkVouched is an error when an image would be copied to another registry and nothing says that it was built for this Unit.
-func (s *session) checkVouched(found []lookup, from lookup, i *image) error {
+// checkOrigin refuses to copy an image of unconfirmed origin.
+func (s *session) checkOrigin(found []lookup, from lookup, i *image) error {
 	lacking := false
 	for _, f := range found {
 		lacking = lacking || f.digest == ""
@@ -29,18 +29,18 @@ func (s *session) checkVouched(found []lookup, from lookup, i *image) error {
 	name := from.target.Repository.At(from.digest)
 	single, err := i.single()
 	if err != nil {
-		return &driver.Error{Op: "read " + name, Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read " + name, Detail: s.redact(err.Error()), Err: err}
 	}
 	config, err := single.ConfigFile()
 	if err != nil {
-		return &driver.Error{Op: "read " + name, Detail: s.hide(err.Error()), Err: err}
+		return &driver.Error{Op: "read " + name, Detail: s.redact(err.Error()), Err: err}
 	}
 	if config.Config.Labels[hashLabel] == s.spec.Source.InputHash {
 		return nil
 	}
 	return &driver.Error{
 		Op: "copy " + name,
-		Detail: fmt.Sprintf("it stands under the Unit's tag, but neither a Receipt nor its label %s says that it was built from these inputs; nothing was copied",
+		Detail: fmt.Sprintf("it has the Unit's tag, but neither a Receipt nor its label %s says that it was built from these inputs; nothing was copied",
 			hashLabel),
 		Fix: fmt.Sprintf("delete the tag %s to have the image built, or accept it with reconcile --unit %s --reapply --accept-new-result",
 			from.target.Repository.Tagged(s.spec.Tag), s.unit.QualifiedName),
@@ -66,8 +66,7 @@ func (s *session) mayPush(ctx context.Context, r registry.Repository) error {
 	return nil
 }
 
-// pushNotes say of registries that lack the image why they would not take it from this job. They are no errors: the job that plans a
-// proposed change often may only read.
+// pushNotes explains why registries would refuse a push. These are not errors, because plan jobs are often read-only.
 func (s *session) pushNotes(ctx context.Context, found []lookup) string {
 	notes := make([]string, len(found))
 	var group errgroup.Group
@@ -102,15 +101,14 @@ func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.to.RoundTrip(r.WithContext(w.ctx))
 }
 
-// keepReplaced gives the image that loses the Unit's tag another one, digest-HEX: registries are often told to delete what has no tag,
-// and it may run somewhere.
+// keepReplaced tags the replaced image as digest-HEX. It may still be in use, and registries often delete untagged images.
 func (s *session) keepReplaced(ctx context.Context, f lookup, digest string) error {
 	r := f.target.Repository
 	if f.replaces == "" || f.replaces == digest {
 		return nil
 	}
 	tag := "digest-" + strings.TrimPrefix(f.replaces, "sha256:")
-	s.say("KEEP    %s as %s", r.At(f.replaces), tag)
+	s.logf("KEEP    %s as %s", r.At(f.replaces), tag)
 	old, err := remote.Get(r.Digest(f.replaces), s.access.Remote(ctx, r)...)
 	if err == nil {
 		err = remote.Tag(r.Tag(tag), old, s.access.Remote(ctx, r)...)

@@ -27,8 +27,7 @@ import (
 // Packed as they are they would be other blobs than those of the base, which registries and clusters have already, and other ones with every
 // build.
 
-// portable returns the image with layers that are the same on every machine: those of the bases as their registries have them, as far as
-// those can be read, and in all others no file newer than the sources.
+// portable makes layers reproducible: base layers come from their registries if readable, and the others get clamped file times.
 func (s *session) portable(ctx context.Context, built v1.Image) (v1.Image, error) {
 	known := map[v1.Hash]v1.Layer{}
 	if r, err := readRecipe(s.read(s.spec.Build.Dockerfile)); err == nil { // the engine read it
@@ -56,7 +55,7 @@ func (s *session) portable(ctx context.Context, built v1.Image) (v1.Image, error
 		all = append(all, mutate.Addendum{Layer: l, MediaType: types.DockerLayer})
 	}
 	if shared > 0 {
-		s.say("SHARE   %d of %d layers with the base", shared, len(layers))
+		s.logf("SHARE   %d of %d layers with the base", shared, len(layers))
 	}
 	i, err := mutate.Append(empty.Image, all...)
 	if err != nil {
@@ -136,7 +135,7 @@ func (s *session) addLayers(ctx context.Context, base string, to map[v1.Hash]v1.
 		digest, err = "", headErr
 	}
 	if err != nil || digest == "" {
-		s.say("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
+		s.logf("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
 		return
 	}
 	i, err := remote.Image(r.Digest(digest), append(s.access.Remote(ctx, r), s.platform()...)...)
@@ -163,7 +162,7 @@ func (s *session) pulled(ctx context.Context, base string) string {
 	if strings.Contains(base, "@") {
 		return base
 	}
-	answer, ok := s.ask(ctx, "image", "inspect", "--format", "{{json .RepoDigests}}", base)
+	answer, ok := s.query(ctx, "image", "inspect", "--format", "{{json .RepoDigests}}", base)
 	var digests []string
 	if ok && json.Unmarshal([]byte(answer), &digests) == nil && len(digests) > 0 {
 		return digests[0]

@@ -10,8 +10,7 @@ import (
 
 var _ driver.Verifier = (*Driver)(nil)
 
-// Verify asks every registry with one request whether the tag still is the recorded image. An equal digest says all of its
-// content, platform and labels too. Local clusters are not looked into; a warning says so.
+// Verify checks that the tag in every registry has the recorded digest. It warns that local clusters are not checked.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -26,7 +25,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		drift.Drifted = true
 		drift.Changes.Resources = append(drift.Changes.Resources, driver.ResourceChange{Address: name, Action: action})
 		line := fmt.Sprintf(format, args...)
-		s.say("DRIFT   %s", line)
+		s.logf("DRIFT   %s", line)
 		_, _ = fmt.Fprintf(&text, "  %s\n", line) // never fails
 	}
 	for _, f := range found {
@@ -43,8 +42,8 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		}
 	}
 	for _, l := range spec.Locals {
-		drift.Warnings = append(drift.Warnings, fmt.Sprintf("the image in %s is not verified: only registries are asked", l))
+		drift.Warnings = append(drift.Warnings, fmt.Sprintf("the image in %s is not verified: only registries are checked", l))
 	}
-	drift.Text = s.hide(text.String())
+	drift.Text = s.redact(text.String())
 	return drift, nil
 }

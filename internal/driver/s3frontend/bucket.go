@@ -27,11 +27,11 @@ const (
 	// multipartSize is the size in bytes from which a file is uploaded in parts. The transfer manager takes a buffer of a whole part for
 	// each file, however small, so it gets the large ones only.
 	multipartSize = 16 << 20
-	// progressTime is how often a long upload says how far it is.
+	// progressTime is the interval between progress lines of an upload.
 	progressTime = 10 * time.Second
 )
 
-// An object is what the bucket has under a key that the site does not need.
+// An object is an entry of the bucket.
 type object struct {
 	Key  string
 	Size int64
@@ -43,7 +43,7 @@ type listed struct {
 	etag string
 }
 
-// A difference is what a publication would change, each part sorted by key.
+// A difference lists the changes of a publication, sorted by key.
 type difference struct {
 	added, changed, same []file
 	removed              []object
@@ -64,8 +64,7 @@ func (s *session) list(ctx context.Context) (all []listed, err error) {
 	return all, nil
 }
 
-// differ compares the site with what the bucket holds. Only where the listing does not tell the MD5 of an object (multipart uploads,
-// encryption with a key of KMS) the object itself is asked.
+// differ compares the site with the bucket. It requests an object only if the listing lacks its MD5, as for multipart uploads and KMS.
 func (s *session) differ(ctx context.Context, site []file, objects []listed) (d difference, err error) {
 	wanted := make(map[string]file, len(site))
 	for _, f := range site {
@@ -89,7 +88,7 @@ func (s *session) differ(ctx context.Context, site []file, objects []listed) (d 
 	for _, f := range wanted {
 		d.added = append(d.added, f)
 	}
-	if err := s.askObjects(ctx, unsure, &d); err != nil {
+	if err := s.headObjects(ctx, unsure, &d); err != nil {
 		return d, err
 	}
 	for _, list := range [][]file{d.added, d.changed, d.same} {
@@ -99,8 +98,8 @@ func (s *session) differ(ctx context.Context, site []file, objects []listed) (d 
 	return d, nil
 }
 
-// askObjects sorts out the files whose objects the listing does not tell enough of.
-func (s *session) askObjects(ctx context.Context, unsure []file, d *difference) error {
+// headObjects compares the files for which the listing is not enough.
+func (s *session) headObjects(ctx context.Context, unsure []file, d *difference) error {
 	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
@@ -125,16 +124,16 @@ func (s *session) askObjects(ctx context.Context, unsure []file, d *difference) 
 	return group.Wait()
 }
 
-// upload brings what is new or changed into the bucket, assets before what names them.
+// upload uploads new and changed files, assets before the pages that refer to them.
 func (s *session) upload(ctx context.Context, d difference) error {
 	files := slices.Concat(d.added, d.changed)
-	s.say("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
+	s.logf("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
 		len(d.same), len(d.removed))
 	client := transfermanager.New(s.s3, func(o *transfermanager.Options) {
 		o.Concurrency = 4
 		o.RequestChecksumCalculation = s.aws.RequestChecksumCalculation
 	})
-	progress := &progress{say: s.say, files: len(files), last: time.Now()}
+	progress := &progress{logf: s.logf, files: len(files), last: time.Now()}
 	for now := range stages {
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(parallel / 2)
@@ -183,9 +182,9 @@ func (s *session) put(ctx context.Context, client *transfermanager.Client, f fil
 	return nil
 }
 
-// A progress tells of a long upload now and then.
+// A progress logs the progress of a long upload.
 type progress struct {
-	say   func(string, ...any)
+	logf  func(string, ...any)
 	files int
 
 	mu      sync.Mutex
@@ -201,7 +200,7 @@ func (p *progress) done(f file) {
 	p.uploads += f.Size
 	if time.Since(p.last) >= progressTime || p.count == p.files {
 		p.last = time.Now()
-		p.say("UPLOAD  %d of %d files, %s", p.count, p.files, bytesText(p.uploads))
+		p.logf("UPLOAD  %d of %d files, %s", p.count, p.files, bytesText(p.uploads))
 	}
 }
 
@@ -224,17 +223,17 @@ func (s *session) remove(ctx context.Context, objects []object) error {
 			e := out.Errors[0]
 			return &driver.Error{
 				Op: "remove what is not needed any more from s3://" + s.spec.Inputs.Bucket,
-				Detail: s.access.Hide(fmt.Sprintf("%d objects stay, the first is %s: %s: %s", len(out.Errors),
+				Detail: s.access.Redact(fmt.Sprintf("%d objects stay, the first is %s: %s: %s", len(out.Errors),
 					aws.ToString(e.Key), aws.ToString(e.Code), aws.ToString(e.Message))),
-				Fix: "let the job's role call s3:DeleteObject on the bucket, and run again",
+				Fix: "allow the job's role to call s3:DeleteObject on the bucket, and run again",
 			}
 		}
-		s.say("REMOVE  %d objects", len(batch))
+		s.logf("REMOVE  %d objects", len(batch))
 	}
 	return nil
 }
 
-// present are the objects of the bucket that belong to the site: the index, and the others.
+// present returns the site's objects in the bucket: the index, and the rest.
 func (d difference) present() (pages, rest []object) {
 	for _, f := range slices.Concat(d.same, d.changed) {
 		if o := (object{f.Key, f.Size}); f.stage() == index {
@@ -268,7 +267,7 @@ func (d difference) changes(bucket string) driver.Changes {
 
 func first[T any](list []T) []T { return list[:min(len(list), shown)] }
 
-// text says to people what a publication changes.
+// text describes the changes for a plan.
 func (d difference) text(spec spec) string {
 	if len(d.added)+len(d.changed)+len(d.removed) == 0 {
 		return fmt.Sprintf("s3://%s holds exactly %s and its runtime configuration.\n", spec.Inputs.Bucket, spec.Inputs.Bundle)

@@ -19,9 +19,8 @@ const (
 	maxRepeats = 50
 )
 
-// invalidate makes CloudFront forget all of the site and waits until it has. The caller reference is made of the Unit and the
-// desired revision, so that a repeated run waits for the invalidation of the run before instead of asking for another one. Only
-// when this run changed something, and the invalidation is an old one that is over, the next reference is used.
+// invalidate invalidates the whole site and waits. The caller reference is derived from the Unit and the desired revision, so a
+// repeated run reuses the invalidation. If that has completed and this run changed files, the next reference is used.
 func (s *session) invalidate(ctx context.Context, changed bool) error {
 	client := cloudfront.NewFromConfig(s.aws)
 	reference := s.unit.UID + "-" + s.unit.DesiredRevision
@@ -51,7 +50,7 @@ func (s *session) invalidate(ctx context.Context, changed bool) error {
 }
 
 func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Client, id string) error {
-	s.say("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
+	s.logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
 	pause := s.pause(20 * time.Second)
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
 		o.MinDelay, o.MaxDelay = pause, pause

@@ -9,13 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// hasCode tells whether AWS answered with one of the codes.
+// hasCode reports whether an AWS error has one of the codes.
 func hasCode(err error, codes ...string) bool {
 	var answer smithy.APIError
 	return errors.As(err, &answer) && slices.Contains(codes, answer.ErrorCode())
 }
 
-// awsError says what AWS answered and what to do about it.
+// awsError adds a remedy to an AWS error.
 func (s *session) awsError(op string, err error) error {
 	e := &driver.Error{Op: op, Detail: err.Error(), Fix: "run again; completed steps are skipped", Err: err}
 	var answer smithy.APIError
@@ -29,7 +29,7 @@ func (s *session) awsError(op string, err error) error {
 	case hasCode(err, "RequestTimeTooSkewed", "RequestExpired"):
 		e.Fix = "set the clock of this machine: it differs too much from that of AWS"
 	case hasCode(err, "AccessDenied", "Forbidden", "AccessDeniedException"):
-		e.Fix = "let the job's role call s3:ListBucket, s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:DeleteObject on the bucket, " +
+		e.Fix = "allow the job's role to call s3:ListBucket, s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:DeleteObject on the bucket, " +
 			"and cloudfront:CreateInvalidation and cloudfront:GetInvalidation on the distribution"
 	case hasCode(err, "NoSuchBucket"):
 		e.Fix = "create the bucket, or correct inputs.bucket"
@@ -40,6 +40,6 @@ func (s *session) awsError(op string, err error) error {
 	case hasCode(err, "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "InvalidClientTokenId"):
 		e.Fix = "give the job valid AWS credentials, for example with aws-actions/configure-aws-credentials"
 	}
-	e.Detail = s.access.Hide(e.Detail)
+	e.Detail = s.access.Redact(e.Detail)
 	return e
 }

@@ -2,7 +2,7 @@ package s3frontend
 
 import (
 	"context"
-	"crypto/md5" //nolint:gosec // what S3 itself says of an object's content
+	"crypto/md5" //nolint:gosec // S3 uses MD5 for ETags
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -23,7 +23,7 @@ type file struct {
 	// Key is its path in the bundle and its key in the bucket.
 	Key  string
 	Size int64
-	// MD5 and SHA256 are those of the content, in hexadecimal digits.
+	// MD5 and SHA256 are hexadecimal hashes of the content.
 	MD5, SHA256 string
 }
 
@@ -77,8 +77,7 @@ func (f file) stage() stage {
 	return others
 }
 
-// cacheControl is "" for what caches may treat as they like, as in the recorded runs: a name does not tell for certain that a
-// file never changes.
+// cacheControl returns "" for the default caching. A file's name does not prove that it is immutable.
 func (f file) cacheControl() string {
 	switch f.stage() {
 	case runtimeConfig:

@@ -1,9 +1,8 @@
-// Package s3frontend is the driver of FrontendS3Cloudfront Units: it publishes a frontend bundle and its runtime configuration to an
-// S3 bucket behind CloudFront (specification, chapter G 4).
+// Package s3frontend is the driver of FrontendS3Cloudfront Units. It publishes a frontend bundle and its runtime configuration to an
+// S3 bucket behind CloudFront (docs/spec/g-drivers.md, section 4).
 //
-// Its central idea is that no reader ever gets an index that names what is not there: assets are uploaded before the index that
-// names them, and what the new index does not need is removed only once the site serves that index. Only what differs in content is
-// uploaded, so that every step can be repeated after a crash.
+// The index never refers to a missing file: assets are uploaded first, and old ones are removed only once the new index is served.
+// Only changed files are uploaded, and every step can be repeated after a crash.
 package s3frontend
 
 import (
@@ -22,9 +21,9 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the environment ("NAME=value"), already scrubbed: it says where the docker configuration is.
+	// Env is the filtered environment, which locates the Docker configuration.
 	Env []string
-	// Logins and Transport are those of registry.Options.
+	// Logins and Transport are passed to registry.Options.
 	Logins    []registry.Login
 	Transport http.RoundTripper
 	// AWS returns the SDK's configuration for a region, "" for that of the environment; nil is the SDK's default chain.
@@ -35,7 +34,7 @@ type Options struct {
 	Pause time.Duration
 	// EmptyBucket makes "delete" the deletion policy of Units that set none.
 	EmptyBucket bool
-	// Mask hides secrets in the transcript and in errors.
+	// Mask redacts the log and errors.
 	Mask *driver.Masker
 }
 
@@ -68,8 +67,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true, Claims: true}
 }
 
-// Plan says what Reconcile would upload and remove. When the bundle or the bucket cannot be read, which is common for whoever plans
-// a proposed change, the plan says so and counts the bucket as changed.
+// Plan previews uploads and removals. Plan jobs often cannot read the bundle or the bucket, which then counts as changed.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {
@@ -84,7 +82,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		address := "s3://" + spec.Inputs.Bucket
 		return driver.Plan{
 			Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: address, Action: "update"}}},
-			Text: s.transcribe(fmt.Sprintf("Would publish %s to %s. What that changes is not known: %s\n", spec.Inputs.Bundle,
+			Text: s.transcribe(fmt.Sprintf("Would publish %s to %s. The changes are unknown: %s\n", spec.Inputs.Bundle,
 				address, d.options.Mask.String(err.Error()))),
 		}, nil
 	}
@@ -114,7 +112,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	return drift, nil
 }
 
-// Reconcile publishes the bundle and returns what is served.
+// Reconcile publishes the bundle.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {
@@ -186,7 +184,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 		return nil, err
 	}
 	pages, rest := diff.present()
-	for _, objects := range [][]object{pages, rest} { // no index may name what is gone
+	for _, objects := range [][]object{pages, rest} { // the index must not refer to removed files
 		if err := s.remove(ctx, objects); err != nil {
 			return nil, err
 		}

@@ -28,7 +28,7 @@ type session struct {
 	files  *os.Root
 }
 
-// compare pulls the bundle while it lists the bucket, and says in what they differ. The session must be closed, also after an error.
+// compare pulls the bundle, lists the bucket and returns their difference. Close the session even after an error.
 func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
 	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
 	if err := s.openAWS(ctx); err != nil {
@@ -52,17 +52,17 @@ func (s *session) close() {
 	}
 }
 
-// say writes one line to the transcript.
-func (s *session) say(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Hide(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
+// logf logs one line.
+func (s *session) logf(format string, args ...any) {
+	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
 }
 
-// transcribe writes a text to the transcript and returns it.
+// transcribe logs a string and returns it.
 func (s *session) transcribe(text string) string {
 	for line := range strings.Lines(text) {
-		s.say("%s", strings.TrimSuffix(line, "\n"))
+		s.logf("%s", strings.TrimSuffix(line, "\n"))
 	}
-	return s.access.Hide(text)
+	return s.access.Redact(text)
 }
 
 func (s *session) openAWS(ctx context.Context) (err error) {
@@ -89,7 +89,7 @@ func (s *session) openAWS(ctx context.Context) (err error) {
 // pull brings the bundle onto the disk, adds the runtime configuration, and lists the files.
 func (s *session) pull(ctx context.Context) ([]file, error) {
 	r := s.spec.Repository
-	if err := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.say("%s", line) })[r.Text]; err != nil {
+	if err := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.logf("%s", line) })[r.Text]; err != nil {
 		return nil, err
 	}
 	found, err := bundle.Find(ctx, s.access, r, s.spec.Digest)
@@ -101,7 +101,7 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 		return nil, &driver.Error{Op: "extract the bundle", Detail: err.Error(), Err: err}
 	}
 	archive, into := filepath.Join(work, bundle.ArchiveName), filepath.Join(work, "distribution")
-	s.say("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
+	s.logf("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
 	if err := found.Pull(ctx, archive); err != nil {
 		return nil, err
 	}

@@ -33,19 +33,19 @@ func (s *session) checkSite(ctx context.Context) error {
 	}
 	switch {
 	case errors.Is(err, errUnauthorized):
-		s.say("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
+		s.logf("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
 	case err != nil:
 		return err
 	default:
-		s.say("SERVED  %s", s.spec.Inputs.URL)
+		s.logf("SERVED  %s", s.spec.Inputs.URL)
 	}
 	return nil
 }
 
-// checkPage reads a page until it is there and, unless want is nil, has the text that it should have.
+// checkPage polls a page until it exists and, unless want is nil, has that content.
 func (s *session) checkPage(ctx context.Context, address string, want []byte) error {
 	policy := retry.Policy{Attempts: siteLooks, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
-		s.say("CHECK   %s: %v; looking again", address, err)
+		s.logf("CHECK   %s: %v; looking again", address, err)
 	}}
 	err := policy.Do(ctx, func() error {
 		got, err := s.get(ctx, address)
@@ -60,7 +60,7 @@ func (s *session) checkPage(ctx context.Context, address string, want []byte) er
 	if err != nil {
 		return &driver.Error{
 			Op: "check " + address, Err: err,
-			Detail: s.access.Hide(err.Error()) + "; the new files, including " + indexName + " and " + runtimeName +
+			Detail: s.access.Redact(err.Error()) + "; the new files, including " + indexName + " and " + runtimeName +
 				", are already live in the bucket, and obsolete files were not removed",
 			Fix: "check that the url belongs to the distribution and that its origin is the bucket, or roll back to restore the previous files",
 		}
@@ -88,7 +88,7 @@ func (s *session) get(ctx context.Context, address string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(response.Body, maxPage))
 }
 
-// lines is a text with line feeds only.
+// lines normalizes line endings.
 func lines(text []byte) []byte {
 	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Analyze tells that npm will fail for want of its lock file.
+// Analyze checks the spec and looks for npm's lock file.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
 	analysis := driver.Analysis{Invalid: spec.check()}

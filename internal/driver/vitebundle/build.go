@@ -31,23 +31,23 @@ func (d *Driver) open(u driver.Unit, spec spec) *session {
 	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
 }
 
-// say writes one line to the transcript.
-func (s *session) say(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Hide(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
+// logf logs one line.
+func (s *session) logf(format string, args ...any) {
+	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
 }
 
-// transcribe writes a text to the transcript and returns it.
+// transcribe logs a string and returns it.
 func (s *session) transcribe(text string) string {
 	for line := range strings.Lines(text) {
-		s.say("%s", strings.TrimSuffix(line, "\n"))
+		s.logf("%s", strings.TrimSuffix(line, "\n"))
 	}
-	return s.access.Hide(text)
+	return s.access.Redact(text)
 }
 
-// lookup logs in and returns what the Unit's tag names, "" for nothing.
+// lookup logs in and returns the digest of the Unit's tag, or "".
 func (s *session) lookup(ctx context.Context) (digest string, err error) {
 	r := s.spec.Repository
-	if failed := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.say("%s", line) }); failed[r.Text] != nil {
+	if failed := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.logf("%s", line) }); failed[r.Text] != nil {
 		return "", failed[r.Text]
 	}
 	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
@@ -57,12 +57,12 @@ func (s *session) lookup(ctx context.Context) (digest string, err error) {
 	if found == "" {
 		found = "absent"
 	}
-	s.say("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), found)
+	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), found)
 	return digest, nil
 }
 
-// publish gives the recorded bundle its tag again, or else builds and pushes one, and returns its digest. Who pushed the same tag
-// meanwhile was first: that bundle counts.
+// publish tags the recorded bundle again, or builds and pushes one, and returns its digest. If another run pushes first, its bundle
+// wins.
 func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if !s.unit.Rebuild {
 		if again, err := s.tagRecorded(ctx); err != nil || again {
@@ -83,7 +83,7 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 		return "", err
 	}
 	if digest != "" && !s.unit.Rebuild {
-		s.say("ADOPT   another run published %s meanwhile", r.At(digest))
+		s.logf("ADOPT   another run published %s meanwhile", r.At(digest))
 		return digest, s.checkRecorded(digest)
 	}
 	if err := s.checkRebuilt(made.Digest()); err != nil {
@@ -92,8 +92,8 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if err := s.keepReplaced(ctx, made.Digest()); err != nil {
 		return "", err
 	}
-	s.say("PUSH    %s", name)
-	if s.driver.options.Attestations.Signs() { // whoever finds the tag finds the signature
+	s.logf("PUSH    %s", name)
+	if s.driver.options.Attestations.Signs() { // sign before tagging
 		if err := made.Push(ctx, s.access, r, ""); err != nil {
 			return "", err
 		}
@@ -115,7 +115,7 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", made.Digest(), digest),
 			Fix:    "run again to use the current bundle"}
 	}
-	s.say("PUSHED  %s", r.At(digest))
+	s.logf("PUSHED  %s", r.At(digest))
 	return digest, nil
 }
 
@@ -138,7 +138,7 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 	if err := s.checkNode(ctx); err != nil {
 		return "", err
 	}
-	s.say("BUILD   %s with npm", s.spec.Source.Path)
+	s.logf("BUILD   %s with npm", s.spec.Source.Path)
 	for _, args := range [][]string{{"ci"}, {"run", "build"}} {
 		if err := s.command("npm "+strings.Join(args, " "), "npm", args...).Run(ctx); err != nil {
 			return "", err
@@ -166,7 +166,7 @@ func (s *session) checkNode(ctx context.Context) error {
 	return nil
 }
 
-const installNode = "let PATH lead to Node.js 24 with its npm, for example with actions/setup-node (node-version: 24) before the gitopsctr command"
+const installNode = "put Node.js 24 and npm on PATH, for example with actions/setup-node (node-version: 24) before the gitopsctr command"
 
 // command runs Node.js or npm. Vite puts VITE_* variables into the bundle, so only those that the Unit declares are passed.
 func (s *session) command(name, tool string, args ...string) driver.Command {
@@ -189,10 +189,10 @@ func (s *session) pack(ctx context.Context, project *os.Root) (string, error) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", &driver.Error{Op: "pack the bundle", Detail: "npm run build made no dist",
-			Fix: "let the script build of package.json run vite build, with the default build.outDir"}
+			Fix: "make the build script of package.json run vite build, with the default build.outDir"}
 	case err == nil && !info.IsDir():
 		return "", &driver.Error{Op: "pack the bundle", Detail: "dist is not a directory",
-			Fix: "let the script build make a directory, without links"}
+			Fix: "make the build script create a directory, without links"}
 	}
 	dist, err := project.OpenRoot("dist")
 	if err != nil {
@@ -209,7 +209,7 @@ func (s *session) pack(ctx context.Context, project *os.Root) (string, error) {
 		return "", &driver.Error{Op: "pack the bundle", Detail: "dist: " + err.Error(), Err: err}
 	}
 	if info, err := os.Stat(path); err == nil {
-		s.say("PACKED  dist, %d bytes compressed", info.Size())
+		s.logf("PACKED  dist, %d bytes compressed", info.Size())
 	}
 	return path, nil
 }

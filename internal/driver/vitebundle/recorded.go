@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
-// What a Receipt recorded, others have pinned: their documents hold the digest. So a bundle of the same document with another
-// digest is refused before anything is pushed or a tag moved, unless the user accepts it.
+// Consumers pin the recorded digest. A different digest for the same document is refused before any push, unless the user accepts it.
 
 // recorded is the digest that the last Receipt of this document has, "" for none.
 func (s *session) recorded() string {
@@ -22,7 +21,7 @@ func (s *session) recorded() string {
 	return ""
 }
 
-// checkRecorded is an error when the tag is another bundle than the recorded one; "" is no tag.
+// checkRecorded refuses a tag whose digest differs from the recorded one. digest is "" for a missing tag.
 func (s *session) checkRecorded(digest string) error {
 	r, recorded := s.spec.Repository, s.recorded()
 	if recorded == "" || digest == "" || digest == recorded || s.unit.AcceptNewResult {
@@ -44,7 +43,7 @@ func (s *session) checkRebuilt(digest string) error {
 	case recorded == "" || recorded == digest:
 		return nil
 	case s.unit.AcceptNewResult:
-		s.say("ACCEPT  %s in place of %s", digest, recorded)
+		s.logf("ACCEPT  %s in place of %s", digest, recorded)
 		return nil
 	}
 	return &driver.Error{
@@ -67,19 +66,18 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if !there {
-		s.say("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
+		s.logf("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
 		return false, nil
 	}
 	b, err := bundle.Find(ctx, s.access, r, recorded)
 	if err != nil {
 		return false, err
 	}
-	s.say("TAG     %s as %s", r.At(recorded), s.spec.Tag)
+	s.logf("TAG     %s as %s", r.At(recorded), s.spec.Tag)
 	return true, b.Tag(ctx, s.spec.Tag)
 }
 
-// keepReplaced gives the bundle that loses the Unit's tag another one, digest-HEX: registries are often told to delete what has no tag,
-// and it may be published somewhere.
+// keepReplaced tags the replaced bundle as digest-HEX. It may still be in use, and registries often delete untagged manifests.
 func (s *session) keepReplaced(ctx context.Context, digest string) error {
 	if s.replaces == "" || s.replaces == digest {
 		return nil
@@ -89,11 +87,11 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 		return err
 	}
 	tag := "digest-" + strings.TrimPrefix(s.replaces, "sha256:")
-	s.say("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
+	s.logf("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
 	return old.Tag(ctx, tag)
 }
 
-// Verify asks the registry with one request whether the tag still is the recorded bundle.
+// Verify checks that the tag has the recorded digest.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -117,16 +115,16 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		return drift, nil
 	}
 	drift.Drifted = true
-	s.say("DRIFT   %s", drift.Text)
-	drift.Text = s.access.Hide("  " + drift.Text + "\n")
+	s.logf("DRIFT   %s", drift.Text)
+	drift.Text = s.access.Redact("  " + drift.Text + "\n")
 	return drift, nil
 }
 
-// sign sees that a bundle which is in the registry is signed as the run says; vouched tells that a Receipt or this run stands for it.
-func (s *session) sign(ctx context.Context, digest string, vouched bool) error {
-	signed, err := s.driver.options.Attestations.Vouch(ctx, s.access, s.spec.Repository, digest, vouched || s.unit.AcceptNewResult)
+// sign applies the signing policy to a published bundle. vouched reports that it comes from a Receipt or from this run.
+func (s *session) sign(ctx context.Context, digest string, trusted bool) error {
+	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.AcceptNewResult)
 	if signed {
-		s.say("ATTEST  %s with a signature", s.spec.Repository.At(digest))
+		s.logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
 	}
 	return err
 }

@@ -45,7 +45,7 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	case err != nil:
 		return s, err
 	case !filepath.IsLocal(s.Source.Path):
-		return s, driver.Invalid("/source/path", fmt.Sprintf("%q does not lead into the source", s.Source.Path),
+		return s, driver.Invalid("/source/path", fmt.Sprintf("%q is outside the repository", s.Source.Path),
 			"give the directory of package.json, relative to the root of the repository")
 	case s.Build == nil:
 		return s, driver.Invalid("/build", "is missing", `add build with nodeVersion: "24"`)

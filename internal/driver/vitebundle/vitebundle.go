@@ -1,9 +1,8 @@
-// Package vitebundle is the driver of ViteOciBundle Units: it builds a Vite frontend once and pushes the result to a registry as
-// a bundle that every environment can publish (specification, chapter G 3.2).
+// Package vitebundle is the driver of ViteOciBundle Units. It builds a Vite frontend with npm and pushes it to a registry
+// (docs/spec/g-drivers.md, section 3.2).
 //
-// Its central idea is that of package ociimages: the tag made of the Unit's input hash is the cache key, so that a frontend whose
-// tag is in the registry is never built again. Building is left to npm; it gets no variable VITE_*, which Vite would put into the
-// files, since the same bundle goes to every environment.
+// The tag is derived from the input hash and acts as a cache key. One bundle serves every environment, so the build does not inherit
+// the job's VITE_* variables.
 package vitebundle
 
 import (
@@ -24,16 +23,16 @@ import (
 type Options struct {
 	// Env is the complete environment of the tools ("NAME=value"), already scrubbed (driver.Environment).
 	Env []string
-	// Logins, AWS and Transport are those of registry.Options.
+	// Logins, AWS and Transport are passed to registry.Options.
 	Logins    []registry.Login
 	AWS       func(ctx context.Context, region string) (aws.Config, error)
 	Transport http.RoundTripper
-	// PlanBuild makes Plan build what is not published yet, without publishing it.
+	// PlanBuild makes Plan build an unpublished bundle without pushing it.
 	PlanBuild bool
-	// Attestations say whether bundles are signed, and whose signature they need; nil is neither.
+	// Attestations is the signing policy, or nil.
 	Attestations *attestation.Policy
 	Timeouts     driver.Timeouts
-	// Mask hides secrets in the transcript and in errors.
+	// Mask redacts the log and errors.
 	Mask *driver.Masker
 }
 
@@ -60,8 +59,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true}
 }
 
-// Plan says whether Reconcile would build and push. A registry that cannot be asked counts as one that lacks the bundle, and the
-// text says so: whoever plans a proposed change often may not read the registry.
+// Plan previews the build. Plan jobs often cannot read the registry; it then counts as lacking the bundle.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -78,7 +76,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	text := fmt.Sprintf("Would build %s with npm and Node.js %s:\n  push %s", spec.Source.Path, nodeMajor, name)
 	if err != nil {
-		text += fmt.Sprintf(", unless it is there: it could not be looked up (%s)", err)
+		text += fmt.Sprintf(", unless it exists: it could not be looked up (%s)", err)
 	}
 	text = s.transcribe(text + "\n")
 	if d.options.PlanBuild {
@@ -123,7 +121,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.sign(ctx, digest, digest == s.recorded()); err != nil {
 		return driver.Result{}, err
 	}
-	// The tag may have been there before, with something else behind it.
+	// An existing tag may name something other than a bundle.
 	if _, err := bundle.Find(ctx, s.access, spec.Repository, digest); err != nil {
 		return driver.Result{}, err
 	}

@@ -1,8 +1,5 @@
-// Package attestation says who vouches for an image: signatures, and signed statements such as its SBOM. They stand beside the image in
-// its registry, so its digest stays as it is.
-//
-// Its central idea is that a signature is a statement about a digest like every other one. All have the form that cosign 3 writes and reads:
-// a Sigstore bundle with an in-toto statement. It knows no Units.
+// Package attestation creates and verifies signatures, SBOMs and provenance. They are stored as OCI referrers, so the image keeps its
+// digest. Each is a Sigstore bundle with an in-toto statement, as in cosign 3.
 package attestation
 
 import (
@@ -20,11 +17,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// What a statement says of an image, as cosign names it.
+// The predicate types, as cosign names them.
 const (
-	// Signature says nothing but that the signer stands for the image.
+	// Signature has no predicate.
 	Signature = "https://sigstore.dev/cosign/sign/v1"
-	// SPDX is an SBOM, Provenance how the image was made (SLSA 1.0).
+	// SPDX is an SBOM, and Provenance is SLSA 1.0.
 	SPDX       = "https://spdx.dev/Document"
 	Provenance = "https://slsa.dev/provenance/v1"
 )
@@ -37,37 +34,36 @@ const (
 	predicateKey = "dev.sigstore.bundle.predicateType"
 )
 
-// Options say what images are given and what they must have.
+// Options select the attestations to create and to require.
 type Options struct {
-	// Sign is what signs: the private key that Key returns, or, when it is Keyless, a certificate for the job's identity. "" signs nothing.
+	// Sign selects the private key that Key returns or, if Keyless, a certificate for the job's identity. "" disables signing.
 	Sign string
 	// Key returns a private key as cosign generate-key-pair or openssl writes it (PEM), and its password.
 	Key func() (key, password []byte, err error)
 	// Token returns the job's identity (a JWT of OpenID Connect for the audience "sigstore").
 	Token func(ctx context.Context) (string, error)
-	// SBOM and Provenance tell which statements are made of a new image.
+	// SBOM and Provenance enable those attestations for new images.
 	SBOM, Provenance bool
-	// Builder names who builds, as a URI; Run is the address of the run, "" when there is none.
+	// Builder is the builder's URI, and Run the URL of the run or "".
 	Builder, Run string
-	// Require is whose signature an image must have before it is used; nil is nobody's.
+	// Require lists the signers of which an image needs one; nil requires no signature.
 	Require *Signers
-	// TrustedRoot and Services are files as cosign trusted-root create and cosign signing-config create write them; "" are those of
-	// Sigstore's public service, which are fetched.
+	// TrustedRoot and Services are files from cosign trusted-root create and cosign signing-config create. The default is public Sigstore.
 	TrustedRoot, Services string
 }
 
 // Keyless is the value of Options.Sign that signs without a key.
 const Keyless = "oidc"
 
-// Signers are whose signatures count.
+// Signers are the trusted signers.
 type Signers struct {
 	// Keys returns public keys (PEM), one or more.
 	Keys func() ([]byte, error)
-	// Identities are those of certificates.
+	// Identities are accepted in certificates.
 	Identities []Identity
 }
 
-// An Identity is who a certificate is for.
+// An Identity is the subject of a certificate.
 type Identity struct {
 	// Issuer is the OpenID Connect provider, for example https://token.actions.githubusercontent.com.
 	Issuer string
@@ -75,7 +71,7 @@ type Identity struct {
 	Subject string
 }
 
-// A Policy signs and verifies as the Options say. It is safe for concurrent use; nil signs nothing and requires nothing.
+// A Policy signs and verifies images. It is safe for concurrent use. A nil Policy signs and requires nothing.
 type Policy struct {
 	options Options
 	signing struct {
@@ -93,16 +89,16 @@ type Policy struct {
 // New returns a Policy. Keys and services are read when they are needed first.
 func New(o Options) *Policy { return &Policy{options: o} }
 
-// Signs tells whether images are signed.
+// Signs reports whether images are signed.
 func (p *Policy) Signs() bool { return p != nil && p.options.Sign != "" }
 
-// Requires tells whether images need a signature.
+// Requires reports whether images need a signature.
 func (p *Policy) Requires() bool { return p != nil && p.options.Require != nil }
 
-// SBOM and Provenance tell which statements new images get.
+// SBOM reports whether new images get an SBOM.
 func (p *Policy) SBOM() bool { return p != nil && p.options.SBOM }
 
-// Provenance tells whether new images get one.
+// Provenance reports whether new images get provenance.
 func (p *Policy) Provenance() bool { return p != nil && p.options.Provenance }
 
 type statement struct {
@@ -116,8 +112,7 @@ type subject struct {
 	Digest map[string]string `json:"digest"`
 }
 
-// State returns a statement about an image as it is attached: signed, when the Options say so. predicate is a value for JSON, nil for a
-// Signature.
+// State returns an in-toto statement, signed if signing is enabled. predicate is encoded as JSON, and is nil for a Signature.
 func (p *Policy) State(ctx context.Context, digest, kind string, predicate any) (registry.Attached, error) {
 	algorithm, sum, _ := strings.Cut(digest, ":")
 	text, err := json.Marshal(statement{"https://in-toto.io/Statement/v1", []subject{{map[string]string{algorithm: sum}}}, kind, predicate})
@@ -158,7 +153,7 @@ func (p *Policy) Check(ctx context.Context, s *registry.Session, r registry.Repo
 	return check(ctx, s, r, digest, by)
 }
 
-// Signed tells whether an image has a signature of the one that signs here; of a certificate only that it is one, not whose.
+// Signed reports whether an image has our signature. For keyless signing, any certificate counts.
 func (p *Policy) Signed(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (bool, error) {
 	by, err := p.signer()
 	if err != nil {
@@ -167,11 +162,11 @@ func (p *Policy) Signed(ctx context.Context, s *registry.Session, r registry.Rep
 	return found(ctx, s, r, digest, []verifier{by.verifier})
 }
 
-// Vouch sees that something in a registry is signed as the Options say. What a Receipt or this run vouches for gets the signature that it
-// lacks, and signed tells so; nothing else does, for who pushed it may be anybody.
-func (p *Policy) Vouch(ctx context.Context, s *registry.Session, r registry.Repository, digest string,
-	vouched bool) (signed bool, err error) {
-	if vouched && p.Signs() {
+// Enforce applies the policy to a published image. It adds a missing signature only if the image comes from a Receipt or from this run,
+// because anyone may have pushed the others.
+func (p *Policy) Enforce(ctx context.Context, s *registry.Session, r registry.Repository, digest string,
+	trusted bool) (signed bool, err error) {
+	if trusted && p.Signs() {
 		there, err := p.Signed(ctx, s, r, digest)
 		if err != nil {
 			return false, err
@@ -201,12 +196,12 @@ func check(ctx context.Context, s *registry.Session, r registry.Repository, dige
 	}
 }
 
-// found tells whether one of the verifiers accepts a signature that stands beside an image.
+// found reports whether a verifier accepts one of an image's signatures.
 func found(ctx context.Context, s *registry.Session, r registry.Repository, digest string, by []verifier) (ok bool, err error) {
 	algorithm, text, _ := strings.Cut(digest, ":")
 	sum, err := hex.DecodeString(text)
 	if err != nil {
-		return false, fmt.Errorf("%q is no digest: %w", digest, err)
+		return false, fmt.Errorf("%q is not a digest: %w", digest, err)
 	}
 	wanted := func(a registry.Attached) bool {
 		kind, named := a.Annotations[predicateKey]

@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// Images tells of images by their URIs whether they are there, and signed as required.
+// Images checks that images exist and have the required signatures.
 type Images struct {
 	*registry.Client
 	Policy *Policy

@@ -1,10 +1,10 @@
 package attestation
 
-// An Origin says what an image was made of.
+// An Origin describes the inputs of a build.
 type Origin struct {
-	// Repository is the web address of the source's repository, "" when there is none; Revision the commit.
+	// Repository is the URL of the source repository, or "". Revision is the commit.
 	Repository, Revision string
-	// Parameters are what the build was given.
+	// Parameters are the build's options.
 	Parameters map[string]any
 }
 

@@ -23,9 +23,9 @@ import (
 // A signer makes Sigstore bundles.
 type signer struct {
 	sign func(context.Context, sign.Content) (*protobundle.Bundle, error)
-	// verifier accepts what it signed.
+	// verifier accepts this signer's signatures.
 	verifier verifier
-	// fix says what helps when it cannot sign.
+	// fix is the remedy if signing fails.
 	fix string
 }
 
@@ -44,7 +44,7 @@ func (p *Policy) signer() (*signer, error) {
 func (p *Policy) byKey() (*signer, error) {
 	fail := func(err error) error {
 		return &driver.Error{Op: "read the private key of GITOPSCTR_SIGN_IMAGES", Detail: err.Error(), Err: err,
-			Fix: "let it be one of cosign generate-key-pair, with its password in COSIGN_PASSWORD"}
+			Fix: "use a key from cosign generate-key-pair, with its password in COSIGN_PASSWORD"}
 	}
 	text, password, err := p.options.Key()
 	if err != nil {
@@ -80,7 +80,7 @@ func (p *Policy) byKey() (*signer, error) {
 		}}, nil
 }
 
-// keyless signs with a key that lives for one signature and a certificate that says who the job is.
+// keyless signs with an ephemeral key and a certificate for the job's identity.
 func (p *Policy) keyless() (*signer, error) {
 	services, err := p.services()
 	if err != nil {
@@ -122,7 +122,7 @@ func (p *Policy) keyless() (*signer, error) {
 // serviceTime is how long a service of Sigstore may take to answer.
 const serviceTime = 30 * time.Second
 
-// services are Sigstore's.
+// services returns the Sigstore signing configuration.
 func (p *Policy) services() (*root.SigningConfig, error) {
 	read := root.FetchSigningConfig
 	if p.options.Services != "" {
@@ -131,12 +131,12 @@ func (p *Policy) services() (*root.SigningConfig, error) {
 	c, err := read()
 	if err != nil {
 		return nil, &driver.Error{Op: "find the services of Sigstore", Detail: err.Error(), Err: err,
-			Fix: "let the job reach tuf-repo-cdn.sigstore.dev, or name services of your own in GITOPSCTR_SIGSTORE_SERVICES"}
+			Fix: "allow the job to reach tuf-repo-cdn.sigstore.dev, or name services of your own in GITOPSCTR_SIGSTORE_SERVICES"}
 	}
 	return c, nil
 }
 
-// addServices lets clocks and logs confirm a signature.
+// addServices adds the timestamp authorities and transparency logs.
 func addServices(o *sign.BundleOptions, c *root.SigningConfig) error {
 	fail := func(err error) error {
 		return &driver.Error{Op: "choose among the services of Sigstore", Detail: err.Error(), Err: err,
@@ -214,13 +214,13 @@ func (k *pair) GetKeyAlgorithm() string {
 // GetPublicKey returns the public half.
 func (k *pair) GetPublicKey() crypto.PublicKey { return k.private.Public() }
 
-// GetPublicKeyPem returns it as text.
+// GetPublicKeyPem returns the public key as PEM.
 func (k *pair) GetPublicKeyPem() (string, error) {
 	text, err := cryptoutils.MarshalPublicKeyToPEM(k.GetPublicKey())
 	return string(text), err
 }
 
-// SignData returns the signature of data and what was signed: the digest of it, where the algorithm takes one.
+// SignData returns the signature and the signed bytes: data, or its digest if the algorithm uses one.
 func (k *pair) SignData(_ context.Context, data []byte) (signed, what []byte, err error) {
 	hash := k.details.GetHashType()
 	if what = data; hash != 0 {

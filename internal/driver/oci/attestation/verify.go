@@ -23,7 +23,7 @@ type verifier struct {
 	policy  []verify.PolicyOption
 }
 
-// accepts tells whether a bundle is a Signature of the signer for a digest.
+// accepts reports whether a bundle is the signer's Signature of a digest.
 func (v verifier) accepts(text []byte, algorithm string, digest []byte) bool {
 	var b bundle.Bundle
 	if b.UnmarshalJSON(text) != nil {
@@ -37,7 +37,7 @@ func (v verifier) accepts(text []byte, algorithm string, digest []byte) bool {
 	return err == nil && result.Statement != nil && result.Statement.GetPredicateType() == Signature
 }
 
-// keyVerifier accepts the signatures of a key, whenever they were made.
+// keyVerifier accepts the signatures of a key, without a timestamp.
 func keyVerifier(public crypto.PublicKey) (verifier, error) {
 	by, err := signature.LoadDefaultVerifier(public)
 	if err != nil {
@@ -51,8 +51,8 @@ func keyVerifier(public crypto.PublicKey) (verifier, error) {
 	}, nil
 }
 
-// certificateVerifier accepts the signatures of certificates that were valid at the time which a clock or a log confirms. What the
-// service has, a signature needs: logs of signatures and of certificates are asked for when the trusted root names some.
+// certificateVerifier accepts certificates that were valid at a verified time. It requires entries in the transparency logs that the
+// trusted root lists.
 func certificateVerifier(trusted root.TrustedMaterial, who ...verify.PolicyOption) verifier {
 	v := verifier{trusted: trusted, options: []verify.VerifierOption{verify.WithObserverTimestamps(1)}, policy: who}
 	if len(trusted.RekorLogs()) > 0 {
@@ -67,7 +67,7 @@ func certificateVerifier(trusted root.TrustedMaterial, who ...verify.PolicyOptio
 	return v
 }
 
-// verifiers are those of the signers that are required.
+// verifiers returns a verifier for each required signer.
 func (p *Policy) verifiers() ([]verifier, error) {
 	p.verifying.Do(func() { p.verifying.by, p.verifying.err = p.readVerifiers() })
 	return p.verifying.by, p.verifying.err
@@ -115,7 +115,7 @@ func (p *Policy) readVerifiers() (by []verifier, err error) {
 	return by, nil
 }
 
-// trustedRoot says which certificate authorities, logs and clocks are to be believed.
+// trustedRoot returns the trusted certificate authorities, logs and timestamp authorities.
 func (p *Policy) trustedRoot() (root.TrustedMaterial, error) {
 	read := root.FetchTrustedRoot
 	if p.options.TrustedRoot != "" {
@@ -124,7 +124,7 @@ func (p *Policy) trustedRoot() (root.TrustedMaterial, error) {
 	trusted, err := read()
 	if err != nil {
 		return nil, &driver.Error{Op: "find the trusted root of Sigstore", Detail: err.Error(), Err: err,
-			Fix: "let the job reach tuf-repo-cdn.sigstore.dev, or name a file in GITOPSCTR_SIGSTORE_ROOT"}
+			Fix: "allow the job to reach tuf-repo-cdn.sigstore.dev, or name a file in GITOPSCTR_SIGSTORE_ROOT"}
 	}
 	return trusted, nil
 }

@@ -1,8 +1,5 @@
-// Package bundle is the format of a frontend bundle, which one driver publishes and another one pulls: an archive of the built files
-// and the OCI manifest around it (specification, chapter G 3.2 and 4.2).
-//
-// Its central idea is that a bundle is known by its digest alone: the same files make the same bytes, and what is pulled is
-// checked against the digest that was asked for before a single file of it is written. It knows no Units.
+// Package bundle implements frontend bundles: an archive of built files in an OCI manifest (docs/spec/g-drivers.md, sections 3.2 and
+// 4.2). Archives are reproducible, and are checked against their digest before any file is extracted.
 package bundle
 
 import (
@@ -25,7 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// What a bundle is called in a registry.
+// The names and media types of a bundle.
 const (
 	// ArtifactType is the type of the manifest.
 	ArtifactType = "application/vnd.gitopsctr.frontend.v1"
@@ -44,7 +41,7 @@ const maxManifest = 4 << 20
 // maxArchive is the size in bytes of the largest archive that is pulled.
 const maxArchive = 2 << 30
 
-// An Origin is what a bundle was made of.
+// An Origin identifies the inputs of a bundle.
 type Origin struct {
 	// Revision is the commit of the source.
 	Revision string
@@ -61,7 +58,7 @@ type manifest struct {
 	Annotations   map[string]string `json:"annotations,omitempty"`
 }
 
-// A descriptor has its members in the order in which oras writes them.
+// A descriptor has its fields in the order in which oras writes them.
 type descriptor struct {
 	MediaType   types.MediaType   `json:"mediaType"`
 	Digest      v1.Hash           `json:"digest"`
@@ -70,13 +67,13 @@ type descriptor struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// A taggable is the text of a manifest as the library writes it under a tag.
+// A taggable is a raw manifest for go-containerregistry.
 type taggable []byte
 
 // RawManifest implements remote.Taggable.
 func (m taggable) RawManifest() ([]byte, error) { return m, nil }
 
-// MediaType tells the library what to say of the bytes.
+// MediaType returns the manifest's media type.
 func (m taggable) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
 // newManifest is the manifest that oras writes, with a creation time that is always the same.
@@ -156,7 +153,7 @@ type Remote struct {
 	archive    descriptor
 }
 
-// Find reads the manifest of a bundle. It is an error when the digest is that of something else.
+// Find reads the manifest of a bundle. It fails if the digest names anything else.
 func Find(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (*Remote, error) {
 	op := "read the bundle " + r.At(digest)
 	got, err := remote.Get(r.Digest(digest), s.Remote(ctx, r)...)
@@ -214,7 +211,7 @@ func (b *Remote) Pull(ctx context.Context, file string) error {
 	hash := sha256.New()
 	n, err := io.Copy(io.MultiWriter(to, hash), io.LimitReader(from, b.archive.Size+1))
 	closed := to.Close()
-	// The library says in words only that the bytes are others.
+	// The library has no error type for a digest mismatch.
 	altered := err != nil && strings.Contains(err.Error(), "error verifying")
 	switch {
 	case altered, err == nil && (n != b.archive.Size || hex.EncodeToString(hash.Sum(nil)) != b.archive.Digest.Hex):

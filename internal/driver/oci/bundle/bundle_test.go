@@ -148,7 +148,7 @@ func TestUnpackProbes(t *testing.T) {
 	for name, test := range map[string]struct {
 		headers []tar.Header
 		want    []string
-		fault   string
+		failure string
 	}{
 		"a file":           {[]tar.Header{file("a")}, []string{"a"}, ""},
 		"dot":              {[]tar.Header{file("./a")}, []string{"a"}, ""},
@@ -162,7 +162,7 @@ func TestUnpackProbes(t *testing.T) {
 		"hard link":        {[]tar.Header{file("a"), {Name: "h", Typeflag: tar.TypeLink, Linkname: "a"}}, nil, `the entry "h" is a link`},
 		"pipe":             {[]tar.Header{{Name: "f", Typeflag: tar.TypeFifo}}, nil, `the entry "f" is neither a file nor a directory`},
 		"device":           {[]tar.Header{{Name: "f", Typeflag: tar.TypeBlock}}, nil, `the entry "f" is neither a file nor a directory`},
-		"twice":            {[]tar.Header{file("a"), file("./a")}, nil, `the entry "./a" stands there twice`},
+		"twice":            {[]tar.Header{file("a"), file("./a")}, nil, `the entry "./a" occurs twice`},
 		"backslash":        {[]tar.Header{file(`a\b`)}, nil, `the entry "a\\b" has a name that cannot be published`},
 		"too many":         {[]tar.Header{folder, folder, folder, folder}, nil, "it has more than 3 entries"},
 		"too large":        {[]tar.Header{file("a"), {Name: "b", Typeflag: tar.TypeReg, Size: 5}}, nil, "its files have more than 6 bytes"},
@@ -171,8 +171,8 @@ func TestUnpackProbes(t *testing.T) {
 			t.Parallel()
 			path, into := writeArchive(t, test.headers), t.TempDir()
 			err := Unpack(t.Context(), path, root(t, into), limits)
-			if test.fault == "" && err != nil || test.fault != "" && (err == nil || err.Error() != test.fault) {
-				t.Errorf("want the error %q, got %v", test.fault, err)
+			if test.failure == "" && err != nil || test.failure != "" && (err == nil || err.Error() != test.failure) {
+				t.Errorf("want the error %q, got %v", test.failure, err)
 			}
 			if diff := cmp.Diff(test.want, below(t, into)); diff != "" {
 				t.Errorf("files (-want +got):\n%s", diff)

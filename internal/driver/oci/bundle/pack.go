@@ -12,8 +12,7 @@ import (
 	"unicode/utf8"
 )
 
-// Pack writes the archive of all that is below a directory: the same files make the same bytes, whoever built them and when.
-// Directories are part of it, empty ones too. Links and special files are errors: a reader would get something else.
+// Pack writes a reproducible archive of a directory, including empty directories. It refuses links and special files.
 func Pack(ctx context.Context, w io.Writer, dir *os.Root) error {
 	compressed, err := gzip.NewWriterLevel(w, gzip.BestCompression)
 	if err != nil {
@@ -30,7 +29,7 @@ func Pack(ctx context.Context, w io.Writer, dir *os.Root) error {
 		case path == ".":
 			return nil
 		case !utf8.ValidString(path):
-			return fmt.Errorf("the name %q is no UTF-8", path)
+			return fmt.Errorf("the name %q is not UTF-8", path)
 		case !entry.IsDir() && !entry.Type().IsRegular():
 			return fmt.Errorf("%s is neither a file nor a directory, but %s", path, typeName(entry.Type()))
 		}

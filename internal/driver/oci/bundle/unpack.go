@@ -14,20 +14,20 @@ import (
 	"unicode/utf8"
 )
 
-// Limits bound what an archive may become on disk.
+// Limits restrict the extracted size of an archive.
 type Limits struct {
 	// Entries is the number of files and directories, Bytes the sum of the files' sizes.
 	Entries int
 	Bytes   int64
 }
 
-// DefaultLimits are far above what a frontend has, and far below what fills a runner's disk.
+// DefaultLimits are far above the size of a frontend, and far below that of a runner's disk.
 func DefaultLimits() Limits { return Limits{Entries: 100_000, Bytes: 4 << 30} }
 
-// Unpack extracts an archive into an empty directory. Everything in it is checked before anything is written: an entry that is
-// absolute or leads upward, a link, a special file, a name that stands there twice, and an archive beyond the limits are errors.
+// Unpack extracts an archive into an empty directory. Before writing anything, it refuses paths that leave the directory, links,
+// special files, duplicate names and an archive that exceeds the limits.
 func Unpack(ctx context.Context, file string, into *os.Root, limits Limits) error {
-	seen := map[string]bool{} // of files; a directory may be told twice
+	seen := map[string]bool{} // files only; a directory may be repeated
 	left := limits
 	err := each(ctx, file, func(h *tar.Header, content io.Reader) error {
 		name, err := entryName(h)
@@ -42,10 +42,10 @@ func Unpack(ctx context.Context, file string, into *os.Root, limits Limits) erro
 		case h.Size < 0 || left.Bytes < 0:
 			return fmt.Errorf("its files have more than %d bytes", limits.Bytes)
 		case h.Typeflag == tar.TypeReg && seen[name]:
-			return fmt.Errorf("the entry %q stands there twice", h.Name)
+			return fmt.Errorf("the entry %q occurs twice", h.Name)
 		case h.Typeflag == tar.TypeReg:
 			seen[name] = true
-			// Its end must be there, and its checksum right, before the first file is written.
+			// Verify the checksum before the first file is written.
 			_, err = io.Copy(io.Discard, content)
 		}
 		return err
@@ -133,7 +133,7 @@ func each(ctx context.Context, file string, do func(*tar.Header, io.Reader) erro
 // maxPadding is how much may follow the archive's end: writers fill up to a whole record, which is 10 KiB by default.
 const maxPadding = 1 << 20
 
-// drain reads what follows the archive, which completes the check of the compressed data.
+// drain reads to the end of the stream, which verifies the gzip checksum.
 func drain(r io.Reader) error {
 	n, err := io.Copy(io.Discard, io.LimitReader(r, maxPadding+1))
 	switch {

@@ -17,13 +17,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// An Attached is a document that stands beside an image in its registry and names it as its subject (a referrer, in the words of OCI).
-// The image does not know it, so its digest stays.
+// An Attached is an OCI referrer: a document that names an image as its subject.
 type Attached struct {
 	// Type is the media type of the content, and the artifact type by which it is found.
 	Type    string
 	Content []byte
-	// Annotations are those of the manifest.
+	// Annotations are set on the manifest.
 	Annotations map[string]string
 }
 
@@ -36,7 +35,7 @@ const (
 	emptyBytes = "{}"
 )
 
-// Attach puts a document beside an image that is in the repository. Registries that do not know referrers get a list of them under a tag.
+// Attach attaches a document to an image. Registries without the referrers API get an index under a tag.
 func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Attached) error {
 	fail := func(err error) error { return s.Error("attach "+a.Type+" to "+r.At(digest), r, err) }
 	options := s.Remote(ctx, r)
@@ -88,20 +87,19 @@ func describe(l v1.Layer) (d v1.Descriptor, err error) {
 	return d, err
 }
 
-// A document is the text of a manifest as the library writes it.
+// A document is a raw manifest for go-containerregistry.
 type document []byte
 
 // RawManifest implements remote.Taggable.
 func (m document) RawManifest() ([]byte, error) { return m, nil }
 
-// MediaType tells the library what to say of the bytes.
+// MediaType returns the manifest's media type.
 func (m document) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
-// EachAttached calls a function with the documents beside an image, until it returns false. wanted tells by the type and the annotations
-// which are read.
+// EachAttached visits the referrers of an image that wanted selects, until the function returns false.
 func (s *Session) EachAttached(ctx context.Context, r Repository, digest string, wanted func(Attached) bool,
 	with func(Attached) bool) error {
-	op := "read what stands beside " + r.At(digest)
+	op := "read the referrers of " + r.At(digest)
 	index, err := remote.Referrers(r.Digest(digest), s.Remote(ctx, r)...)
 	if err != nil {
 		return s.Error(op, r, err)
@@ -118,7 +116,7 @@ func (s *Session) EachAttached(ctx context.Context, r Repository, digest string,
 		}
 		if read++; read > maxAttached {
 			return &driver.Error{Op: op, Detail: fmt.Sprintf("there are more than %d documents of this kind", maxAttached),
-				Fix: "delete those that nobody needs from the registry"}
+				Fix: "delete the unused ones from the registry"}
 		}
 		a, err := s.attached(ctx, r, r.Digest(d.Digest.String()))
 		if err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A login is what one repository is accessed with.
+// A login holds the credentials for one repository.
 type login struct {
 	auth authn.Authenticator
-	// source says to people where it comes from; it holds no secret.
+	// source describes their origin, without secrets.
 	source  string
 	secrets []string
 }
@@ -20,7 +20,7 @@ type login struct {
 // A keychain finds logins for the repositories of one operation. It reads each source at most once.
 type keychain struct {
 	client *Client
-	// ecr tells that AWS serves every registry.
+	// ecr reports that all credentials come from AWS.
 	ecr    bool
 	byHost map[string]login // of AWS
 	config *dockerConfig
@@ -30,8 +30,8 @@ func (c *Client) keychain(ecr bool) *keychain {
 	return &keychain{client: c, ecr: ecr, byHost: map[string]login{}}
 }
 
-// login returns the credentials for a repository: those of AWS when the Unit asks for them, else those that the docker
-// configuration has, else those that the driver was given, else a Google service account's for Google's registries, else none.
+// login returns the first credentials that apply: from AWS if the Unit selects it, the Docker configuration, Options.Logins, or a
+// Google service account. Otherwise access is anonymous.
 func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 	if k.ecr {
 		if l, ok := k.byHost[r.Host]; ok {
@@ -76,7 +76,7 @@ func basicLogin(username, password, source string) login {
 	}
 }
 
-// authSecrets are the forms in which credentials could show: alone, and as basic authentication sends them.
+// authSecrets returns the credentials as they are, and encoded for basic authentication.
 func authSecrets(c authn.AuthConfig) []string {
 	var secrets []string
 	for _, s := range []string{c.Password, c.IdentityToken, c.RegistryToken} {

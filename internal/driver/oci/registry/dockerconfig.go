@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A dockerConfig is the part of docker's config.json that is about credentials. The library's own reader asks the
-// process's environment and gives all of it to credential helpers; a helper of ours is a stranger like every other tool.
+// A dockerConfig holds the credentials of Docker's config.json. The library's reader would pass our whole environment to credential
+// helpers, which are untrusted.
 type dockerConfig struct {
 	path        string
 	Auths       map[string]authn.AuthConfig `json:"auths"`
@@ -25,7 +25,7 @@ type dockerConfig struct {
 	CredsStore  string                      `json:"credsStore"`
 }
 
-// readDockerConfig reads the first configuration that exists: docker's, or else podman's. None is an empty one.
+// readDockerConfig reads Docker's configuration, or else Podman's. A missing one is empty.
 func readDockerConfig(env []string) (*dockerConfig, error) {
 	for _, path := range configPaths(env) {
 		data, err := os.ReadFile(path)
@@ -45,7 +45,7 @@ func readDockerConfig(env []string) (*dockerConfig, error) {
 	return &dockerConfig{}, nil
 }
 
-// secrets are those of all registries that the file has a login for: a build sees the same file, and may print any of them.
+// secrets returns the secrets for all registries, because a build can read the file and print any of them.
 func (c *dockerConfig) secrets() []string {
 	var secrets []string
 	for _, auth := range c.Auths {
@@ -81,7 +81,7 @@ func (c *dockerConfig) login(ctx context.Context, env []string, r Repository) (_
 		}
 	}
 	if helper != "" {
-		if l, ok, err := askHelper(ctx, env, helper, r); ok || err != nil {
+		if l, ok, err := runHelper(ctx, env, helper, r); ok || err != nil {
 			return l, ok, err
 		}
 	}
@@ -121,9 +121,8 @@ func configHost(key string) string {
 
 var helperName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
-// askHelper runs a credential helper of docker: the registry on its standard input, JSON on its standard output. What it
-// prints may be secret, so no error repeats it.
-func askHelper(ctx context.Context, env []string, helper string, r Repository) (_ login, ok bool, err error) {
+// runHelper runs a Docker credential helper. Its output may be secret, so errors never include it.
+func runHelper(ctx context.Context, env []string, helper string, r Repository) (_ login, ok bool, err error) {
 	program := "docker-credential-" + helper
 	if !helperName.MatchString(helper) {
 		return login{}, false, credentialError(r.Host,

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
 
-// An ecrHost is what the name of an ECR registry says (chapter G 3).
+// An ecrHost is the parsed name of an ECR registry.
 type ecrHost struct {
 	region    string
 	fips      bool
@@ -51,7 +51,7 @@ func (c *Client) loadAWS(ctx context.Context, region string) (aws.Config, error)
 	return awsconfig.Load(ctx, c.options.Env, config.WithRegion(region))
 }
 
-// ecrLogin asks AWS for a password of the registry. It is good for hours and stays in memory.
+// ecrLogin gets a temporary registry password from AWS.
 func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 	h, _ := parseECRHost(host) // checked with the spec
 	fail := func(detail string, err error) (login, error) {

@@ -11,13 +11,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// googleRegistry tells whether a registry is one of Google's: Container Registry or Artifact Registry.
+// googleRegistry reports whether a host is Google's Container Registry or Artifact Registry.
 func googleRegistry(host string) bool {
 	return host == "gcr.io" || strings.HasSuffix(host, ".gcr.io") || strings.HasSuffix(host, "-docker.pkg.dev")
 }
 
-// googleLogin is the service account key that GOOGLE_APPLICATION_CREDENTIALS names: Google's registries take the key itself
-// for a password. Other kinds of credentials have to be exchanged first, which docker's credential helpers do.
+// googleLogin uses the service account key in GOOGLE_APPLICATION_CREDENTIALS as the password. Other types need a credential helper.
 func googleLogin(env []string, host string) (_ login, ok bool, err error) {
 	const variable = "GOOGLE_APPLICATION_CREDENTIALS"
 	path, _ := driver.Lookup(env, variable)

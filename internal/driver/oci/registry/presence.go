@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// Has tells whether a registry has what a URI, REPOSITORY@DIGEST, names: one request once the registry let us in. An error says that
-// it could not be asked.
+// Has reports whether REPOSITORY@DIGEST exists.
 func (c *Client) Has(ctx context.Context, uri string) (bool, error) {
 	s, r, digest, err := c.OpenURI(ctx, uri)
 	if err != nil {
@@ -16,7 +15,7 @@ func (c *Client) Has(ctx context.Context, uri string) (bool, error) {
 	return s.HeadDigest(ctx, r, digest)
 }
 
-// OpenURI returns a Session with a login for what a URI, REPOSITORY@DIGEST, names.
+// OpenURI returns a Session that is logged in for REPOSITORY@DIGEST.
 func (c *Client) OpenURI(ctx context.Context, uri string) (s *Session, r Repository, digest string, err error) {
 	text, digest, ok := strings.Cut(uri, "@")
 	r, err = ParseRepository(text)

@@ -1,8 +1,5 @@
-// Package registry is access to container registries for the drivers that publish to them or pull from them: names of
-// repositories, credentials, requests and what their failures mean (specification, chapter G 3).
-//
-// It does everything in this process, so that credentials stay in memory: none is ever an argument, a line of the log or part of
-// an error. It knows no Units and no documents.
+// Package registry gives drivers access to container registries: names, tags, credentials, requests and errors
+// (docs/spec/g-drivers.md, section 3). Credentials stay in memory, and never appear in arguments, logs or errors.
 package registry
 
 import (
@@ -20,18 +17,17 @@ import (
 
 // Options configure a Client.
 type Options struct {
-	// Env is the complete environment of credential helpers ("NAME=value"), already scrubbed (driver.Environment).
-	// DOCKER_CONFIG and HOME in it say where the docker configuration is.
+	// Env is the filtered environment of credential helpers. Its DOCKER_CONFIG and HOME locate the Docker configuration.
 	Env []string
-	// Logins are credentials besides those of the docker configuration, which win over them.
+	// Logins are used where the Docker configuration has no credentials.
 	Logins []Login
 	// AWS returns the SDK's configuration for a region; nil is the SDK's default chain.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
 	// Transport does the requests to registries; nil is a transport with time limits.
 	Transport http.RoundTripper
-	// Mask hides secrets in errors. It learns those of the logins.
+	// Mask redacts errors. The secrets of logins are added to it.
 	Mask *driver.Masker
-	// LookupTime limits how long a registry may take to say what a tag is, all attempts together; 0 is 20 seconds.
+	// LookupTime is the timeout of a tag lookup, including retries; 0 is 20 seconds.
 	LookupTime time.Duration
 }
 
@@ -39,7 +35,7 @@ type Options struct {
 type Login struct {
 	// Registry is the host, with the port if there is one: "ghcr.io".
 	Registry string
-	// Source says to people where the password comes from: "the job's token".
+	// Source describes the password's origin: "the job's token".
 	Source             string
 	Username, Password string
 }
@@ -71,23 +67,22 @@ func (c *Client) WithEnv(overrides driver.Overrides) *Client {
 	return &Client{options: options}
 }
 
-// A Session is the access of one operation: the logins for its repositories, and what hides their secrets.
+// A Session holds the logins of one operation.
 type Session struct {
 	client *Client
 	keys   *keychain
 	logins map[string]login // by repository
-	// secrets hides the logins' secrets; the Client's own mask hides those of the environment.
+	// secrets redacts only the logins' secrets.
 	secrets *driver.Masker
 }
 
-// Open returns a Session without logins. ecr tells that AWS gives the credentials of every repository.
+// Open returns a Session without logins. With ecr, all credentials come from AWS.
 func (c *Client) Open(ecr bool) *Session {
 	return &Session{client: c, keys: c.keychain(ecr), logins: map[string]login{}, secrets: driver.NewMasker()}
 }
 
-// LogIn finds the credentials for every repository, says where they come from, and lets their secrets be hidden. The errors
-// are by the repository's text.
-func (s *Session) LogIn(ctx context.Context, repositories []Repository, say func(line string)) (failed map[string]error) {
+// LogIn finds and redacts the credentials for every repository, and logs their origin. It returns the errors by repository.
+func (s *Session) LogIn(ctx context.Context, repositories []Repository, logf func(line string)) (failed map[string]error) {
 	failed = map[string]error{}
 	repositories = slices.SortedFunc(slices.Values(repositories), func(a, b Repository) int { return strings.Compare(a.Text, b.Text) })
 	said := ""
@@ -101,17 +96,17 @@ func (s *Session) LogIn(ctx context.Context, repositories []Repository, say func
 		s.secrets.Add(l.secrets...)
 		s.client.options.Mask.Add(l.secrets...) // so that no error, result or other Unit's transcript shows them either
 		if line := fmt.Sprintf("AUTH    %s: %s", r.Host, l.source); line != said {
-			say(line)
+			logf(line)
 			said = line
 		}
 	}
 	return failed
 }
 
-// Hide replaces every secret in a text.
-func (s *Session) Hide(text string) string {
+// Redact redacts a string.
+func (s *Session) Redact(text string) string {
 	return s.secrets.String(s.client.options.Mask.String(text))
 }
 
-// Secrets hides the secrets of the logins, and only those.
+// Secrets returns a Masker for only the secrets of the logins.
 func (s *Session) Secrets() *driver.Masker { return s.secrets }

@@ -9,28 +9,27 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 )
 
-// A Repository is REGISTRY/PATH (chapter G 3). Its text is as the document has it: the library's own names rewrite
-// docker.io and take localhost/x for a repository of docker.io.
+// A Repository is REGISTRY/PATH as authored. The library's names would rewrite docker.io, and place localhost/x on docker.io.
 type Repository struct {
 	// Text is the whole as it is written, Host the registry with its port.
 	Text, Host string
 	remote     name.Repository
 }
 
-// What a registry and a path may be. The host's own part is anchored at both ends by an alphanumeric character.
+// The syntax of a registry host and a path.
 var (
 	registryPattern = regexp.MustCompile(`^(?:localhost|[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?::[1-9][0-9]{0,4})?$`)
 	pathPattern     = regexp.MustCompile(`^[a-z0-9]+(?:[._-]+[a-z0-9]+)*(?:/[a-z0-9]+(?:[._-]+[a-z0-9]+)*)*$`)
 )
 
-// ParseRepository reads a repository; its errors say what is wrong with the text, without naming its place.
+// ParseRepository parses REGISTRY/PATH.
 func ParseRepository(text string) (Repository, error) {
 	host, path, ok := strings.Cut(text, "/")
 	switch {
 	case text == "":
 		return Repository{}, errors.New("is empty")
 	case !ok || !registryPattern.MatchString(host) || !pathPattern.MatchString(path):
-		return Repository{}, fmt.Errorf("%q is no repository", text)
+		return Repository{}, fmt.Errorf("%q is not a repository", text)
 	case host != "localhost" && !strings.ContainsAny(host, ".:"):
 		return Repository{}, fmt.Errorf("%q names no registry: %q has neither a dot nor a port", text, host)
 	}
@@ -40,7 +39,7 @@ func ParseRepository(text string) (Repository, error) {
 	}
 	registry, err := name.NewRegistry(host, options...)
 	if err != nil {
-		return Repository{}, fmt.Errorf("%q is no repository: %w", text, err)
+		return Repository{}, fmt.Errorf("%q is not a repository: %w", text, err)
 	}
 	return Repository{Text: text, Host: host, remote: registry.Repo(path)}, nil
 }

@@ -25,7 +25,7 @@ const answerTime = 3 * time.Minute
 // lookupTime is how long one lookup may take, with all that the library repeats: a registry that hangs must not hold up the run.
 const lookupTime = 20 * time.Second
 
-// newTransport is that of the library with a limit for answers.
+// newTransport returns the library's transport with a response timeout.
 func newTransport() http.RoundTripper {
 	return &http.Transport{
 		Proxy:                 http.ProxyFromEnvironment,
@@ -39,7 +39,7 @@ func newTransport() http.RoundTripper {
 	}
 }
 
-// Remote are the options of a request of the library to a repository, which must be logged in to.
+// Remote returns the request options for a repository. Call LogIn first.
 func (s *Session) Remote(ctx context.Context, r Repository) []remote.Option {
 	return []remote.Option{
 		remote.WithContext(ctx), remote.WithAuth(s.logins[r.Text].auth), remote.WithTransport(s.client.options.Transport),
@@ -47,7 +47,7 @@ func (s *Session) Remote(ctx context.Context, r Repository) []remote.Option {
 	}
 }
 
-// Access is what the library needs to reach a repository where it takes no options.
+// Access returns the means to reach a repository, for library functions that take no options.
 func (s *Session) Access(r Repository) (authn.Authenticator, http.RoundTripper) {
 	return s.logins[r.Text].auth, s.client.options.Transport
 }
@@ -63,7 +63,7 @@ func (s *Session) Head(ctx context.Context, r Repository, name string) (string, 
 		return head.Digest.String(), nil
 	}
 	if !absent(err) && ctx.Err() == nil {
-		// An answer to HEAD has no body to say what is wrong, and some registries leave out the digest.
+		// A HEAD response has no error body, and some registries omit the digest.
 		var got *remote.Descriptor
 		if got, err = remote.Get(tag, options...); err == nil {
 			return got.Digest.String(), nil
@@ -79,7 +79,7 @@ func (s *Session) Head(ctx context.Context, r Repository, name string) (string, 
 	return "", s.Error("look up "+r.Tagged(name), r, err)
 }
 
-// HeadDigest tells with one request whether a repository has an image.
+// HeadDigest reports whether a repository has an image, with one request.
 func (s *Session) HeadDigest(ctx context.Context, r Repository, digest string) (there bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.client.options.LookupTime)
 	defer cancel()
@@ -98,7 +98,7 @@ func absent(err error) bool {
 	return errors.As(err, &answer) && answer.StatusCode == http.StatusNotFound
 }
 
-// Error says what a registry answered, without the bodies and addresses of requests, which may hold tokens.
+// Error describes a registry's response without request bodies and URLs, which may contain tokens.
 func (s *Session) Error(op string, r Repository, err error) error {
 	e := &driver.Error{Op: op, Err: err}
 	var answer *transport.Error
@@ -123,7 +123,7 @@ func (s *Session) Error(op string, r Repository, err error) error {
 	default:
 		e.Detail = err.Error()
 	}
-	e.Detail = s.Hide(e.Detail)
+	e.Detail = s.Redact(e.Detail)
 	return e
 }
 
@@ -140,7 +140,7 @@ func unreachable(r Repository, err error) string {
 	case errors.As(err, &certificate):
 		return "renew or correct the certificate of " + r.Host + "; authorities of your own are named by SSL_CERT_FILE or SSL_CERT_DIR"
 	case strings.Contains(err.Error(), "server gave HTTP response to HTTPS client"):
-		return r.Host + " speaks plain HTTP, which is used only for localhost, names that end in .local and private addresses: let the registry serve HTTPS, or reach it by such a name"
+		return r.Host + " speaks plain HTTP, which is used only for localhost, names that end in .local and private addresses: enable HTTPS on the registry, or reach it by such a name"
 	}
 	return "see that " + r.Host + " can be reached from here, and run again"
 }
