@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -199,7 +199,7 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 	}
 	lease(gitstate.Edit{Content: data})
 	_, err = f.rollback(good, "net")
-	var leased *runner.LeasedError
+	var leased *leases.LeasedError
 	if !errors.As(err, &leased) {
 		t.Fatalf("got %v, want a LeasedError", err)
 	}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,7 +46,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
 		run.Result = report.RunWaiting
 	}
-	if err := e.runner.ReportLeases(ctx, view, r.Verbose); err != nil {
+	if err := errors.Join(e.runner.Holds.Report(view), e.runner.Leases.Report(ctx, view, func(string) bool { return true }, r.Verbose)); err != nil {
 		return Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)

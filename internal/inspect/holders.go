@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -23,24 +23,24 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	if r.Environments.Offline {
 		return nil, nil
 	}
-	leases, err := r.Runner.Leases(ctx, s)
-	if err != nil || len(leases) == 0 {
+	all, err := r.Runner.Leases.List(ctx, s)
+	if err != nil || len(all) == 0 {
 		return nil, err
 	}
 	out := map[string]HeldUnit{}
-	for _, l := range leases {
-		ours, err := r.Runner.LeaseIsOurs(ctx, desired, l)
+	for _, l := range all {
+		ours, err := r.Runner.Leases.IsOurs(ctx, desired, l)
 		if err != nil {
 			return nil, fmt.Errorf("whose is the lease of Unit %s: %w", l.QualifiedName, err)
 		}
 		if !ours {
 			continue
 		}
-		ended, err := r.Runner.EndedByReceipt(ctx, desired, observed, l)
+		ended, err := r.Runner.Leases.EndedByReceipt(ctx, desired, observed, l)
 		if err != nil {
 			return nil, err
 		}
-		h := HeldUnit{Report: r.leaseReport(ctx, s, l, ended), Reason: r.Runner.HeldReason(ctx, s, l, "")}
+		h := HeldUnit{Report: r.leaseReport(ctx, s, l, ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
 		if ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
@@ -50,10 +50,10 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 }
 
 func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, l *resource.EffectLease, ended bool) report.Lease {
-	known, _ := r.Runner.HolderOf(ctx, l)
-	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.RunPage(l), Ended: ended,
-		Over: ended || known == runner.HolderOver}
-	ctx, cancel := context.WithTimeout(ctx, runner.LookTimeout)
+	known, _ := r.Runner.Leases.HolderOf(ctx, l)
+	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.Leases.RunPage(l), Ended: ended,
+		Over: ended || known == leases.HolderOver}
+	ctx, cancel := context.WithTimeout(ctx, leases.LookupTimeout)
 	defer cancel()
 	if at, exact, err := s.Leases.Since(ctx, l); err == nil && exact {
 		out.Since = at

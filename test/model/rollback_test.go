@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -21,7 +21,7 @@ func TestRefusedRollbackKeepsTheHoldOfAnother(t *testing.T) {
 	slow := w.start(rollBack("dev", v1), fault{event: pause, at: "push"})
 	w.must(rollBack("dev", v2))
 	deploying := w.start(converge("dev"), fault{event: pause, at: "plan"})
-	if leased := (*runner.LeasedError)(nil); !errors.As(slow.finish().err, &leased) {
+	if leased := (*leases.LeasedError)(nil); !errors.As(slow.finish().err, &leased) {
 		t.Errorf("want the lease to refuse the slow rollback, got %v", slow.err)
 	}
 	w.check(deploying.finish().err)

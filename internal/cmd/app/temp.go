@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -103,7 +103,7 @@ func sweepOne(dir string) []report.Problem {
 	if err != nil || !abandoned(dir, string(world[:n]), info.ModTime()) {
 		return nil
 	}
-	told, err := runner.Rescue(dir, time.Now())
+	told, err := rescue.Sweep(dir, time.Now())
 	if err != nil {
 		return append(told, report.Problem{Severity: report.Warning, Message: err.Error(),
 			Fix: "look at it, store it with terraform state push, and remove " + dir})

@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -15,18 +17,18 @@ import (
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, driver.Result, error) {
 	var evidence driver.Result
 	var failure error
-	result := w.reportCall(ctx, t, report.Apply, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+	result := w.reportCall(ctx, t, report.Apply, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			failure = missing
-			return account{}, failure
+			return callReport{}, failure
 		}
-		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
-			return account{}, failure
+		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
+			return callReport{}, failure
 		}
 		if evidence, failure = d.Reconcile(ctx, u); failure == nil {
 			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))
 		}
-		return account{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
+		return callReport{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
 	})
 	if result.Outcome == "" {
 		result.Outcome = report.Applied
@@ -58,29 +60,48 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 	cause := effect
 	t.approval = result.Approval
 	if result.Outcome == report.Applied {
-		rec, err := e.publishReceipt(ctx, w.scope, t, evidence)
+		rec, err := e.publishReceipt(ctx, t, evidence)
 		if err != nil {
 			result.Outcome, cause = report.Failed, &driver.Error{Op: "publish the Receipt", Err: err}
 			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
-			var conflict *ConflictError
+			var conflict *journal.ConflictError
 			if errors.As(err, &conflict) {
 				result.Err = conflict.Error()
 			}
 		} else {
-			result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.path, rec.revision
+			result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.Path, rec.Revision
 			if evidence.Deferred != "" {
 				result.State, result.Deferred, result.Reason = report.Ready, true, e.Masker.String(evidence.Deferred)
 			}
-			if rec.moved {
+			if rec.Moved {
 				result.State = report.Ready
 				result.Reason += "; its desired document changed while the driver ran, so it will run again"
 			}
 		}
 	}
 	if result.Outcome == report.Failed {
-		t.journal.fail(ctx, cause, &result)
+		t.journal.Fail(ctx, cause, &result)
 	}
 	e.unlockAfter(ctx, w.scope, held, t, effect, &result)
 	e.Emit(report.UnitFinished{Result: result})
 	return result
+}
+
+func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal.Journal {
+	e := w.executor
+	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
+		Scope: w.scope, Unit: t.Unit, Revision: t.DesiredRevision, Reapply: t.Reapply, Generations: t.Generations, Operation: operation}
+	if t.lease == "" {
+		j.Unlocked = t.Observed
+	}
+	return j
+}
+
+// publishReceipt records a result. It continues for a while after cancellation, because the changes have been made.
+func (e *Executor) publishReceipt(ctx context.Context, t Task, result driver.Result) (journal.Published, error) {
+	ctx, cancel := pause.AfterEffect(ctx)
+	defer cancel()
+	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
+		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: t.lease}
+	return t.journal.Publish(ctx, result, e.withApproval(controller.Node(), t.approval), journal.Replacement{Outputs: t.resumes(), Anything: t.Accept})
 }

@@ -1,10 +1,12 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -14,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// account is what a driver says of its work, for reports.
-type account struct {
+// callReport is what a driver says of its work, for reports.
+type callReport struct {
 	changes  driver.Changes
 	text     string
 	warnings []string
@@ -31,17 +33,17 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: action, Reason: t.Reason,
 		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
-	var said account
+	var outcome callReport
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
-			said, err = w.reviewed(t, action, call)(ctx, d, u)
+			outcome, err = w.reviewed(t, action, call)(ctx, d, u)
 			return err
 		})
 	})
 	result.Duration = e.Now().Sub(start)
-	result.Changes, result.PlanText, result.Warnings = said.changes, said.text, said.warnings
-	result.CheckOutput, result.Approval, result.Blocked = said.checkOutput, said.approval, errors.Is(err, review.ErrBlocked)
+	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, outcome.warnings
+	result.CheckOutput, result.Approval, result.Blocked = outcome.checkOutput, outcome.approval, errors.Is(err, review.ErrBlocked)
 	if err != nil {
 		result.Outcome, result.Err = report.Failed, err.Error()
 	}
@@ -74,11 +76,11 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		Environment: w.scope.Environment, Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name,
 		Kind: t.Unit.Kind, UID: t.Unit.Metadata.UID,
 		Spec: t.Unit.Spec, DesiredRevision: t.DesiredRevision, TempDir: temp, ReportDir: t.ReportDir,
-		KeepDir: e.keepDir(w.scope, t), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
+		KeepDir: cmp.Or(t.ReportDir, e.Holds.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
 	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
 	u.Replace = t.Replace
-	u.Journal = w.journalFor(t)
+	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
 	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
 		return err
 	}
@@ -102,18 +104,18 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		u.DeletionGeneration = t.Unit.Metadata.Deletion.Generation
 	}
 	if src != nil {
-		dir, release, err := w.checkout(ctx, d, src)
+		dir, release, err := w.checkouts.Open(ctx, d, src)
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}
 		defer release()
 		u.SourceDir = dir
-		if err := w.prepareSource(ctx, t, &u); err != nil {
+		if err := w.checkouts.Prepare(ctx, t.Unit.Unit, &u); err != nil {
 			return err
 		}
 	}
 	if action == report.Apply || action == report.Destroy {
-		if err := w.noteEffect(t, &u); err != nil {
+		if err := e.Holds.NoteRun(w.scope, u, src); err != nil {
 			return fmt.Errorf("record the pending driver run: %w", err)
 		}
 	}
@@ -150,3 +152,47 @@ func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string)
 
 // trees are what files for people are written into only without following links; see outfile.
 func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }
+
+// earlierBuild are the artifacts of a Unit's last Receipt when the document that it is about built the same from the same files: then
+// only where they go has changed. What cannot be read counts as another build.
+func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document.Node {
+	now := t.Unit.Source()
+	if t.Earlier == nil || t.Receipt == nil || t.Rebuild || now == nil {
+		return nil
+	}
+	prior := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
+	if prior == nil || prior.Kind != t.Unit.Kind {
+		return nil
+	}
+	for _, field := range []string{"build", "env", "secretEnv"} {
+		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
+			return nil
+		}
+	}
+	if prior.Source() == nil || !w.checkouts.SameInputs(ctx, prior, t.Unit.Unit) {
+		return nil
+	}
+	return t.Earlier
+}
+
+// checkClaim asks whether what a Unit manages is its own.
+func (w *Session) checkClaim(ctx context.Context, unit string, action report.Action, claim driver.Claim, src *resource.Source) error {
+	index, err := w.checkouts.Index(ctx, src.Revision)
+	if err != nil {
+		return err
+	}
+	return w.claims.Check(ctx, unit, action, claim, index.FileSystem(), path.Clean(src.Path))
+}
+
+// movedFrom compares what the Unit claims with what it claimed when it was applied last. Both are read from document and source.
+func (w *Session) movedFrom(ctx context.Context, t Task) string {
+	before := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
+	if before == nil || before.Kind != t.Unit.Kind {
+		return ""
+	}
+	then, now := w.checkouts.Claim(ctx, before), w.checkouts.Claim(ctx, t.Unit.Unit)
+	if then == nil || now == nil || then.Key == now.Key {
+		return ""
+	}
+	return then.Shown
+}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
@@ -59,14 +61,12 @@ type Config struct {
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.
 type Executor struct {
 	Config
+	Leases  *leases.Inspector
+	Holds   *rescue.Holds
 	Secrets *secrets.Guard
 	store   *gitstate.Store
-	// runs is what the forge said of workflow runs.
-	runs knownRuns
 	// recording is what is known of the right to publish evidence.
 	recording recording
-	// hidden is what is known of secrets in Receipts.
-	hidden hiddenSecrets
 	// head is the worktree's HEAD, read once: Receipts name it.
 	head struct {
 		sync.Once
@@ -76,7 +76,12 @@ type Executor struct {
 
 // New returns the Executor of a run.
 func New(c Config) *Executor {
-	return &Executor{Config: c, Secrets: secrets.NewGuard(c.Env, c.Masker), store: c.Environments.Store}
+	e := &Executor{Config: c, store: c.Environments.Store}
+	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
+		Emit: c.Emit, Now: c.Now}
+	e.Holds = &rescue.Holds{StateDir: c.StateDir, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
+	e.Secrets = secrets.NewGuard(c.Env, c.Masker, c.Drivers, e.store)
+	return e
 }
 
 func (e *Executor) tempDir(pattern string) (string, error) {
@@ -96,4 +101,17 @@ type Controller struct {
 	WorkflowURL string
 	// By is who or which run is at work, for records that people read; "" is not known.
 	By string
+}
+
+// controllerRevision is the commit of the running workflow, else the worktree's HEAD, "" in a repository without commits.
+func (e *Executor) controllerRevision(ctx context.Context) string {
+	if e.Controller.Revision != "" {
+		return e.Controller.Revision
+	}
+	e.head.Do(func() {
+		if head, err := e.store.Resolve(ctx, "HEAD"); err == nil {
+			e.head.revision = head
+		}
+	})
+	return e.head.revision
 }

@@ -8,6 +8,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -17,8 +20,7 @@ import (
 
 // A Lock keeps others from running a Unit: by its lease, or without leases by the lock of this machine.
 type Lock struct {
-	lease  *resource.EffectLease // nil without leases
-	unlock func()
+	lease *resource.EffectLease // nil without leases
 	// file holds the lock of this machine, nil without one.
 	file *os.File
 }
@@ -34,9 +36,9 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 	}
 	done, waited := false, false
 	reason := ""
-	err := e.holdEverywhere(ctx, s, t.Unit.Name)
+	err := e.Holds.Share(ctx, s, t.Unit.Name)
 	if err == nil {
-		reason, err = e.heldLocally(s, t.Unit.Name)
+		reason, err = e.Holds.Reason(s, t.Unit.Name)
 	}
 	result.Stuck = reason != ""
 	if t.Contended && err == nil && reason == "" {
@@ -50,7 +52,7 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 	}
 	var held *lease.HeldError
 	if errors.As(err, &held) {
-		result.Reason, result.Stuck = e.HeldReason(ctx, s, held.Lease, t.Unit.Metadata.UID), e.Stuck(ctx, held.Lease)
+		result.Reason, result.Stuck = e.Leases.Reason(ctx, s, held.Lease, t.Unit.Metadata.UID), e.Leases.Stuck(ctx, held.Lease)
 		return nil, result, false
 	}
 	if err == nil && h != nil && (waited || destroy) {
@@ -73,8 +75,9 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 // read, so that it has to be read again.
 func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, waited bool, err error) {
 	if s.Leases == nil {
-		f, waited, err := e.lockFile(ctx, s, t.Unit.Name)
-		return &Lock{unlock: func() { unlockFile(f) }, file: f}, waited, err
+		f, waited, err := locallock.Acquire(ctx, e.LockDir, locallock.Name(e.Root, s.Environment, t.Unit.Name),
+			func() { e.Emit(report.WaitingForLock{Unit: t.Unit.Name}) })
+		return &Lock{file: f}, waited, err
 	}
 	l, err := e.acquireLease(ctx, s, t, destroy)
 	var held *lease.HeldError
@@ -85,13 +88,13 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 		return nil, false, err
 	}
 	t.lease = l.Token
-	return &Lock{lease: l, unlock: func() {}}, true, nil
+	return &Lock{lease: l}, true, nil
 }
 
 // Unlock lets go of a Unit.
 func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
 	e.releaseLease(ctx, s, h.lease)
-	h.unlock()
+	locallock.Release(h.file)
 }
 
 // acquireLease takes the lease for what the Unit is at the task's desired revision.
@@ -104,15 +107,19 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 	if err != nil {
 		return nil, err
 	}
+	var receipt *resource.Receipt
+	if t.Receipt != nil {
+		receipt = t.Receipt.Receipt
+	}
 	return s.Leases.Acquire(ctx, lease.Claim{
 		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.DesiredRevision, Snapshot: snapshot,
 		Resume: destroy && t.Evidence != nil,
 		Ended: func(held *resource.EffectLease) (bool, error) {
-			ended, err := e.effectEnded(ctx, desired, t.controller(), held)
-			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Replaceable(ctx, held) {
+			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
+			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Leases.Replaceable(ctx, held) {
 				return ended, err
 			}
-			ours, err := e.LeaseIsOurs(ctx, desired, held)
+			ours, err := e.Leases.IsOurs(ctx, desired, held)
 			if ours {
 				e.Emit(report.LeaseTakenOver{Unit: held.QualifiedName, Owner: held.Owner})
 			}
@@ -152,26 +159,24 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 	if o == nil || t.Reapply {
 		return "", false, nil
 	}
-	if done, err := deployed(o, t.Unit, t.Generations); err != nil || !done {
+	if done, err := journal.Deployed(o, t.Unit, t.Generations); err != nil || !done {
 		return "", false, err
 	}
-	return deployedElsewhere, true, nil
+	return journal.DeployedElsewhere, true, nil
 }
-
-const deployedElsewhere = "another run has just deployed it"
 
 // unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed
 // nobody knows what it did, or still does elsewhere; then the lease stays and the result says how to recover it (chapter D,
 // 6.6).
 func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Lock, t Task, effect error, result *report.UnitResult) {
 	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
-		result.Err += "\n" + e.Masker.String(e.holdForRecovery(ctx, s, h, t, left))
-		h.unlock()
+		result.Err += "\n" + e.Masker.String(e.Holds.Add(ctx, s, h.lease, t.Unit, left))
+		locallock.Release(h.file)
 		return
 	}
 	if h.lease != nil && effectUnknown(effect) {
-		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", RecoverCommand(s.Environment, h.lease))
-		h.unlock()
+		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.RecoverCommand(s.Environment, h.lease))
+		locallock.Release(h.file)
 		return
 	}
 	e.Unlock(ctx, s, h)
@@ -187,7 +192,7 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	if err := s.Leases.Release(ctx, l); err != nil {
 		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
 			Message: "its lease was not released: " + e.Masker.String(err.Error()),
-			Fix:     "run " + RecoverCommand(s.Environment, l)})
+			Fix:     "run " + leases.RecoverCommand(s.Environment, l)})
 	}
 }
 

@@ -85,7 +85,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 	}
 	state, self := current.State, t.Unit
 	o.Deleted = func(name string) bool { return len(state.FinalizedUIDs(self.Kind, name)) > 0 }
-	if o.Inventory, err = w.inventories.read(current.Observed, self); err != nil {
+	if o.Inventory, err = w.inventories.Read(current.Observed, self); err != nil {
 		return o, err
 	}
 	for _, name := range state.Names() {
@@ -95,7 +95,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 		}
 		o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
 			Payload: func() (map[string][]byte, error) { return state.Payload(name) }})
-		inventory, err := w.inventories.read(current.Observed, u)
+		inventory, err := w.inventories.Read(current.Observed, u)
 		if err != nil {
 			return o, err
 		}

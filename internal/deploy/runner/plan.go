@@ -12,7 +12,7 @@ import (
 // Plan asks the driver what it would do.
 func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
-	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ account, err error) {
+	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		if plan, err = d.Plan(ctx, u); err == nil {
 			if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
 				plan.Outputs = nil
@@ -22,7 +22,7 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 				plan.Warnings = append(plan.Warnings, missing.Error())
 			}
 		}
-		return account{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
+		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	})
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
@@ -33,16 +33,16 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 
 // PlanTeardown previews Destroy, including its retry with the fallback source. A driver that cannot preview it is not a failure.
 func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
-	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		planner, ok := d.(driver.DestroyPlanner)
 		if !ok {
-			return account{}, nil
+			return callReport{}, nil
 		}
 		plan, err := planner.PlanTeardown(ctx, u)
 		if errors.Is(err, driver.ErrUnsupported) {
-			return account{}, nil
+			return callReport{}, nil
 		}
-		return account{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
+		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
 	result := w.reportCall(ctx, t, report.Plan, call)
 	if result.Outcome == report.Failed {

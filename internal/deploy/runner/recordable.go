@@ -33,7 +33,7 @@ func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope) er
 	e.recording.mu.Lock()
 	defer e.recording.mu.Unlock()
 	ref := s.Refs.Observed
-	if known, asked := e.recording.known[ref]; asked {
+	if known, ok := e.recording.known[ref]; ok {
 		return known
 	}
 	err := e.store.Publisher.MayPublish(ctx, ref, s.Refs.Desired)

@@ -47,41 +47,41 @@ func (r *Renderer) Materializes(kind string) bool {
 }
 
 // Materialize implements desired.Materializer.
-func (r *Renderer) Materialize(ctx context.Context, asked desired.Rendering) (desired.Payload, error) {
+func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (desired.Payload, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if known, ok := r.last[asked.Unit]; ok && document.Equal(known.spec, asked.Spec) {
+	if known, ok := r.last[request.Unit]; ok && document.Equal(known.spec, request.Spec) {
 		return known.payload, nil
 	}
-	payload, err := r.render(ctx, asked)
+	payload, err := r.render(ctx, request)
 	if err != nil {
-		return desired.Payload{}, renderFault(asked, err)
+		return desired.Payload{}, renderError(request, err)
 	}
 	for _, warning := range payload.Warnings {
-		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: asked.Unit, Message: warning})
+		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: warning})
 	}
 	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
-	r.last[asked.Unit] = rendered{asked.Spec, out}
+	r.last[request.Unit] = rendered{request.Spec, out}
 	return out, nil
 }
 
 // render calls the driver in private directories, and removes them again.
-func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ driver.Payload, err error) {
+func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ driver.Payload, err error) {
 	e := r.executor
 	temp, err := e.tempDir("render-")
 	if err != nil {
 		return driver.Payload{}, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
-	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: asked.Unit, Line: line}) }}
+	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: request.Unit, Line: line}) }}
 	defer log.flush()
-	task := driver.Rendering{Environment: r.environment, QualifiedName: asked.Unit, Kind: asked.Kind, Spec: asked.Spec,
+	task := driver.Rendering{Environment: r.environment, QualifiedName: request.Unit, Kind: request.Kind, Spec: request.Spec,
 		TempDir: temp, Log: e.Masker.Writer(log), Untrusted: r.untrusted}
 	if r.untrusted == nil {
 		// A job that only publishes need not have the secrets for delivery, so missing ones are left out.
-		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(asked.Spec), e.Env, e.Masker)
+		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(request.Spec), e.Env, e.Masker)
 	}
-	if src := asked.Source; src != nil {
+	if src := request.Source; src != nil {
 		if r.checkouts == nil {
 			dir, err := e.tempDir("sources-")
 			if err != nil {
@@ -96,18 +96,18 @@ func (r *Renderer) render(ctx context.Context, asked desired.Rendering) (_ drive
 		defer release()
 		task.SourceDir = dir
 	}
-	return e.Drivers.Materializer(asked.Kind).Materialize(ctx, task)
+	return e.Drivers.Materializer(request.Kind).Materialize(ctx, task)
 }
 
-// renderFault is a driver's failure as a fault of the Unit's document, where it names the part of the spec that caused it.
-func renderFault(asked desired.Rendering, err error) error {
-	var fault *driver.Error
-	if !errors.As(err, &fault) || fault.Pointer == "" {
+// renderError is a driver's failure as a fault of the Unit's document, where it names the part of the spec that caused it.
+func renderError(request desired.Rendering, err error) error {
+	var failure *driver.Error
+	if !errors.As(err, &failure) || failure.Pointer == "" {
 		return fmt.Errorf("render its payload: %w", err)
 	}
-	message := fault.Detail
+	message := failure.Detail
 	if message == "" {
-		message = "render the payload of Unit " + asked.Unit + ": " + fault.Error()
+		message = "render the payload of Unit " + request.Unit + ": " + failure.Error()
 	}
-	return &document.Error{Pointer: "/spec" + fault.Pointer, Message: message, Fix: fault.Fix}
+	return &document.Error{Pointer: "/spec" + failure.Pointer, Message: message, Fix: failure.Fix}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -31,7 +32,7 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 		Reason: "same values as before; its result stands"}
 	if t.Equal == PlanEqual {
 		planned, plan := w.Plan(ctx, t)
-		if planned.Outcome != report.Planned || plan.Changes.Any() || !outputsStand(plan.Outputs, t.Receipt.Result.Get("outputs")) {
+		if planned.Outcome != report.Planned || plan.Changes.Any() || !outputsUnchanged(plan.Outputs, t.Receipt.Result.Get("outputs")) {
 			return result, false
 		}
 		result.Duration = planned.Duration
@@ -39,8 +40,8 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 	t.driverEnded()
 	t.journal = w.newJournal(t, "")
 	e := w.executor
-	rec, err := e.publishReceipt(ctx, w.scope, t, driver.Result{Result: t.Receipt.Result})
-	if stopped := (*stoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, errOverlapped) {
+	rec, err := e.publishReceipt(ctx, t, driver.Result{Result: t.Receipt.Result})
+	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has made the last result doubtful
 	}
 	if err != nil {
@@ -48,15 +49,15 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))
 		return result, true
 	}
-	result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.path, rec.revision
-	if rec.moved {
+	result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.Path, rec.Revision
+	if rec.Moved {
 		result.State = report.Ready
 	}
 	return result, true
 }
 
-// outputsStand tells whether a plan shows no output that is another one than recorded. Those that are not observed do not count.
-func outputsStand(planned, recorded *document.Node) bool {
+// outputsUnchanged tells whether a plan shows no output that is another one than recorded. Those that are not observed do not count.
+func outputsUnchanged(planned, recorded *document.Node) bool {
 	if planned == nil || recorded == nil {
 		return true
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -50,7 +51,7 @@ func (w *Session) withLimits(ctx context.Context, t Task, attempt func(context.C
 // create resources twice.
 func retryable(err error, patterns []string) bool {
 	_, fromDriver := errors.AsType[*driver.Error](err)
-	_, stopped := errors.AsType[*stoppedError](err)
+	_, stopped := errors.AsType[*journal.StoppedError](err)
 	switch {
 	case !fromDriver, stopped, errors.Is(err, driver.ErrPostponed), errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
 		return false

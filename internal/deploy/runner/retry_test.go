@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -12,7 +13,7 @@ func TestUnsafeFailuresAreNeverRetried(t *testing.T) {
 	for name, cause := range map[string]error{
 		"killed tool":    &driver.Error{EffectUnknown: true},
 		"unsaved state":  &driver.Error{Leftover: &driver.Leftover{Blocks: true}},
-		"obsolete work":  &stoppedError{},
+		"obsolete work":  &journal.StoppedError{},
 		"targeted apply": driver.ErrIncomplete,
 	} {
 		if retryable(&driver.Error{Op: "apply", Err: cause}, nil) {

@@ -14,7 +14,7 @@ import (
 )
 
 // A driverCall asks a driver for one operation.
-type driverCall func(context.Context, driver.Driver, driver.Unit) (account, error)
+type driverCall func(context.Context, driver.Driver, driver.Unit) (callReport, error)
 
 // Record returns the plans of this session for a later converge, or nil if plans are not recorded.
 func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
@@ -25,7 +25,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 	if action == report.Verify || !policy.Active() && !t.Repair && !t.Preserve {
 		return call
 	}
-	return func(ctx context.Context, d driver.Driver, u driver.Unit) (said account, err error) {
+	return func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, err error) {
 		if policy.Mode != review.Off {
 			u.Unknown = t.Unknown
 		}
@@ -36,18 +36,18 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 			err = r.Review(ctx, wholeUnit(u))
 		}
 		if err == nil {
-			said, err = call(ctx, d, u)
+			outcome, err = call(ctx, d, u)
 		}
 		switch {
 		case errors.Is(err, review.ErrBlocked):
-			said.changes, said.text = r.proposal.Changes, r.proposal.Text
+			outcome.changes, outcome.text = r.proposal.Changes, r.proposal.Text
 		case err == nil && r.preview:
 			if err = r.failedCheck; err == nil {
 				w.reviewer.Add(t.subject(), r.proposal)
 			}
 		}
-		said.warnings, said.checkOutput, said.approval = append(said.warnings, r.warnings...), r.checkOutput, r.approval
-		return said, err
+		outcome.warnings, outcome.checkOutput, outcome.approval = append(outcome.warnings, r.warnings...), r.checkOutput, r.approval
+		return outcome, err
 	}
 }
 

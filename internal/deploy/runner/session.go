@@ -7,6 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -18,10 +20,10 @@ import (
 type Session struct {
 	executor    *Executor
 	scope       *environment.Scope
-	checkouts   *source.Checkouts
+	checkouts   *checkout.Sources
 	claims      ClaimChecker
 	reviewer    *review.Reviewer
-	inventories inventories
+	inventories journal.Inventories
 	// authoredUnits reads the environment's Unit documents once.
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }
@@ -41,7 +43,9 @@ func (e *Executor) NewSession(s *environment.Scope, claims ClaimChecker) (*Sessi
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})
-	w.checkouts = source.NewCheckouts(dir, func(ctx context.Context, revision string) (*source.Index, error) {
+	w.checkouts = &checkout.Sources{Environment: s.Environment, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env,
+		Masker: e.Masker, Emit: e.Emit}
+	w.checkouts.Checkouts = source.NewCheckouts(dir, func(ctx context.Context, revision string) (*source.Index, error) {
 		snapshot, err := e.store.SourceSnapshot(ctx, revision)
 		if err != nil {
 			return nil, err

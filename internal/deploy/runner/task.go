@@ -3,6 +3,7 @@ package runner
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -62,15 +63,7 @@ type Task struct {
 	// approval is the code of the manual approval that let the driver run.
 	approval string
 	// journal is set while the task may change the Unit.
-	journal *journal
-}
-
-// controller is what the last Receipt says of the run that wrote it, nil without one.
-func (t Task) controller() *document.Node {
-	if t.Receipt == nil {
-		return nil
-	}
-	return t.Receipt.Controller
+	journal *journal.Journal
 }
 
 // driverEnded tells that no driver of the task runs any more.
@@ -82,5 +75,5 @@ func (t Task) driverEnded() {
 
 // resumes reports whether the last successful run deferred work, or saw other unrecorded outputs than this one will.
 func (t Task) resumes() bool {
-	return t.Receipt != nil && !complete(t.Receipt.Deployment, t.Generations)
+	return t.Receipt != nil && !journal.Complete(t.Receipt.Deployment, t.Generations)
 }

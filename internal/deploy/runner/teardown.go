@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -50,7 +51,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 		ctx := driver.WithHeld(ctx, held.file)
 		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
 			if !errors.Is(effect, driver.ErrUnsupported) && !errors.Is(effect, driver.ErrPostponed) {
-				result, details, effect = w.destroyMended(ctx, t, result, effect)
+				result, details, effect = w.destroyWithFallback(ctx, t, result, effect)
 			}
 		}
 		if result.Outcome == report.Failed {
@@ -59,7 +60,7 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 			} else if errors.Is(effect, driver.ErrPostponed) {
 				result.Outcome, result.Err, result.Reason = report.Waiting, "", result.Err
 			} else {
-				t.journal.fail(ctx, effect, &result)
+				t.journal.Fail(ctx, effect, &result)
 			}
 			if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
 				result.Err += "\n" + e.teardownRemedies(s, t)
@@ -83,16 +84,16 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 
 // destroy runs the driver's teardown.
 func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult, details *document.Node, failure error) {
-	result = w.reportCall(ctx, t, report.Destroy, func(ctx context.Context, d driver.Driver, u driver.Unit) (account, error) {
+	result = w.reportCall(ctx, t, report.Destroy, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		destroyer, ok := d.(driver.Destroyer)
 		if !ok {
-			return account{}, driver.ErrUnsupported
+			return callReport{}, driver.ErrUnsupported
 		}
-		if failure = t.journal.beginUnannounced(ctx, d); failure != nil {
-			return account{}, failure
+		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
+			return callReport{}, failure
 		}
 		details, failure = destroyer.Destroy(ctx, u)
-		return account{}, failure
+		return callReport{}, failure
 	})
 	if result.Outcome == report.Failed && failure == nil {
 		failure = errors.New(result.Err)
@@ -126,7 +127,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 	result, err := e.store.Publisher.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		edits := []gitstate.Edit{
 			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
-			{Path: inventoryPath(evidence.QualifiedName), Delete: true},
+			{Path: journal.InventoryPath(evidence.QualifiedName), Delete: true},
 			{Path: resource.DeploymentPath(evidence.QualifiedName), Delete: true},
 			{Path: resource.AttemptPath(evidence.QualifiedName), Delete: true},
 		}
@@ -148,37 +149,37 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 // finalize replaces a torn down Unit by its tombstone (chapter D, 7.3 step 9). A change gate does not stop it: the mark was
 // what had to be approved.
 func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observed.Unit, leaseRef string) error {
-	grave := &resource.Tombstone{
+	tombstone := &resource.Tombstone{
 		GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: u.Metadata.Deletion.Generation,
 		EffectLeaseRef: leaseRef,
 	}
 	message := "Finalize deletion of Unit " + u.Name
 	result, err := e.store.Publisher.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		switch blob := current.BlobID(u.Path); {
-		case blob == "" && current.BlobID(grave.Path()) != "": // another run finalized it
+		case blob == "" && current.BlobID(tombstone.Path()) != "": // another run finalized it
 			return nil, nil
 		case blob != u.Blob:
 			return nil, fmt.Errorf("%s changed on %s while the Unit was torn down; a deleting resource is frozen", u.Path, s.Refs.Desired)
 		}
 		var state *observed.State // what is asked of it is about the owner
 		together := "Finalize deletion of %d Units"
-		grave.Partition = u.Metadata.Partition()
+		tombstone.Partition = u.Metadata.Partition()
 		if u.Metadata.Owner != nil {
 			var err error
 			if state, err = e.Environments.LoadDesired(s, current); err != nil {
 				return nil, err
 			}
-			grave.Partition = state.PartitionOf(u)
+			tombstone.Partition = state.PartitionOf(u)
 			together = "" // the last Unit of a Stack takes the Stack with it
 		}
-		data, err := grave.Encode()
+		data, err := tombstone.Encode()
 		if err != nil {
 			return nil, err
 		}
 		edits := []gitstate.Edit{
 			{Path: u.Path, Delete: true},
 			{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
-			{Path: grave.Path(), Content: data},
+			{Path: tombstone.Path(), Content: data},
 		}
 		blocks, err := teardown.WithoutBlock(current, u.Name)
 		if err != nil {

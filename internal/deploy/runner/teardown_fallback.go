@@ -3,8 +3,6 @@ package runner
 import (
 	"context"
 	"fmt"
-	"io/fs"
-	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -19,8 +17,8 @@ import (
 // more with the source as it is in the run's revision, if it differs: from the Unit's document where it is among those of the
 // run, else at the same path. Where the state is stays as the frozen document and the pinned source say.
 
-// destroyMended tries a failed teardown once more with the mended source, if there is one.
-func (w *Session) destroyMended(ctx context.Context, t Task, result report.UnitResult,
+// destroyWithFallback tries a failed teardown once more with the mended source, if there is one.
+func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report.UnitResult,
 	failure error) (report.UnitResult, *document.Node, error) {
 	if again, ok := w.withFallback(ctx, t, &result, failure); ok {
 		return w.destroy(ctx, again)
@@ -34,14 +32,14 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	if t.Mended == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
 		return t, false
 	}
-	newer, err := w.sourceID(ctx, t.Mended.Unit)
+	newer, err := w.checkouts.ID(ctx, t.Mended.Unit)
 	if err != nil {
 		return t, false // there is no fallback source
 	}
-	if pinned, err := w.sourceID(ctx, t.Unit.Unit); err == nil && pinned == newer {
+	if pinned, err := w.checkouts.ID(ctx, t.Unit.Unit); err == nil && pinned == newer {
 		return t, false
 	}
-	if why := w.keptElsewhere(ctx, t); why != "" {
+	if why := w.stateMoved(ctx, t); why != "" {
 		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
 		return t, false
 	}
@@ -51,27 +49,9 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	return again, true
 }
 
-// sourceID identifies the content of a Unit's source directory and of its external inputs.
-func (w *Session) sourceID(ctx context.Context, u *resource.Unit) (string, error) {
-	src := u.Source()
-	index, err := w.checkouts.Index(ctx, src.Revision)
-	if err != nil {
-		return "", err
-	}
-	if _, exists := index.Real(src.Path); !exists {
-		return "", fs.ErrNotExist
-	}
-	extra, err := index.SelectExtra(src)
-	if err != nil {
-		return "", err
-	}
-	external, err := w.beside(ctx, u)
-	return fmt.Sprint(index.ID(src.Path), external, extra), err
-}
-
-// keptElsewhere says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
+// stateMoved says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
 // it would find nothing to destroy and what is there would be lost. It is "" when both keep it in one place.
-func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
+func (w *Session) stateMoved(ctx context.Context, t Task) string {
 	analysis := w.executor.Drivers.Analyze(t.Unit.Kind, driver.Subject{Spec: t.Unit.Spec})
 	if analysis.StateLocation == nil {
 		return ""
@@ -79,7 +59,7 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 	var places [2]string
 	for i, src := range []*resource.Source{t.Unit.Source(), t.Mended.Source()} {
 		var err error
-		places[i], err = w.stateLocation(ctx, analysis, src)
+		places[i], err = w.checkouts.StateLocation(ctx, analysis, src)
 		if err != nil {
 			return fmt.Sprintf("where the source of %s keeps its state cannot be read (%s)", report.Abbreviate(src.Revision), err)
 		}
@@ -88,47 +68,6 @@ func (w *Session) keptElsewhere(ctx context.Context, t Task) string {
 		return "it keeps its state elsewhere than the pinned source; put the backend block back as it was, and change it once the Unit is gone"
 	}
 	return ""
-}
-
-// stateLocation returns a string that is equal for sources that store a Unit's state in the same place.
-func (w *Session) stateLocation(ctx context.Context, analysis driver.Analysis, src *resource.Source) (string, error) {
-	files, err := w.filesAt(ctx, src)
-	if err != nil {
-		return "", err
-	}
-	index, err := w.checkouts.Index(ctx, src.Revision)
-	if err != nil {
-		return "", err
-	}
-	dir, _ := index.Real(path.Clean(src.Path))
-	location := analysis.StateLocation(files)
-	for _, name := range analysis.StateFiles {
-		location += "\n" + index.ID(path.Join(dir, name))
-	}
-	return location, nil
-}
-
-// filesAt are the files directly in a source's directory, by name.
-func (w *Session) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
-	index, err := w.checkouts.Index(ctx, src.Revision)
-	if err != nil {
-		return nil, err
-	}
-	tree, dir := index.FileSystem(), path.Clean(src.Path)
-	entries, err := tree.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	files := map[string][]byte{}
-	for _, entry := range entries {
-		if !entry.Type().IsRegular() {
-			continue
-		}
-		if files[entry.Name()], err = tree.ReadFile(path.Join(dir, entry.Name())); err != nil {
-			return nil, err
-		}
-	}
-	return files, nil
 }
 
 // teardownRemedies lists the ways out of a failing teardown, starting with those that keep the resources.

@@ -5,23 +5,25 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Verify asks the driver whether the live infrastructure matches the Unit.
 func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 	var drift driver.Drift
-	result := w.reportCall(ctx, t, report.Verify, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ account, err error) {
+	result := w.reportCall(ctx, t, report.Verify, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		verifier, ok := d.(driver.Verifier)
 		if !ok {
-			return account{}, fmt.Errorf("verify: %w", driver.ErrUnsupported)
+			return callReport{}, fmt.Errorf("verify: %w", driver.ErrUnsupported)
 		}
 		drift, err = verifier.Verify(ctx, u)
-		return account{changes: drift.Changes, text: drift.Text, warnings: drift.Warnings}, err
+		return callReport{changes: drift.Changes, text: drift.Text, warnings: drift.Warnings}, err
 	})
-	changed, text := otherOutputs(t.Receipt, drift.Outputs)
+	changed, text := changedOutputs(t.Receipt, drift.Outputs)
 	switch {
 	case result.Outcome != "":
 	case len(changed) > 0 && !drift.Drifted:
@@ -37,4 +39,22 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 	}
 	w.executor.Emit(report.UnitFinished{Result: result})
 	return result
+}
+
+// changedOutputs are the recorded outputs that have another value in the world, with a text that shows both; none when nobody says what
+// the world has.
+func changedOutputs(receipt *observed.Receipt, now *document.Node) (names []string, text string) {
+	if receipt == nil || now == nil {
+		return nil, ""
+	}
+	recorded := receipt.Result.Get("outputs")
+	var b strings.Builder
+	b.WriteString("Outputs, as recorded and as they are:\n")
+	for _, f := range now.Fields() {
+		if was := recorded.Get(f.Key); !document.Equal(was, f.Value) {
+			names = append(names, f.Key)
+			fmt.Fprintf(&b, "  ~ %s = %s -> %s\n", f.Key, document.CanonicalJSON(was), document.CanonicalJSON(f.Value))
+		}
+	}
+	return names, b.String()
 }

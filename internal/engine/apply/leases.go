@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -26,9 +26,9 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 	if !a.KeepLeased {
 		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
 	}
-	leases, err := a.svc.Runner.LeasesOver(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
-	for name, l := range leases {
-		a.Locked[name] = Lock{Reason: a.svc.Runner.HeldReason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Stuck(ctx, l)}
+	all, err := a.svc.Runner.Leases.Blocking(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	for name, l := range all {
+		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
 		c.Keep(name)
 	}
 	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool {
@@ -63,13 +63,13 @@ func editedUnits(edits []gitstate.Edit) []string {
 // refuseLeased refuses edits of Units that a lease locks.
 func (svc *Service) refuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
 	edits []gitstate.Edit) error {
-	leases, err := svc.Runner.LeasesOver(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))
-	if err != nil || len(leases) == 0 {
+	all, err := svc.Runner.Leases.Blocking(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))
+	if err != nil || len(all) == 0 {
 		return err
 	}
-	refusal := &runner.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]string{}}
-	for name, l := range leases {
-		refusal.Reasons[name] = svc.Runner.HeldReason(ctx, view.Scope, l, "")
+	refusal := &leases.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]string{}}
+	for name, l := range all {
+		refusal.Reasons[name] = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
 	}
 	return refusal
 }

@@ -75,7 +75,7 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if l.view.Desired.Revision() == "" {
 		return l.source.checkNothingDesired()
 	}
-	released, err := l.svc.Drivers.Runner.ReleaseAll(ctx, l.view.Scope, abandoned)
+	released, err := l.svc.Drivers.Runner.Leases.ReleaseAll(ctx, l.view.Scope, abandoned)
 	l.ledger.progressed = l.ledger.progressed || released
 	if err != nil {
 		return err
@@ -98,7 +98,7 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 	if err := l.source.checkSelection(p.next.State); err != nil {
 		return nil, err
 	}
-	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.EndedLeases(ctx, l.view); err != nil {
+	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.Leases.Ended(ctx, l.view); err != nil {
 		return nil, err
 	}
 	acts, err := p.actions(abandoned, l.svc.Inspect.TearsDown)

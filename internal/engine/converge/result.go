@@ -154,7 +154,7 @@ func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult)
 	for _, u := range units {
 		clean[u.Unit] = u.State == report.Clean
 	}
-	if err := res.svc.Drivers.Runner.ReportLeasesOf(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
+	if err := res.svc.Drivers.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
 		res.svc.Report.Emit(report.CleanupFailed{Task: report.CheckIdleLeases, Cause: err})
 	}
 }

@@ -96,7 +96,7 @@ func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, e
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
-	l.svc.Drivers.Runner.HideRecorded(ctx, l.view.State, name)
+	l.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, l.view.State, name)
 	documents := l.source.units(l.view.State).Documents
 	receipt, err := l.view.State.Receipt(name)
 	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Observed: l.view.Observed,

@@ -219,7 +219,7 @@ func (p *planning) hideChanged(ctx context.Context) {
 		if next == nil || old != nil && old.Blob == next.Blob {
 			continue
 		}
-		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, append(p.units().Producers(name), name)...)
+		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), name)...)
 	}
 }
 

@@ -94,8 +94,8 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
-	p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
-	p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, u.Producers()...)
+	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
+	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, u.Producers()...)
 	p.plans[name] = &unitPlan{running: true}
 	p.ran = append(p.ran, name)
 	p.running++

@@ -32,7 +32,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	var group errgroup.Group
 	group.SetLimit(max(1, p.svc.Drivers.MaxParallel))
 	for i, name := range names {
-		p.svc.Drivers.Runner.HideRecorded(ctx, p.view.State, name)
+		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
 		t := runner.Task{Unit: p.next.Unit(name), DesiredRevision: p.view.Desired.Revision(), Reason: "marked for deletion"}
 		if !p.view.Gated() {
 			t.Mended = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)

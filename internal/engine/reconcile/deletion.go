@@ -38,7 +38,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if err != nil {
 		return report.UnitResult{}, false, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}
-	svc.Drivers.Runner.HideRecorded(ctx, view.State, r.Unit)
+	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
 	w, err := svc.Drivers.OpenSession(view.Scope)
 	if err != nil {
 		return report.UnitResult{}, false, err
@@ -65,7 +65,7 @@ func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.Vi
 		return result, false, false, nil
 	}
 	if !r.Plan {
-		if released, err = svc.Drivers.Runner.ReleaseEnded(ctx, view); err != nil {
+		if released, err = svc.Drivers.Runner.Leases.ReleaseEnded(ctx, view); err != nil {
 			return result, false, true, err
 		}
 	}

@@ -40,7 +40,7 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	svc.Drivers.Runner.HideRecorded(ctx, view.State, r.Unit)
+	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
 	session, err := svc.Drivers.OpenSession(scope)
 	if err != nil {
 		return 0, err

@@ -190,7 +190,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: result.Err})
 		return result, false, failure(result)
 	}
-	svc.Drivers.Runner.HideRecorded(ctx, view.State, r.Unit)
+	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
 	w, err := svc.Drivers.OpenSession(view.Scope)
 	if err != nil {
 		return none, false, err

@@ -67,7 +67,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Drivers.Runner.HideRecorded(ctx, view.State, names...)
+	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, names...)
 	run := operation.NewRun("verify", view)
 	if err := svc.verifyUnits(ctx, w, view, names, &run); err != nil {
 		return operation.Outcome{}, err

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -49,7 +49,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 			if !r.DealtWith {
 				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can hold Unit %s", unit)
 			}
-			if _, err := svc.Runner.ConfirmLocally(s, unit); err != nil {
+			if _, err := svc.Runner.Holds.Confirm(s, unit); err != nil {
 				return operation.Outcome{}, err
 			}
 			run.Result = report.RunPublished
@@ -57,21 +57,21 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		svc.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, nil
 	}
-	leases, err := svc.Runner.Leases(ctx, s)
+	all, err := svc.Runner.Leases.List(ctx, s)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	released, left := false, false
 	if r.DealtWith {
 		for _, unit := range r.Units {
-			here, err := svc.Runner.ConfirmLocally(s, unit)
+			here, err := svc.Runner.Holds.Confirm(s, unit)
 			if err != nil {
 				return operation.Outcome{}, err
 			}
 			released = released || here
 		}
 	}
-	for _, l := range leases {
+	for _, l := range all {
 		if len(r.Units) > 0 && !slices.Contains(r.Units, l.QualifiedName) {
 			continue
 		}
@@ -104,7 +104,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 // recoverLease releases one lease if its holder has finished. The result is nil for a lease of another environment.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease) (*report.UnitResult, error) {
-	ours, err := svc.Runner.LeaseIsOurs(ctx, view.Desired, l)
+	ours, err := svc.Runner.Leases.IsOurs(ctx, view.Desired, l)
 	if err != nil || !ours {
 		return nil, err
 	}
@@ -112,34 +112,34 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	if u := view.State.Unit(l.QualifiedName); u != nil {
 		result.Kind = u.Kind
 	}
-	ended, err := svc.Runner.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+	ended, err := svc.Runner.Leases.EndedByReceipt(ctx, view.Desired, view.Observed, l)
 	if err != nil {
 		return nil, err
 	}
-	held, _ := svc.Runner.HolderOf(ctx, l)
+	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
 	_, _, kept := lease.Kept(l)
 	why := ""
 	switch {
 	case kept && r.DealtWith:
 		why = "its state was recovered"
-	case kept, held == runner.HolderWorks:
+	case kept, held == leases.HolderWorks:
 	case ended:
 		why = "its effect had ended"
-	case held == runner.HolderOver:
+	case held == leases.HolderOver:
 		why = "its run is over"
 	case r.Stopped:
 		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
 	}
 	if why == "" {
-		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, l, "")
-		result.Stuck = kept || held != runner.HolderWorks
+		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
+		result.Stuck = kept || held != leases.HolderWorks
 		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}
 	_, err = view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
 	var other *lease.MismatchError
 	if errors.As(err, &other) { // another run has acquired it since
-		result.Reason = svc.Runner.HeldReason(ctx, view.Scope, other.Lease, "")
+		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
 		return result, nil
 	}
 	if err != nil {

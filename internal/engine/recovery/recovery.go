@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -42,7 +43,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	var other *lease.MismatchError
 	switch {
 	case errors.As(err, &other):
-		return "", fmt.Errorf("%w; to recover that one: %s", err, runner.RecoverCommand(s.Environment, other.Lease))
+		return "", fmt.Errorf("%w; to recover that one: %s", err, leases.RecoverCommand(s.Environment, other.Lease))
 	case err != nil:
 		return "", err
 	case revision == "":
@@ -66,7 +67,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 	if err != nil {
 		return "", err
 	}
-	released, err := svc.Runner.ConfirmLocally(s, r.Unit)
+	released, err := svc.Runner.Holds.Confirm(s, r.Unit)
 	if err != nil || s.Leases == nil {
 		return "", err
 	}
@@ -92,7 +93,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		}
 		return "", fmt.Errorf("Unit %s is not held for recovery, but leased by %s; gitopsctr status --environment %s shows the next step", r.Unit, held.Owner, s.Environment)
 	}
-	if err := svc.Runner.RequireOurLease(ctx, s, held); err != nil {
+	if err := svc.Runner.Leases.RequireOurs(ctx, s, held); err != nil {
 		return "", err
 	}
 	revision, err = s.Leases.Recover(ctx, r.Unit, held.UID, held.Token)

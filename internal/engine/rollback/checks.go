@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -20,26 +20,26 @@ import (
 // step 3).
 func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) error {
 	s := b.scope
-	leases, err := b.Runner.Leases(ctx, s)
+	all, err := b.Runner.Leases.List(ctx, s)
 	if err != nil {
 		return err
 	}
 	reasons := map[string]string{}
-	for _, l := range leases {
-		ours, err := b.Runner.LeaseIsOurs(ctx, view.Desired, l)
+	for _, l := range all {
+		ours, err := b.Runner.Leases.IsOurs(ctx, view.Desired, l)
 		if err != nil {
 			return err
 		}
-		ended, err := b.Runner.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+		ended, err := b.Runner.Leases.EndedByReceipt(ctx, view.Desired, view.Observed, l)
 		if err != nil {
 			return err
 		}
-		if ours && !ended && !b.Runner.Replaceable(ctx, l) {
-			reasons[l.QualifiedName] = b.Runner.HeldReason(ctx, s, l, "")
+		if ours && !ended && !b.Runner.Leases.Replaceable(ctx, l) {
+			reasons[l.QualifiedName] = b.Runner.Leases.Reason(ctx, s, l, "")
 		}
 	}
 	if len(reasons) > 0 {
-		return &runner.LeasedError{Ref: s.Refs.Desired, Reasons: reasons}
+		return &leases.LeasedError{Ref: s.Refs.Desired, Reasons: reasons}
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func TestCheckOutputs(t *testing.T) {
 		{name: "already recorded", own: "hunter2", outputs: `x: hunter2@new`, previous: `outputs: {x: hunter2@old}`},
 		{name: "rotated", own: "hunter3", outputs: `x: hunter3`, previous: `outputs: {x: hunter2}`, refused: true},
 	} {
-		g := NewGuard([]string{"OWN=" + tc.own, "OTHER=" + tc.other}, nil)
+		g := NewGuard([]string{"OWN=" + tc.own, "OTHER=" + tc.other}, nil, nil, nil)
 		g.Declare(node(`secretEnv: {A: OTHER}`))
 		u := driver.Unit{Kind: "Terraform", Previous: node(tc.previous),
 			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}

@@ -10,24 +10,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Guard knows the secrets of one run. It is safe for concurrent use.
 type Guard struct {
-	job  []string
-	mask *driver.Masker
+	job     []string
+	mask    *driver.Masker
+	drivers driver.Registry
+	store   *gitstate.Store
 
 	mu sync.Mutex
 	// values holds the declared secrets by the name of their source.
 	values map[string]string
+	// receipts are the Receipts whose secrets are redacted.
+	receipts map[string]bool
 	// branches are the desired branches whose Units have been declared.
 	branches sync.Map
 }
 
 // NewGuard returns a Guard that reads secrets from the job's environment and adds them to mask.
-func NewGuard(job []string, mask *driver.Masker) *Guard {
-	return &Guard{job: job, mask: mask, values: map[string]string{}}
+func NewGuard(job []string, mask *driver.Masker, drivers driver.Registry, store *gitstate.Store) *Guard {
+	return &Guard{job: job, mask: mask, drivers: drivers, store: store, receipts: map[string]bool{}, values: map[string]string{}}
 }
 
 // Declare adds the secrets that an authored or desired spec names, as far as the job has them.

@@ -1,42 +1,17 @@
-package runner
+package leases
 
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
-
-func TestEffectUnknown(t *testing.T) {
-	t.Parallel()
-	killed := &driver.Error{Op: "terraform apply", EffectUnknown: true}
-	for name, c := range map[string]struct {
-		err  error
-		want bool
-	}{
-		"none":                {nil, false},
-		"an ordinary failure": {&driver.Error{Op: "terraform apply"}, false},
-		"killed":              {killed, true},
-		"killed, wrapped":     {fmt.Errorf("Unit app: %w", killed), true},
-		"killed, beside another failure of a driver": {errors.Join(&driver.Error{Op: "terraform output"}, killed), true},
-		"killed, behind one":                         {&driver.Error{Op: "converge", Err: killed}, true},
-		"unsupported":                                {driver.ErrUnsupported, false},
-	} {
-		if got := effectUnknown(c.err); got != c.want {
-			t.Errorf("%s: want %v, got %v", name, c.want, got)
-		}
-	}
-}
 
 func TestHolderOfALease(t *testing.T) {
 	t.Parallel()
@@ -56,7 +31,7 @@ func TestHolderOfALease(t *testing.T) {
 		}
 		return forge.Run{}, errors.New("the token may not read actions")
 	}
-	e := &Executor{Config: Config{LeaseOwner: "9009-1-host-7", WorkflowRun: runs, Now: func() time.Time { return now }, Controller: Controller{WorkflowURL: "https://forge.test/o/r/actions/runs/9009"}}}
+	in := &Inspector{Owner: "9009-1-host-7", WorkflowRun: runs, Now: func() time.Time { return now }, RunURL: "https://forge.test/o/r/actions/runs/9009"}
 	s := &environment.Scope{Target: environment.Target{Environment: "dev"}}
 	const command = ", a workflow run that has ended; once all its processes have stopped: gitopsctr recover-effect-lease --environment dev --unit app --uid d1-1 --token lease-1 --confirm-stopped; in a workflow the operation recover"
 	const wait = "; it may still be running, so wait for it to end; if you know that it was killed: gitopsctr status --environment dev --verbose shows how to release the Unit"
@@ -75,56 +50,17 @@ func TestHolderOfALease(t *testing.T) {
 			"gitopsctr confirm-recovery --environment dev --unit app --confirm-dealt-with", false, true},
 	} {
 		l := &resource.EffectLease{Name: "app", QualifiedName: "app", UID: "d1-1", Token: "lease-1", Owner: owner}
-		if diff := cmp.Diff(want.reason, e.HeldReason(t.Context(), s, l, "d1-1")); diff != "" {
+		if diff := cmp.Diff(want.reason, in.Reason(t.Context(), s, l, "d1-1")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", owner, diff)
 		}
-		if got := e.Replaceable(t.Context(), l); got != want.Replaceable {
+		if got := in.Replaceable(t.Context(), l); got != want.Replaceable {
 			t.Errorf("%s: Replaceable %v, want %v", owner, got, want.Replaceable)
 		}
-		if got := e.Stuck(t.Context(), l); got != want.Stuck {
+		if got := in.Stuck(t.Context(), l); got != want.Stuck {
 			t.Errorf("%s: Stuck %v, want %v", owner, got, want.Stuck)
 		}
 	}
 	if asked != 5 {
 		t.Errorf("the forge was asked %d times about 5 runs", asked)
-	}
-}
-
-func TestLocalLock(t *testing.T) {
-	t.Parallel()
-	if got, want := localLockName("/srv/gitopsctr/repo", "qa", "core/db"), "gitopsctr-effect-7252889ca1593d79bb4eee74db5fc5dd4ec875b1378d0c5e68c54465c538e9cd.lock"; got != want {
-		t.Errorf("want the recorded name %s, got %s", want, got)
-	}
-	e := &Executor{Config: Config{Emit: func(report.Event) {}, LockDir: t.TempDir(), Root: "/repo"}}
-	s := &environment.Scope{Target: environment.Target{Environment: "dev"}}
-	first, waited, err := e.lockFile(t.Context(), s, "app")
-	if err != nil || waited {
-		t.Fatalf("first: waited %v, %v", waited, err)
-	}
-	other, waited, err := e.lockFile(t.Context(), s, "net")
-	if err != nil || waited {
-		t.Fatalf("another Unit: waited %v, %v", waited, err)
-	}
-	unlockFile(other)
-	over, cancel := context.WithCancelCause(t.Context())
-	cancel(errors.New("told to stop"))
-	if _, _, err := e.lockFile(over, s, "app"); err == nil || err.Error() != "told to stop" {
-		t.Errorf("cancelled: got %v", err)
-	}
-	second := make(chan bool)
-	go func() {
-		f, waited, err := e.lockFile(t.Context(), s, "app")
-		if err == nil {
-			unlockFile(f)
-		}
-		second <- err == nil && waited
-	}()
-	time.Sleep(50 * time.Millisecond)
-	unlockFile(first)
-	if !<-second {
-		t.Error("want the second to wait for the first, then to have the lock")
-	}
-	if left, err := os.ReadDir(e.LockDir); err != nil || len(left) > 0 {
-		t.Errorf("want no file left behind, got %v, %v", left, err)
 	}
 }

@@ -1,4 +1,4 @@
-package runner
+package leases
 
 import (
 	"context"
@@ -16,22 +16,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// LookTimeout bounds the question whether the run that holds a lease is over: its answer only words a message.
-const LookTimeout = 10 * time.Second
+// LookupTimeout bounds the question whether the run that holds a lease is over: its answer only words a message.
+const LookupTimeout = 10 * time.Second
 
-// HeldReason says who holds a Unit, since when and where to look, and what can be done about it. uid is that of the Unit that
+// Reason says who holds a Unit, since when and where to look, and what can be done about it. uid is that of the Unit that
 // waits, "" when it does not matter. The command that takes the lease away is named only where the holder is known to be over:
 // printed beside a run that works, somebody would use it.
-func (e *Executor) HeldReason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
+func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
 	if kept := keptReason(s.Environment, l); kept != "" {
 		return kept
 	}
-	who := "leased by " + l.Owner + e.heldSince(ctx, s, l)
-	if page := e.RunPage(l); page != "" {
+	who := "leased by " + l.Owner + in.heldSince(ctx, s, l)
+	if page := in.RunPage(l); page != "" {
 		who += " (" + page + ")"
 	}
-	known, _ := e.HolderOf(ctx, l)
-	local := lease.HolderOf(l, e.LeaseOwner)
+	known, _ := in.HolderOf(ctx, l)
+	local := lease.HolderOf(l, in.Owner)
 	switch {
 	case uid != "" && l.UID != uid:
 		who += fmt.Sprintf(", for another Unit of this name (UID %s): another environment on the same branch %s, or an earlier Unit", l.UID, s.Leases.Ref())
@@ -49,14 +49,14 @@ func (e *Executor) HeldReason(ctx context.Context, s *environment.Scope, l *reso
 }
 
 // heldSince is how long a lease is held, in words; "" when that is not known.
-func (e *Executor) heldSince(ctx context.Context, s *environment.Scope, l *resource.EffectLease) string {
+func (in *Inspector) heldSince(ctx context.Context, s *environment.Scope, l *resource.EffectLease) string {
 	if s.Leases == nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, LookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, LookupTimeout)
 	defer cancel()
 	at, exact, err := s.Leases.Since(ctx, l)
-	switch age := report.Duration(e.Now().Sub(at)); {
+	switch age := report.Duration(in.Now().Sub(at)); {
 	case err != nil || at.IsZero():
 		return "" // the message says what is known
 	case exact:
@@ -67,18 +67,18 @@ func (e *Executor) heldSince(ctx context.Context, s *environment.Scope, l *resou
 }
 
 // RunPage is the page of the workflow run that holds a lease, "" when there is none or the forge is not known.
-func (e *Executor) RunPage(l *resource.EffectLease) string {
+func (in *Inspector) RunPage(l *resource.EffectLease) string {
 	owner, ok := lease.ParseOwner(l.Owner)
 	if !ok || owner.Run == "" {
 		return ""
 	}
-	if base, _, found := strings.Cut(e.Controller.WorkflowURL, "/actions/runs/"); found {
+	if base, _, found := strings.Cut(in.RunURL, "/actions/runs/"); found {
 		return base + "/actions/runs/" + owner.Run
 	}
-	if e.store == nil {
+	if in.Store == nil {
 		return ""
 	}
-	if server, repository, ok := publish.ForgeOf(e.store.Remote.URL()); ok && server.IsGitHub() {
+	if server, repository, ok := publish.ForgeOf(in.Store.Remote.URL()); ok && server.IsGitHub() {
 		return server.Origin + "/" + repository + "/actions/runs/" + owner.Run
 	}
 	return ""
@@ -99,18 +99,18 @@ const (
 const settled = 5 * time.Minute
 
 // HolderOf finds out whether the holder of a lease is over. gone tells that nothing which it had started can be at work any more.
-func (e *Executor) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
-	switch lease.HolderOf(l, e.LeaseOwner) {
+func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
+	switch lease.HolderOf(l, in.Owner) {
 	case lease.Abandoned:
 		return HolderOver, false
 	case lease.Running, lease.Ours:
 		return HolderWorks, false
 	}
 	owner, ok := lease.ParseOwner(l.Owner)
-	if !ok || owner.Run == "" || e.WorkflowRun == nil {
+	if !ok || owner.Run == "" || in.WorkflowRun == nil {
 		return HolderUnknown, false
 	}
-	if self, known := lease.ParseOwner(e.LeaseOwner); known && self.Run == owner.Run && self.Attempt == owner.Attempt {
+	if self, known := lease.ParseOwner(in.Owner); known && self.Run == owner.Run && self.Attempt == owner.Attempt {
 		return HolderUnknown, false // another job of our own run
 	}
 	run, err := strconv.ParseInt(owner.Run, 10, 64)
@@ -121,20 +121,20 @@ func (e *Executor) HolderOf(ctx context.Context, l *resource.EffectLease) (known
 	if err != nil {
 		return HolderUnknown, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, LookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, LookupTimeout)
 	defer cancel()
-	found, err := e.workflowRun(ctx, run, attempt)
+	found, err := in.workflowRun(ctx, run, attempt)
 	switch {
 	case err != nil:
 		return HolderUnknown, false // without an answer nobody claims anything
 	case !found.Over:
 		return HolderWorks, false
 	}
-	return HolderOver, found.Vanished || !found.At.IsZero() && e.Now().Sub(found.At) >= settled
+	return HolderOver, found.Vanished || !found.At.IsZero() && in.Now().Sub(found.At) >= settled
 }
 
-// runsAnswer is how long an answer of the forge about a run that is under way is good for.
-const runsAnswer = 10 * time.Second
+// runCacheTime is how long an answer of the forge about a run that is under way is good for.
+const runCacheTime = 10 * time.Second
 
 // knownRuns are answers of the forge about workflow runs: one run may hold many Units.
 type knownRuns struct {
@@ -149,40 +149,40 @@ type runAnswer struct {
 }
 
 // workflowRun asks the forge about a run, not twice in a short time.
-func (e *Executor) workflowRun(ctx context.Context, run int64, attempt int) (forge.Run, error) {
-	e.runs.Lock()
-	defer e.runs.Unlock()
+func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (forge.Run, error) {
+	in.runs.Lock()
+	defer in.runs.Unlock()
 	key := [2]int64{run, int64(attempt)}
-	if known, ok := e.runs.answers[key]; ok && e.Now().Sub(known.at) < runsAnswer {
+	if known, ok := in.runs.answers[key]; ok && in.Now().Sub(known.at) < runCacheTime {
 		return known.run, known.err
 	}
-	found, err := e.WorkflowRun(ctx, run, attempt)
+	found, err := in.WorkflowRun(ctx, run, attempt)
 	if ctx.Err() != nil {
 		return found, err
 	}
-	if e.runs.answers == nil {
-		e.runs.answers = map[[2]int64]runAnswer{}
+	if in.runs.answers == nil {
+		in.runs.answers = map[[2]int64]runAnswer{}
 	}
-	e.runs.answers[key] = runAnswer{found, err, e.Now()}
+	in.runs.answers[key] = runAnswer{found, err, in.Now()}
 	return found, err
 }
 
 // Stuck tells whether a Unit that is held waits for a person: its holder is over, or left something that has to be dealt with.
-func (e *Executor) Stuck(ctx context.Context, l *resource.EffectLease) bool {
+func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return true
 	}
-	known, _ := e.HolderOf(ctx, l)
+	known, _ := in.HolderOf(ctx, l)
 	return known == HolderOver
 }
 
 // Replaceable tells whether a lease may be taken over without asking: nothing of the run that left it can be at work any more,
 // and no tool left anything for people.
-func (e *Executor) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
+func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return false
 	}
-	_, gone := e.HolderOf(ctx, l)
+	_, gone := in.HolderOf(ctx, l)
 	return gone
 }
 
@@ -190,4 +190,19 @@ func (e *Executor) Replaceable(ctx context.Context, l *resource.EffectLease) boo
 func RecoverCommand(environment string, l *resource.EffectLease) string {
 	return fmt.Sprintf("gitopsctr recover-effect-lease --environment %s --unit %s --uid %s --token %s --confirm-stopped",
 		environment, l.QualifiedName, l.UID, l.Token)
+}
+
+// keptReason says why a lease stays after its run, "" for any other lease.
+func keptReason(environment string, l *resource.EffectLease) string {
+	run, why, kept := lease.Kept(l)
+	if !kept {
+		return ""
+	}
+	return fmt.Sprintf("held since the run %s: %s; see that run's report for what to do with it; then: %s", run, why,
+		ConfirmCommand(environment, l.QualifiedName))
+}
+
+// ConfirmCommand returns the command that releases a Unit after state recovery.
+func ConfirmCommand(environment, unit string) string {
+	return fmt.Sprintf("gitopsctr confirm-recovery --environment %s --unit %s --confirm-dealt-with", environment, unit)
 }

@@ -1,4 +1,4 @@
-package runner
+package checkout
 
 import (
 	"context"
@@ -17,11 +17,10 @@ import (
 // the output of an earlier job step. The tool would find nothing there and destroy the resources made from those files.
 // If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers. A single file is a warning
 // too: either it is optional, or the tool fails without it.
-func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
-	e := w.executor
-	for _, read := range e.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Files().Reads {
+func (s *Sources) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
+	for _, read := range s.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Files().Reads {
 		visible := contentFiles(read, u.SourceDir)
-		missing, err := w.uncommitted(ctx, slices.DeleteFunc(contentFiles(read, e.Root), func(file string) bool {
+		missing, err := s.uncommitted(ctx, slices.DeleteFunc(contentFiles(read, s.Root), func(file string) bool {
 			_, found := slices.BinarySearch(visible, file)
 			return found
 		}))
@@ -36,21 +35,21 @@ func (w *Session) checkUntracked(ctx context.Context, u driver.Unit, index *sour
 		if read.Listing && len(visible) == 0 {
 			return fmt.Errorf("%s; %s", problem, fix)
 		}
-		e.Emit(report.Problem{Severity: report.Warning, Unit: u.QualifiedName, Message: problem, Fix: fix})
+		s.Emit(report.Problem{Severity: report.Warning, Unit: u.QualifiedName, Message: problem, Fix: fix})
 	}
 	return nil
 }
 
 // uncommitted drops the files that HEAD has: a Unit may be pinned to a commit from before they were added.
-func (w *Session) uncommitted(ctx context.Context, files []string) ([]string, error) {
+func (s *Sources) uncommitted(ctx context.Context, files []string) ([]string, error) {
 	if len(files) == 0 {
 		return nil, nil
 	}
-	head, known := w.executor.store.Known(ctx, "HEAD")
+	head, known := s.Store.Known(ctx, "HEAD")
 	if !known {
 		return files, nil
 	}
-	index, err := w.checkouts.Index(ctx, head.Revision())
+	index, err := s.Index(ctx, head.Revision())
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package runner
+package journal
 
 import (
 	"maps"
@@ -12,24 +12,24 @@ import (
 
 // deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). first reports that the
 // Unit had no Receipt, so that no consumer has read its outputs.
-func (j *journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, first bool) ([]gitstate.Edit, error) {
-	if j.operation == "" {
+func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, first bool) ([]gitstate.Edit, error) {
+	if j.Operation == "" {
 		return nil, nil // the result is carried over
 	}
-	d, err := observed.ReadDeployment(current, j.unit.Name, j.unit.Metadata.UID)
+	d, err := observed.ReadDeployment(current, j.Unit.Name, j.Unit.Metadata.UID)
 	if err != nil {
 		return nil, err
 	}
-	attempt, err := observed.ReadAttempt(current, j.unit.Name)
+	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
 	if err != nil {
 		return nil, err
 	}
 	if !first && (j.unrecordedOutputs || attempt != nil && attempt.UnrecordedOutputs) {
 		d.OutputGeneration++
 	}
-	d.UID, d.InputGenerations, d.State, d.Deferred = j.unit.Metadata.UID, j.generations, result.State, j.recordable(result.Deferred)
+	d.UID, d.InputGenerations, d.State, d.Deferred = j.Unit.Metadata.UID, j.Generations, result.State, j.recordable(result.Deferred)
 
-	path := resource.DeploymentPath(j.unit.Name)
+	path := resource.DeploymentPath(j.Unit.Name)
 	data, err := d.Encode()
 	switch stored := current.BlobID(path); {
 	case err != nil, stored == document.BlobID(data), stored == "" && d.Empty():
@@ -40,9 +40,9 @@ func (j *journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	return []gitstate.Edit{{Path: path, Content: data}}, nil
 }
 
-// deployed reports whether a head of the observed branch shows a complete run of the Unit with the given inputs.
-func deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Generations) (bool, error) {
-	receipt, err := existingReceipt(head, u.Name)
+// Deployed reports whether a head of the observed branch shows a complete run of the Unit with the given inputs.
+func Deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Generations) (bool, error) {
+	receipt, err := ReadReceipt(head, u.Name)
 	if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
 		return false, err
 	}
@@ -50,10 +50,10 @@ func deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Ge
 		return false, err
 	}
 	d, err := observed.ReadDeployment(head, u.Name, u.Metadata.UID)
-	return err == nil && complete(d, generations), err
+	return err == nil && Complete(d, generations), err
 }
 
-// complete reports whether a run deferred nothing and saw the given generations of its producers.
-func complete(d resource.Deployment, generations resource.Generations) bool {
+// Complete reports whether a run deferred nothing and saw the given generations of its producers.
+func Complete(d resource.Deployment, generations resource.Generations) bool {
 	return d.Deferred == "" && maps.Equal(d.InputGenerations, generations)
 }

@@ -1,4 +1,4 @@
-package runner
+package secrets
 
 import (
 	"context"
@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -14,22 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Whatever a driver says comes in through Session.reportCall, which hides secrets with the one Masker that drivers hide with as well.
-
-// hiddenSecrets remembers whose recorded secrets are hidden already.
-type hiddenSecrets struct {
-	mu    sync.Mutex
-	known map[string]bool // by Unit and Receipt
-}
-
-// HideRecorded lets the Masker hide what the Receipts of the named Units, and of all that they read from, hold in secret: a
+// RedactRecorded lets the Masker hide what the Receipts of the named Units, and of all that they read from, hold in secret: a
 // sensitive output that its author allowed to be recorded stays out of the logs and reports of every consumer.
-func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, names ...string) {
-	e.hidden.mu.Lock()
-	defer e.hidden.mu.Unlock()
-	if e.hidden.known == nil {
-		e.hidden.known = map[string]bool{}
-	}
+func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names ...string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	// The producers of the named Units are always looked at, those behind them only through Units that are not known yet: in a
 	// whole run each edge is walked a few times.
 	for _, name := range slices.Clone(names) {
@@ -51,25 +39,25 @@ func (e *Executor) HideRecorded(ctx context.Context, state *observed.State, name
 			continue
 		}
 		key := name + "\x00" + receipt.UnitBlob + "\x00" + receipt.DesiredRevision
-		if e.hidden.known[key] {
+		if g.receipts[key] {
 			continue
 		}
-		e.hidden.known[key] = true
+		g.receipts[key] = true
 		if owner == state {
 			names = append(names, u.Producers()...)
 		}
-		e.Masker.Add(e.recordedSecrets(ctx, u.Unit, receipt.Result)...)
+		g.mask.Add(g.recordedSecrets(ctx, u.Unit, receipt.Result)...)
 	}
 }
 
 // recordedSecrets asks the Unit's driver. When its source cannot be read any more, all that is recorded counts as secret.
-func (e *Executor) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
-	d, ok := e.Drivers[u.Kind].(driver.SecretLister)
+func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
+	d, ok := g.drivers[u.Kind].(driver.SecretLister)
 	src := u.Source()
-	if !ok || src == nil || len(texts(result.Get("outputs"))) == 0 {
+	if !ok || src == nil || len(stringsIn(result.Get("outputs"))) == 0 {
 		return nil
 	}
-	snapshot, err := e.store.SourceSnapshot(ctx, src.Revision)
+	snapshot, err := g.store.SourceSnapshot(ctx, src.Revision)
 	if err == nil {
 		var secrets []string
 		if secrets, err = d.Secrets(snapshot, u.Spec, result); err == nil {
@@ -79,11 +67,11 @@ func (e *Executor) recordedSecrets(ctx context.Context, u *resource.Unit, result
 	if errors.Is(err, fs.ErrNotExist) { // the source has no such directory, and so allows nothing
 		return nil
 	}
-	return texts(result.Get("outputs"))
+	return stringsIn(result.Get("outputs"))
 }
 
-// texts are all texts in a document.
-func texts(n *document.Node) []string {
+// stringsIn are all texts in a document.
+func stringsIn(n *document.Node) []string {
 	if n == nil {
 		return nil
 	}
@@ -92,10 +80,10 @@ func texts(n *document.Node) []string {
 		out = append(out, n.Text)
 	}
 	for _, item := range n.Items() {
-		out = append(out, texts(item)...)
+		out = append(out, stringsIn(item)...)
 	}
 	for _, f := range n.Fields() {
-		out = append(out, texts(f.Value)...)
+		out = append(out, stringsIn(f.Value)...)
 	}
 	return out
 }

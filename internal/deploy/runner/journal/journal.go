@@ -1,4 +1,5 @@
-package runner
+// Package journal records driver runs on the observed branch: attempts, Receipts, Artifacts, inventories and deployment records.
+package journal
 
 import (
 	"context"
@@ -6,27 +7,34 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A journal is the write-ahead log of one task (docs/spec/attempts.md). It publishes the Unit's attempt record before the
+// A Journal is the write-ahead log of one task (docs/spec/attempts.md). It publishes the Unit's attempt record before the
 // driver's first change and updates it after a failure. The commit that records a success removes it.
-type journal struct {
-	executor    *Executor
-	scope       *environment.Scope
-	unit        *observed.Unit
-	revision    string // of the desired branch
-	reapply     bool
-	generations resource.Generations
-	// unlocked is the observed head that a task without a lease started from; nil under a lease.
-	unlocked *gitstate.Snapshot
-	// operation is "" for a call that must not change anything.
-	operation resource.AttemptOperation
+type Journal struct {
+	Environments *environment.Repository
+	Masker       *driver.Masker
+	Emit         func(report.Event)
+	Now          func() time.Time
+	RunURL       string
+
+	Scope       *environment.Scope
+	Unit        *observed.Unit
+	Revision    string // of the desired branch
+	Reapply     bool
+	Generations resource.Generations
+	// Unlocked is the observed head that a task without a lease started from; nil under a lease.
+	Unlocked *gitstate.Snapshot
+	// Operation is "" for a call that must not change anything.
+	Operation resource.AttemptOperation
 
 	mu sync.Mutex
 	// begun reports that the driver was allowed to make changes. found is the record that existed before that.
@@ -40,34 +48,20 @@ type journal struct {
 	unrecordedOutputs  bool
 }
 
-func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal {
-	j := &journal{executor: w.executor, scope: w.scope, unit: t.Unit, revision: t.DesiredRevision, reapply: t.Reapply,
-		generations: t.Generations, operation: operation}
-	if t.lease == "" {
-		j.unlocked = t.Observed
-	}
-	return j
-}
+// DeployedElsewhere is the reason why a Unit became clean without this run.
+const DeployedElsewhere = "another run has just deployed it"
 
-// journalFor returns the task's journal, or a read-only one for plans and drift checks.
-func (w *Session) journalFor(t Task) *journal {
-	if t.journal != nil {
-		return t.journal
-	}
-	return w.newJournal(t, "")
-}
-
-// A stoppedError stops a driver before its first change. This is not a failure, and nothing is recorded.
-type stoppedError struct {
+// A StoppedError stops a driver before its first change. This is not a failure, and nothing is recorded.
+type StoppedError struct {
 	reason string
 	// deployed reports that the Unit is clean. Otherwise it waits.
 	deployed bool
 }
 
-func (e *stoppedError) Error() string { return e.reason }
+func (e *StoppedError) Error() string { return e.reason }
 
-// beginUnannounced begins the change on behalf of a driver that does not announce its changes.
-func (j *journal) beginUnannounced(ctx context.Context, d driver.Driver) error {
+// BeginUnannounced begins the change on behalf of a driver that does not announce its changes.
+func (j *Journal) BeginUnannounced(ctx context.Context, d driver.Driver) error {
 	if d.Capabilities().AnnouncesChanges {
 		return nil
 	}
@@ -75,8 +69,8 @@ func (j *journal) beginUnannounced(ctx context.Context, d driver.Driver) error {
 }
 
 // BeginChange implements driver.Journal.
-func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
-	if j.operation == "" {
+func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
+	if j.Operation == "" {
 		return errors.New("the driver tried to make a change during a read-only call")
 	}
 	j.mu.Lock()
@@ -90,10 +84,10 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 		return nil
 	}
 	j.unrecordedOutputs = j.unrecordedOutputs || c.UnrecordedOutputs
-	refs := j.scope.Refs
-	_, err := j.executor.store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
+	refs := j.Scope.Refs
+	_, err := j.Environments.Store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			previous, err := observed.ReadAttempt(current, j.unit.Name)
+			previous, err := observed.ReadAttempt(current, j.Unit.Name)
 			if err != nil {
 				return nil, err
 			}
@@ -114,38 +108,38 @@ func (j *journal) BeginChange(ctx context.Context, c driver.Change) error {
 
 // checkStillNeeded stops a driver whose work has become obsolete. A plan can take minutes, and without a lease nothing
 // prevents a rollback or another deployment in the meantime.
-func (j *journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
-	if desired == nil || desired.BlobID(j.unit.Path) != j.unit.Blob {
+func (j *Journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
+	if desired == nil || desired.BlobID(j.Unit.Path) != j.Unit.Blob {
 		return j.superseded()
 	}
-	if j.reapply {
+	if j.Reapply {
 		return nil
 	}
-	if done, err := deployed(current, j.unit, j.generations); err != nil || !done {
+	if done, err := Deployed(current, j.Unit, j.Generations); err != nil || !done {
 		return err
 	}
-	return &stoppedError{reason: deployedElsewhere, deployed: true}
+	return &StoppedError{reason: DeployedElsewhere, deployed: true}
 }
 
-func (j *journal) superseded() error {
-	return &stoppedError{reason: "its desired document changed on " + j.scope.Refs.Desired + " before its driver changed anything"}
+func (j *Journal) superseded() error {
+	return &StoppedError{reason: "its desired document changed on " + j.Scope.Refs.Desired + " before its driver changed anything"}
 }
 
 // Changed implements driver.Journal.
-func (j *journal) Changed(c driver.ResourceChange) {
+func (j *Journal) Changed(c driver.ResourceChange) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.changed = append(j.changed, c.Action+" "+c.Address)
 }
 
 // AttemptedInventory implements driver.Journal.
-func (j *journal) AttemptedInventory(ctx context.Context) ([]string, error) {
-	ref := j.scope.Refs.Observed
-	heads, err := j.executor.Environments.Heads(ctx, ref)
+func (j *Journal) AttemptedInventory(ctx context.Context) ([]string, error) {
+	ref := j.Scope.Refs.Observed
+	heads, err := j.Environments.Heads(ctx, ref)
 	if err != nil || heads[ref] == nil {
 		return nil, err
 	}
-	attempt, err := observed.ReadAttempt(heads[ref], j.unit.Name)
+	attempt, err := observed.ReadAttempt(heads[ref], j.Unit.Name)
 	if err != nil || attempt == nil {
 		return nil, err
 	}

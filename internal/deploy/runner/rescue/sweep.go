@@ -1,4 +1,4 @@
-package runner
+package rescue
 
 import (
 	"encoding/json"
@@ -10,9 +10,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A tool outlives a run that is killed, and may leave a state that its backend did not take when nobody waits for it any more. So
@@ -35,14 +38,13 @@ const effectNoteName = "effect.json"
 // unsavedState is where terraform and OpenTofu write a state that they could not store.
 const unsavedState = "errored.tfstate"
 
-// noteEffect writes the note of an effect into the Unit's temporary directory.
-func (w *Session) noteEffect(t Task, u *driver.Unit) error {
-	e := w.executor
+// NoteRun writes the note of an effect into the Unit's temporary directory.
+func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Source) error {
 	note := effectNote{
-		Unit: t.Unit.Name, Environment: w.scope.Environment, UID: t.Unit.Metadata.UID, Source: u.SourceDir, Keep: u.KeepDir,
-		Hold: e.localHoldPath(w.scope, t.Unit.Name),
+		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.SourceDir, Keep: u.KeepDir,
+		Hold: h.localHoldPath(s, u.QualifiedName),
 	}
-	if src := t.Unit.Source(); src != nil {
+	if src != nil {
 		note.Commit, note.Path = src.Revision, src.Path
 	}
 	data, err := json.Marshal(note)
@@ -56,14 +58,14 @@ func (w *Session) noteEffect(t Task, u *driver.Unit) error {
 	return os.Rename(path+".new", path) // a kill leaves no half of it, which nobody could read and everybody would warn of
 }
 
-// Rescue keeps the states that tools left in the temporary directory of a dead run, and holds their Units. It returns what people
+// Sweep keeps the states that tools left in the temporary directory of a dead run, and holds their Units. It returns what people
 // have to know of them. After an error the directory has to stay.
-func Rescue(dir string, now time.Time) ([]report.Problem, error) {
+func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 	notes, err := filepath.Glob(filepath.Join(dir, "unit-*", effectNoteName))
 	if err != nil {
 		return nil, err
 	}
-	var told []report.Problem
+	var problems []report.Problem
 	for _, path := range notes {
 		var note effectNote
 		data, err := os.ReadFile(path)
@@ -71,7 +73,7 @@ func Rescue(dir string, now time.Time) ([]report.Problem, error) {
 			err = json.Unmarshal(data, &note)
 		}
 		if err != nil {
-			return told, fmt.Errorf("read what a killed run left: %w", err)
+			return problems, fmt.Errorf("read what a killed run left: %w", err)
 		}
 		state := filepath.Join(note.Source, note.Path, unsavedState)
 		if info, err := os.Lstat(state); errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
@@ -79,11 +81,11 @@ func Rescue(dir string, now time.Time) ([]report.Problem, error) {
 		}
 		problem, err := note.rescue(state, now)
 		if err != nil {
-			return told, fmt.Errorf("a killed run of Unit %s left a state that its backend did not take in %s, and it could not be kept elsewhere: %w", note.Unit, state, err)
+			return problems, fmt.Errorf("a killed run of Unit %s left a state that its backend did not take in %s, and it could not be kept elsewhere: %w", note.Unit, state, err)
 		}
-		told = append(told, problem)
+		problems = append(problems, problem)
 	}
-	return told, nil
+	return problems, nil
 }
 
 func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) {
@@ -97,14 +99,10 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 	next := fmt.Sprintf("git checkout %s, init in %s with the Unit's backend, and terraform state push %s", n.Commit, n.Path, kept)
 	fix := "store it: " + next
 	if n.Hold != "" {
-		data, err := json.MarshalIndent(localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}, "", "  ")
-		if err == nil {
-			err = writePrivate(n.Hold, append(data, '\n'))
-		}
-		if err != nil {
+		if err := (localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Hold); err != nil {
 			return report.Problem{}, err
 		}
-		fix += "; the Unit is held until then: " + confirmCommand(n.Environment, n.Unit)
+		fix += "; the Unit is held until then: " + leases.ConfirmCommand(n.Environment, n.Unit)
 	} else {
 		fix += "; do that before another run applies the Unit"
 	}

@@ -1,4 +1,5 @@
-package runner
+// Package locallock keeps two runs on one machine from deploying the same Unit, in Projects without effect leases.
+package locallock
 
 import (
 	"context"
@@ -11,21 +12,19 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// localPoll is how often a lock that another process of this machine has is tried again.
-const localPoll = 200 * time.Millisecond
+// pollInterval is how often a lock that another process of this machine has is tried again.
+const pollInterval = 200 * time.Millisecond
 
-// localLockName is the name of the lock file that keeps runs of one clone from running a Unit at the same time. The
+// Name is the name of the lock file that keeps runs of one clone from running a Unit at the same time. The
 // reference uses the same (chapter D, 3.1 step 3).
-func localLockName(root, environment, unit string) string {
+func Name(root, environment, unit string) string {
 	return "gitopsctr-effect-" + document.SHA256Hex([]byte(root+"\x00"+environment+"\x00"+unit)) + ".lock"
 }
 
-// unlockFile removes the lock file and gives up the lock. Who waits for it finds that out and takes the next file.
-func unlockFile(f *os.File) {
+// Release removes the lock file and gives up the lock. Who waits for it finds that out and takes the next file.
+func Release(f *os.File) {
 	if f != nil {
 		if current(f) {
 			_ = os.Remove(f.Name()) // of another user it stays, and on Windows
@@ -42,24 +41,23 @@ func current(f *os.File) bool {
 	return err == nil && ownErr == nil && os.SameFile(there, own)
 }
 
-// lockFile waits for the Unit's lock on this machine, and tells whether it had to wait. It is for Projects without leases, whose runs on
+// Acquire waits for the Unit's lock on this machine, and tells whether it had to wait. It is for Projects without leases, whose runs on
 // one machine would otherwise not know of each other. It is nil where there is none to lock: a lock file that cannot be used, because
 // another user made it, locks nothing.
 //
 // The tools of the Unit get the file as well, and with it the lock: one that lives on after its run was killed keeps the next
-// run waiting. unlockFile takes it from all of them, for a run that knows the end.
-func (e *Executor) lockFile(ctx context.Context, s *environment.Scope, unit string) (locked *os.File, waited bool, err error) {
-	if e.LockDir == "" {
+// run waiting. Release takes it from all of them, for a run that knows the end.
+func Acquire(ctx context.Context, dir, name string, onWait func()) (locked *os.File, waited bool, err error) {
+	if dir == "" {
 		return nil, false, nil
 	}
 	for {
-		f, err := os.OpenFile(filepath.Join(e.LockDir, localLockName(e.Root, s.Environment, unit)),
-			os.O_RDWR|os.O_CREATE|platform.NoFollow, 0o600)
+		f, err := os.OpenFile(filepath.Join(dir, name), os.O_RDWR|os.O_CREATE|platform.NoFollow, 0o600)
 		if errors.Is(err, fs.ErrPermission) || platform.IsLink(err) {
 			return nil, false, nil
 		}
 		if err != nil {
-			return nil, false, fmt.Errorf("lock Unit %s on this machine: %w", unit, err)
+			return nil, false, fmt.Errorf("lock the Unit on this machine: %w", err)
 		}
 		err = platform.TryLock(f)
 		if err == nil && current(f) {
@@ -70,16 +68,16 @@ func (e *Executor) lockFile(ctx context.Context, s *environment.Scope, unit stri
 			continue
 		}
 		if !errors.Is(err, platform.ErrLocked) {
-			return nil, false, fmt.Errorf("lock Unit %s on this machine: %w", unit, err)
+			return nil, false, fmt.Errorf("lock the Unit on this machine: %w", err)
 		}
 		if !waited {
 			waited = true
-			e.Emit(report.WaitingForLock{Unit: unit})
+			onWait()
 		}
 		select {
 		case <-ctx.Done():
 			return nil, false, context.Cause(ctx)
-		case <-time.After(localPoll):
+		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package runner
+package journal
 
 import (
 	"bytes"
@@ -14,7 +14,8 @@ import (
 // inventoriesPath holds one file per Unit on the observed branch (docs/spec/g-drivers.md, section 5.9).
 const inventoriesPath = ".gitopsctr/inventories"
 
-func inventoryPath(unit string) string { return inventoriesPath + "/" + unit + ".json" }
+// InventoryPath returns the path of a Unit's inventory.
+func InventoryPath(unit string) string { return inventoriesPath + "/" + unit + ".json" }
 
 // A storedInventory belongs to one incarnation of a Unit: older releases leave the file behind when they delete the Unit.
 type storedInventory struct {
@@ -32,21 +33,21 @@ func inventoryEdits(tree *gitstate.Snapshot, u *observed.Unit, inventory *driver
 		return nil, err
 	}
 	data = append(data, '\n')
-	if stored, err := tree.ReadFile(inventoryPath(u.Name)); err == nil && bytes.Equal(stored, data) {
+	if stored, err := tree.ReadFile(InventoryPath(u.Name)); err == nil && bytes.Equal(stored, data) {
 		return nil, nil
 	}
-	return []gitstate.Edit{{Path: inventoryPath(u.Name), Content: data}}, nil
+	return []gitstate.Edit{{Path: InventoryPath(u.Name), Content: data}}, nil
 }
 
-// inventories caches decoded files by blob id, because every Unit reads those of all its peers.
-type inventories struct {
+// Inventories caches decoded files by blob id, because every Unit reads those of all its peers.
+type Inventories struct {
 	mu     sync.Mutex
 	byBlob map[string]*storedInventory
 }
 
-// read returns a Unit's inventory, or nil.
-func (c *inventories) read(tree *gitstate.Snapshot, u *observed.Unit) (*driver.Inventory, error) {
-	file := inventoryPath(u.Name)
+// Read returns a Unit's inventory, or nil.
+func (c *Inventories) Read(tree *gitstate.Snapshot, u *observed.Unit) (*driver.Inventory, error) {
+	file := InventoryPath(u.Name)
 	blob := tree.BlobID(file)
 	if blob == "" {
 		return nil, nil

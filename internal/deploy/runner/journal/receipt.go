@@ -1,4 +1,4 @@
-package runner
+package journal
 
 import (
 	"context"
@@ -8,11 +8,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A ConflictError refuses a second, different result for the same desired Unit (chapter D, 4.3). The effect happened; the
@@ -24,135 +22,119 @@ func (e *ConflictError) Error() string {
 		"accept the new one with reconcile --reapply --accept-new-result, or change the Unit (or what it reads)", e.Unit)
 }
 
-// publishedReceipt is what publishing a Receipt came to.
-type publishedReceipt struct {
-	path     string
-	revision string // of the observed ref
-	kept     bool   // an equal Receipt was there
-	// moved tells that the Unit's desired document changed while the driver ran: the Receipt is evidence of what was.
-	moved bool
+// Published locates a Receipt on the observed branch.
+type Published struct {
+	Path, Revision string
+	// Moved reports that the desired document changed while the driver ran, so the Receipt is already outdated.
+	Moved bool
 }
 
-// publishReceipt publishes the Receipt and the artifacts of one Unit (chapter D, sections 4 and 5). Receipts of other Units that
+// A Replacement allows a result to differ from the one recorded for the same desired document.
+type Replacement struct{ Outputs, Anything bool }
+
+// Publish publishes the Receipt and the artifacts of one Unit (chapter D, sections 4 and 5). Receipts of other Units that
 // others publish meanwhile are kept. It goes on, for a while, when ctx was cancelled: the effect has happened.
-func (e *Executor) publishReceipt(ctx context.Context, s *environment.Scope, t Task, evidence driver.Result) (publishedReceipt, error) {
-	ctx, cancel := pause.AfterEffect(ctx)
-	defer cancel()
-	artifacts, files, err := describeArtifacts(t, evidence, s.Project.WriteFormat)
+func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement) (Published, error) {
+	s := j.Scope
+	artifacts, files, err := j.describeArtifacts(evidence, s.Project.WriteFormat)
 	if err != nil {
-		return publishedReceipt{}, err
+		return Published{}, err
 	}
-	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
-		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: t.lease}
-	var out publishedReceipt
+	var out Published
 	var message string
 	var renewed []string
-	result, err := e.store.Publisher.UpdateReading(ctx, s.Refs.Observed, []string{s.Refs.Desired},
+	result, err := j.Environments.Store.Publisher.UpdateReading(ctx, s.Refs.Observed, []string{s.Refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			var revision string
-			out = publishedReceipt{path: resource.ReceiptPath(t.Unit.Name, s.Project.WriteFormat)}
-			revision, out.moved = revisionHolding(heads[s.Refs.Desired], t)
-			receipt, err := resource.NewReceipt(t.Unit.Unit, t.Unit.Name, t.Unit.Blob, revision, e.withApproval(controller.Node(), t.approval),
-				evidence.Result, artifacts)
+			out = Published{Path: resource.ReceiptPath(j.Unit.Name, s.Project.WriteFormat)}
+			revision, out.Moved = j.revisionHolding(heads[s.Refs.Desired])
+			receipt, err := resource.NewReceipt(j.Unit.Unit, j.Unit.Name, j.Unit.Blob, revision, controller, evidence.Result, artifacts)
 			if err != nil {
-				return nil, fmt.Errorf("Unit %s: the driver's result is not valid: %w", t.Unit.Name, err)
+				return nil, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
 			}
-			existing, err := existingReceipt(current, t.Unit.Name)
+			existing, err := ReadReceipt(current, j.Unit.Name)
 			if err != nil {
 				return nil, err
 			}
-			message = fmt.Sprintf("Observe %s at %s", t.Unit.Name, revision)
+			message = fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision)
 			change := gitstate.Change{Message: message, Together: "Observe %d Units"}
-			if change.Edits, err = t.journal.succeed(current, existing, out.moved); err != nil {
+			if change.Edits, err = j.succeed(current, existing, out.Moved); err != nil {
 				return nil, err
 			}
-			inventory, err := inventoryEdits(current, t.Unit, evidence.Inventory)
+			inventory, err := inventoryEdits(current, j.Unit, evidence.Inventory)
 			if err != nil {
 				return nil, err
 			}
-			deployment, err := t.journal.deploymentEdits(current, evidence, existing == nil)
+			deployment, err := j.deploymentEdits(current, evidence, existing == nil)
 			if err != nil {
 				return nil, err
 			}
 			change.Edits = slices.Concat(change.Edits, inventory, deployment)
-			sound := existing != nil && existing.UnitBlob == t.Unit.Blob
-			if sound && len(existing.Artifacts) > 0 {
+			intact := existing != nil && existing.UnitBlob == j.Unit.Blob
+			if intact && len(existing.Artifacts) > 0 {
 				// Evidence that somebody changed proves nothing any more: it is written anew (chapter D, 4.3).
-				if sound, err = holdsArtifacts(current, t.Unit.Name, existing); err != nil {
+				if intact, err = holdsArtifacts(current, j.Unit.Name, existing); err != nil {
 					return nil, err
 				}
 			}
-			if sound {
+			if intact {
 				if document.Equal(existing.SemanticResult(), receipt.SemanticResult()) {
-					out.kept, out.path = true, existing.File
+					out.Path = existing.File
 					if len(change.Edits) == 0 {
 						return nil, nil
 					}
 					return []gitstate.Change{change}, nil
 				}
-				if err := t.journal.checkNewest(current, existing); err != nil && len(artifacts) == 0 {
+				if err := j.checkNewest(current, existing); err != nil && len(artifacts) == 0 {
 					return nil, err
 				}
 				// A repair may replace resources and so change outputs. Artifacts are pinned and never change unasked.
-				if !t.Accept && (len(artifacts) > 0 || !t.resumes() && !t.journal.repairs(current)) {
-					return nil, &ConflictError{Unit: t.Unit.Name}
+				if !may.Anything && (len(artifacts) > 0 || !may.Outputs && !j.repairs(current)) {
+					return nil, &ConflictError{Unit: j.Unit.Name}
 				}
-				renewed = differentMembers(existing.Result, evidence.Result)
+				renewed = changedFields(existing.Result, evidence.Result)
 			}
 			data, err := receipt.Encode(s.Project.WriteFormat)
 			if err != nil {
 				return nil, err
 			}
-			change.Edits = append(change.Edits, receiptEdits(current, t.Unit.Name, out.path, data, files)...)
+			change.Edits = append(change.Edits, receiptEdits(current, j.Unit.Name, out.Path, data, files)...)
 			return []gitstate.Change{change}, nil
 		})
 	if err != nil {
-		return publishedReceipt{}, err
+		return Published{}, err
 	}
-	out.revision = result.After.Revision()
+	out.Revision = result.After.Revision()
 	if n := len(result.Commits); n > 0 {
-		e.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
-			Message: message, Units: []string{t.Unit.Name}})
+		j.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
+			Message: message, Units: []string{j.Unit.Name}})
 		if len(renewed) > 0 {
-			e.Emit(report.ResultReplaced{Unit: t.Unit.Name, Changed: renewed})
+			j.Emit(report.ResultReplaced{Unit: j.Unit.Name, Changed: renewed})
 		}
 	}
 	return out, nil
 }
 
-// controllerRevision is the commit of the running workflow, else the worktree's HEAD, "" in a repository without commits.
-func (e *Executor) controllerRevision(ctx context.Context) string {
-	if e.Controller.Revision != "" {
-		return e.Controller.Revision
-	}
-	e.head.Do(func() {
-		if head, err := e.store.Resolve(ctx, "HEAD"); err == nil {
-			e.head.revision = head
-		}
-	})
-	return e.head.revision
-}
-
 // revisionHolding finds the commit to record as the one that held the Unit: the present head of the desired ref when it still holds
 // the same document, else the commit that the run worked on (chapter D, 5).
-func revisionHolding(head *gitstate.Snapshot, t Task) (revision string, moved bool) {
-	if head != nil && head.BlobID(t.Unit.Path) == t.Unit.Blob {
+func (j *Journal) revisionHolding(head *gitstate.Snapshot) (revision string, moved bool) {
+	if head != nil && head.BlobID(j.Unit.Path) == j.Unit.Blob {
 		return head.Revision(), false
 	}
-	return t.DesiredRevision, true
+	return j.Revision, true
 }
 
 // describeArtifacts turns the driver's artifacts into files and descriptors; they must be exactly the declared ones.
-func describeArtifacts(t Task, evidence driver.Result, format document.Format) ([]resource.ArtifactDescriptor, map[string][]byte, error) {
-	kind, _ := resource.UnitKindOf(t.Unit.Kind)
+func (j *Journal) describeArtifacts(evidence driver.Result, format document.Format) ([]resource.ArtifactDescriptor, map[string][]byte, error) {
+	kind, _ := resource.UnitKindOf(j.Unit.Kind)
 	if len(evidence.Artifacts) != len(kind.Artifacts) {
-		return nil, nil, fmt.Errorf("Unit %s: the driver returned %d artifacts, kind %s declares %d", t.Unit.Name,
+		return nil, nil, fmt.Errorf("Unit %s: the driver returned %d artifacts, kind %s declares %d", j.Unit.Name,
 			len(evidence.Artifacts), kind.Kind, len(kind.Artifacts))
 	}
 	if len(kind.Artifacts) == 0 {
 		return nil, nil, nil
 	}
-	producer, err := resource.ProducerOf(t.Unit.Unit, t.Unit.Name)
+	producer, err := resource.ProducerOf(j.Unit.Unit, j.Unit.Name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -161,11 +143,11 @@ func describeArtifacts(t Task, evidence driver.Result, format document.Format) (
 	for _, name := range slices.Sorted(maps.Keys(kind.Artifacts)) {
 		payload, ok := evidence.Artifacts[name]
 		if !ok {
-			return nil, nil, fmt.Errorf("Unit %s: the driver did not return the artifact %q", t.Unit.Name, name)
+			return nil, nil, fmt.Errorf("Unit %s: the driver did not return the artifact %q", j.Unit.Name, name)
 		}
 		artifact, err := resource.NewArtifact(kind.Artifacts[name], name, producer, payload)
 		if err != nil {
-			return nil, nil, fmt.Errorf("Unit %s: artifact %s: %w", t.Unit.Name, name, err)
+			return nil, nil, fmt.Errorf("Unit %s: artifact %s: %w", j.Unit.Name, name, err)
 		}
 		descriptor, data, err := artifact.Describe(format)
 		if err != nil {
@@ -177,8 +159,8 @@ func describeArtifacts(t Task, evidence driver.Result, format document.Format) (
 	return descriptors, files, nil
 }
 
-// existingReceipt is the Receipt that the tree holds for the Unit, or nil. Of two representations the first counts.
-func existingReceipt(tree *gitstate.Snapshot, name string) (*resource.Receipt, error) {
+// ReadReceipt is the Receipt that the tree holds for the Unit, or nil. Of two representations the first counts.
+func ReadReceipt(tree *gitstate.Snapshot, name string) (*resource.Receipt, error) {
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
 		if _, ok := tree.Blob(path); !ok {
 			continue
@@ -235,4 +217,25 @@ func holdsArtifacts(tree *gitstate.Snapshot, name string, r *resource.Receipt) (
 	slices.Sort(described)
 	slices.Sort(files)
 	return slices.Equal(described, files), nil
+}
+
+// changedFields name what differs between two results: "outputs url", or the member itself.
+func changedFields(was, now *document.Node) []string {
+	var out []string
+	for _, f := range now.Fields() {
+		old := was.Get(f.Key)
+		if document.Equal(old, f.Value) {
+			continue
+		}
+		if f.Key != "outputs" {
+			out = append(out, f.Key)
+			continue
+		}
+		for _, value := range f.Value.Fields() {
+			if !document.Equal(old.Get(value.Key), value.Value) {
+				out = append(out, "outputs "+value.Key)
+			}
+		}
+	}
+	return out
 }

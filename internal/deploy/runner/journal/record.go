@@ -1,4 +1,4 @@
-package runner
+package journal
 
 import (
 	"fmt"
@@ -20,13 +20,13 @@ const (
 const branchMarker = ".gitopsctr/teardowns/.keep"
 
 // record returns the attempt record that replaces previous, which may be nil.
-func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
+func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
 	if previous == nil {
 		previous = &resource.Attempt{}
 	}
 	a := &resource.Attempt{
-		UnitBlob: j.unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.operation, Outcome: outcome,
-		Time: j.executor.Now(), RunURL: j.executor.Controller.WorkflowURL, Step: j.step, Planned: j.planned,
+		UnitBlob: j.Unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.Operation, Outcome: outcome,
+		Time: j.Now(), RunURL: j.RunURL, Step: j.step, Planned: j.planned,
 		Dirty: previous.Dirty || j.begun, Inventory: sortedUnion(previous.Inventory, j.inventory),
 		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
@@ -44,15 +44,15 @@ func (j *journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 }
 
 // seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive runs for one document share it.
-func (j *journal) seriesAfter(previous *resource.Attempt) string {
-	if previous != nil && previous.UnitBlob == j.unit.Blob {
+func (j *Journal) seriesAfter(previous *resource.Attempt) string {
+	if previous != nil && previous.UnitBlob == j.Unit.Blob {
 		return previous.DesiredRevision
 	}
-	return j.revision
+	return j.Revision
 }
 
 // startChange returns the commit that precedes the driver's changes.
-func (j *journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
+func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
 	a := j.record(previous, resource.AttemptStarted)
 	a.Dirty, a.Inventory = true, sortedUnion(a.Inventory, inventory)
 	size := 0
@@ -64,7 +64,7 @@ func (j *journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 			len(a.Inventory), maxInventory>>20)
 	}
 	var stale []gitstate.Edit
-	if j.operation == resource.AttemptApply {
+	if j.Operation == resource.AttemptApply {
 		stale = j.dropTeardownEvidence(current)
 	}
 	return j.change(current, a, "Start", stale...)
@@ -72,11 +72,11 @@ func (j *journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 
 // dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next
 // deletion of the Unit would otherwise skip the teardown.
-func (j *journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Edit {
+func (j *Journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Edit {
 	var edits []gitstate.Edit
-	dir := resource.TeardownsPath + "/" + j.unit.Name + "/"
+	dir := resource.TeardownsPath + "/" + j.Unit.Name + "/"
 	for _, f := range current.Files(dir) {
-		if strings.HasPrefix(f.Path, dir+j.unit.Metadata.UID+".") {
+		if strings.HasPrefix(f.Path, dir+j.Unit.Metadata.UID+".") {
 			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
 		}
 	}
@@ -84,7 +84,7 @@ func (j *journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 }
 
 // change returns the commit that writes a record.
-func (j *journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb string,
+func (j *Journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb string,
 	more ...gitstate.Edit) ([]gitstate.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
@@ -94,15 +94,15 @@ func (j *journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb s
 		more = append(more, gitstate.Edit{Path: branchMarker, Content: []byte("observed\n")})
 	}
 	return []gitstate.Change{{
-		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.operation, j.unit.Name, j.revision),
+		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.Operation, j.Unit.Name, j.Revision),
 		Together: "Record attempts of %d Units",
-		Edits:    append(more, gitstate.Edit{Path: resource.AttemptPath(j.unit.Name), Content: data}),
+		Edits:    append(more, gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Content: data}),
 	}}, nil
 }
 
 // recordable makes a driver's text fit for Git: redacted, one line, valid UTF-8 and of bounded length.
-func (j *journal) recordable(text string) string {
-	text, _, _ = strings.Cut(j.executor.Masker.String(text), "\n")
+func (j *Journal) recordable(text string) string {
+	text, _, _ = strings.Cut(j.Masker.String(text), "\n")
 	if len(text) > maxRecordedText {
 		text = text[:maxRecordedText] + "…"
 	}

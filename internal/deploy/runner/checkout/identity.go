@@ -1,0 +1,129 @@
+package checkout
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// externalInputs is driver.Unit.ExternalInputs of a desired Unit.
+func (s *Sources) externalInputs(ctx context.Context, u *resource.Unit) (string, error) {
+	index, err := s.Index(ctx, u.Source().Revision)
+	if err != nil {
+		return "", err
+	}
+	subject := driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: u.Spec, Tree: index.FileSystem()}
+	parts := s.Drivers.Analyze(u.Kind, subject).ExternalInputs()
+	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
+		parts = append(parts, driver.Part{Path: src.Path})
+	}
+	if len(parts) == 0 {
+		return "", nil
+	}
+	var ids strings.Builder
+	for _, part := range parts {
+		_, _ = fmt.Fprintf(&ids, "%s %s\n", part.Path, index.ID(part.Path)) // never fails
+	}
+	return document.SHA256Hex([]byte(ids.String())), nil
+}
+
+// SameInputs reports whether two Units are known to have the same input files and external inputs.
+func (s *Sources) SameInputs(ctx context.Context, a, b *resource.Unit) bool {
+	var files [2][]source.Input
+	var external [2]string
+	for i, u := range []*resource.Unit{a, b} {
+		index, err := s.Index(ctx, u.Source().Revision)
+		if err == nil {
+			files[i], err = index.Select(u.Source())
+		}
+		if err == nil {
+			external[i], err = s.externalInputs(ctx, u)
+		}
+		if err != nil {
+			return false
+		}
+	}
+	return external[0] == external[1] && slices.EqualFunc(files[0], files[1], func(a, b source.Input) bool { return a.File == b.File })
+}
+
+// ID identifies the content of a Unit's source directory and of its external inputs.
+func (s *Sources) ID(ctx context.Context, u *resource.Unit) (string, error) {
+	src := u.Source()
+	index, err := s.Index(ctx, src.Revision)
+	if err != nil {
+		return "", err
+	}
+	if _, exists := index.Real(src.Path); !exists {
+		return "", fs.ErrNotExist
+	}
+	extra, err := index.SelectExtra(src)
+	if err != nil {
+		return "", err
+	}
+	external, err := s.externalInputs(ctx, u)
+	return fmt.Sprint(index.ID(src.Path), external, extra), err
+}
+
+// StateLocation returns a string that is equal for sources that store a Unit's state in the same place.
+func (s *Sources) StateLocation(ctx context.Context, analysis driver.Analysis, src *resource.Source) (string, error) {
+	files, err := s.filesAt(ctx, src)
+	if err != nil {
+		return "", err
+	}
+	index, err := s.Index(ctx, src.Revision)
+	if err != nil {
+		return "", err
+	}
+	dir, _ := index.Real(path.Clean(src.Path))
+	location := analysis.StateLocation(files)
+	for _, name := range analysis.StateFiles {
+		location += "\n" + index.ID(path.Join(dir, name))
+	}
+	return location, nil
+}
+
+// filesAt are the files directly in a source's directory, by name.
+func (s *Sources) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
+	index, err := s.Index(ctx, src.Revision)
+	if err != nil {
+		return nil, err
+	}
+	tree, dir := index.FileSystem(), path.Clean(src.Path)
+	entries, err := tree.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string][]byte{}
+	for _, entry := range entries {
+		if !entry.Type().IsRegular() {
+			continue
+		}
+		if files[entry.Name()], err = tree.ReadFile(path.Join(dir, entry.Name())); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
+
+// Claim is what a desired Unit claims as far as its document and source tell, nil when they do not.
+func (s *Sources) Claim(ctx context.Context, u *resource.Unit) *driver.Claim {
+	src := u.Source()
+	if src == nil {
+		return nil
+	}
+	index, err := s.Index(ctx, src.Revision)
+	if err != nil {
+		return nil
+	}
+	environment := s.Environment
+	return s.Drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: environment, Spec: u.Spec,
+		Tree: index.FileSystem()}).Claim
+}

@@ -1,0 +1,235 @@
+// Package leases decides whether an effect lease still blocks its Unit, and explains how to release it. Package state/lease stores leases.
+package leases
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// An Inspector examines the leases of one repository. It is safe for concurrent use.
+type Inspector struct {
+	Store *gitstate.Store
+	// Owner and RunURL identify this run.
+	Owner, RunURL string
+	// WorkflowRun queries the forge, and is nil without one.
+	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
+	Emit        func(report.Event)
+	Now         func() time.Time
+
+	runs knownRuns
+}
+
+// Blocking finds the leases that forbid to change the named Units, by Unit. A lease counts when its holder works on this
+// environment: a branch may serve several, whose Units have the same names and even the same UIDs, so that only the
+// history of the desired branch tells whose lease it is. Leases of other environments never block (chapter D, 6.7).
+//
+// heads hold the lease branch, as the publication pins it.
+func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
+	observed *gitstate.Snapshot, changed []string) (map[string]*resource.EffectLease, error) {
+	if s.Leases == nil || len(changed) == 0 || current.Revision() == "" {
+		return nil, nil
+	}
+	branch := heads[s.Leases.Ref()]
+	if branch == nil {
+		return nil, nil
+	}
+	out := map[string]*resource.EffectLease{}
+	for _, name := range changed {
+		l, err := lease.Find(branch, name)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", s.Leases.Ref(), err)
+		}
+		if l == nil {
+			continue
+		}
+		ours, err := in.IsOurs(ctx, current, l)
+		if err != nil {
+			return nil, err
+		}
+		ended, err := in.EndedByReceipt(ctx, current, observed, l)
+		if err != nil {
+			return nil, err
+		}
+		if ours && !ended && !in.Replaceable(ctx, l) {
+			out[name] = l
+		}
+	}
+	return out, nil
+}
+
+// IsOurs tells whether the lease was taken for the environment with this desired branch.
+func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *resource.EffectLease) (bool, error) {
+	if l.DesiredRevision == desired.Revision() {
+		return true, nil
+	}
+	return in.Store.History.IsAncestor(ctx, l.DesiredRevision, desired.Revision())
+}
+
+// EffectEnded tells whether it is recorded that the effect behind a lease has ended, so that a run which was stopped before
+// it released the lease needs nobody's help: the Receipt's controller carries the lease's token, or the Unit has a
+// tombstone (chapter D, 6.3 and 7.6).
+func (in *Inspector) EffectEnded(ctx context.Context, desired *gitstate.Snapshot, receipt *resource.Receipt,
+	l *resource.EffectLease) (bool, error) {
+	if receipt != nil && receipt.Controller.Get("lease").Str() == l.Token {
+		return true, nil
+	}
+	if l.Snapshot == nil || l.Snapshot.GVK.Kind == "" {
+		return false, nil
+	}
+	tombstone := &resource.Tombstone{GVK: l.Snapshot.GVK, QualifiedName: l.QualifiedName, UID: l.UID}
+	if desired.BlobID(tombstone.Path()) == "" {
+		return false, nil
+	}
+	return in.IsOurs(ctx, desired, l)
+}
+
+// EndedByReceipt is EffectEnded with the Receipt that the observed branch holds for the lease's Unit.
+func (in *Inspector) EndedByReceipt(ctx context.Context, desired, observed *gitstate.Snapshot, l *resource.EffectLease) (bool, error) {
+	receipt, err := journal.ReadReceipt(observed, l.QualifiedName)
+	if err != nil {
+		return false, err
+	}
+	return in.EffectEnded(ctx, desired, receipt, l)
+}
+
+// Ended are the leases that runs left behind although their effects have ended on record. others tells whether there
+// are leases besides.
+func (in *Inspector) Ended(ctx context.Context, view *environment.View) (out []*resource.EffectLease, others bool, err error) {
+	leases, err := in.List(ctx, view.Scope)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, l := range leases {
+		ended, err := in.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+		if err != nil {
+			return nil, false, err
+		}
+		if ended {
+			out = append(out, l)
+		} else {
+			others = true
+		}
+	}
+	return out, others, nil
+}
+
+// ReleaseEnded releases the leases that runs left behind although their effects have ended on record. It tells whether it
+// released any.
+func (in *Inspector) ReleaseEnded(ctx context.Context, view *environment.View) (bool, error) {
+	leases, _, err := in.Ended(ctx, view)
+	if err != nil {
+		return false, err
+	}
+	return in.ReleaseAll(ctx, view.Scope, leases)
+}
+
+// ReleaseAll releases leases whose effects have ended. It tells whether it released any.
+func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, leases []*resource.EffectLease) (bool, error) {
+	released := false
+	for _, l := range leases {
+		if err := s.Leases.Release(ctx, l); err != nil {
+			var other *lease.MismatchError
+			if errors.As(err, &other) { // somebody else released it and took it anew
+				continue
+			}
+			return released, err
+		}
+		released = true
+		in.Emit(report.LeftoverLeaseReleased{Unit: l.QualifiedName, Owner: l.Owner})
+	}
+	return released, nil
+}
+
+// List reads the environment's lease branch; none when leases are off.
+func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resource.EffectLease, error) {
+	if s.Leases == nil {
+		return nil, nil
+	}
+	heads, err := in.Store.Remote.Fetch(ctx, s.Leases.Ref())
+	if err != nil || heads[s.Leases.Ref()] == nil {
+		return nil, err
+	}
+	leases, err := lease.All(heads[s.Leases.Ref()])
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", s.Leases.Ref(), err)
+	}
+	return leases, nil
+}
+
+// Report is tellLeases for the Units that are wanted.
+func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
+	leases, err := in.List(ctx, view.Scope)
+	if err != nil {
+		return err
+	}
+	for _, l := range leases {
+		if !wanted(l.QualifiedName) {
+			continue
+		}
+		ours, err := in.IsOurs(ctx, view.Desired, l)
+		if err != nil {
+			return err
+		}
+		if !ours {
+			continue
+		}
+		ended, err := in.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+		if err != nil {
+			return err
+		}
+		text := in.Reason(ctx, view.Scope, l, "")
+		if command := RecoverCommand(view.Environment, l); verbose && !strings.Contains(text, command) {
+			text += "; once the run and all its processes have stopped: " + command
+		}
+		if ended {
+			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
+		}
+		in.Emit(report.UnitLeased{Unit: l.QualifiedName, Holder: text})
+	}
+	return nil
+}
+
+// RequireOurs refuses to release the lease of another environment whose Unit has the same name on the same lease branch.
+func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *resource.EffectLease) error {
+	heads, err := in.Store.Remote.Fetch(ctx, s.Refs.Desired)
+	if err != nil {
+		return err
+	}
+	ours := false
+	if desired := heads[s.Refs.Desired]; desired != nil && desired.Revision() != "" {
+		if ours, err = in.IsOurs(ctx, desired, l); err != nil {
+			return err
+		}
+	}
+	if !ours {
+		return fmt.Errorf("the lease of Unit %s on %s was not taken for environment %s", l.QualifiedName, s.Leases.Ref(), s.Environment)
+	}
+	return nil
+}
+
+// A LeasedError refuses to change the desired documents of Units whose effects may be under way (chapter D, 6.7).
+type LeasedError struct {
+	Ref     string
+	Reasons map[string]string // Unit → who holds it, and how to recover
+}
+
+func (e *LeasedError) Error() string {
+	var lines []string
+	for _, name := range slices.Sorted(maps.Keys(e.Reasons)) {
+		lines = append(lines, fmt.Sprintf("Unit %s cannot be changed on %s now: %s", name, e.Ref, e.Reasons[name]))
+	}
+	return strings.Join(lines, "\n")
+}
