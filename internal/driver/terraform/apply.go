@@ -69,6 +69,7 @@ func (s *session) changesUnrecordedOutputs(p *plan) bool {
 
 var (
 	applyOnlyFlag = regexp.MustCompile(`(^|\s)--?(auto-approve|backup|state-out)(=\S*)?`)
+	narrowingFlag = regexp.MustCompile(`(^|\s)--?(refresh-only(=\S+)?|(target|exclude)(-file)?[= ]\S+)`)
 	executionFlag = regexp.MustCompile(`(^|\s)--?(parallelism|lock-timeout|lock|backup|state-out)[= ]\S+`)
 )
 

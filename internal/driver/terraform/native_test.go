@@ -130,10 +130,14 @@ func TestSetupWrapperIsBypassed(t *testing.T) {
 
 func TestTeardownGetsEphemeralVariablesOfDestroyArguments(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t, map[string]string{"main.tf": backendBlock + "variable \"v\" { ephemeral = true }\nresource \"terraform_data\" \"x\" {}"})
-	d := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_CLI_ARGS_destroy=-refresh=false -var 'v=a b'") })
-	mustReconcile(t, d, f.with("{backend: BACKEND, variables: {v: x}, observeOutputs: []}"))
-	if _, err := d.Destroy(t.Context(), f.with(plainSpec)); err != nil || f.resources() != 0 {
-		t.Errorf("got %v and %d resources", err, f.resources())
-	}
+	withEachTool(t, func(t *testing.T, tool string) {
+		f := newFixture(t, map[string]string{"main.tf": backendBlock + "variable \"v\" { ephemeral = true }\nresource \"terraform_data\" \"x\" {}"})
+		d := newDriver(t, func(o *terraform.Options) {
+			o.Tool, o.Env = tool, append(o.Env, "TF_CLI_ARGS_destroy=-refresh=false -var 'v=a b'")
+		})
+		mustReconcile(t, d, f.with("{backend: BACKEND, variables: {v: x}, observeOutputs: []}"))
+		if _, err := d.Destroy(t.Context(), f.with(plainSpec)); err != nil || f.resources() != 0 {
+			t.Errorf("got %v and %d resources", err, f.resources())
+		}
+	})
 }

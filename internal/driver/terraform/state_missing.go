@@ -34,8 +34,8 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	if u.Previous == nil || u.PreviousState == stateEmpty || u.Rebuild || p.found {
 		return nil
 	}
-	if !p.destroy && p.changes.Create == 0 && (u.PreviousState == "" || p.origin == fromText) {
-		return nil
+	if !p.destroy && p.changes.Create == 0 && (u.PreviousState == "" && p.partial == "" || p.origin == fromText) {
+		return nil // nothing suggests that resources should exist
 	}
 	if !isEmpty(document.As[result](u.Previous).Outputs) && s.cli.stateHasOutputs(ctx) {
 		return nil
@@ -43,7 +43,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	if used, err := s.cli.stateWasUsed(ctx); err != nil || used {
 		return err
 	}
-	if u.PreviousState == "" && s.driver.deployedNothing(ctx, u) {
+	if u.PreviousState == "" && s.driver.deployedNothing(ctx, u) { // older releases wrote no record
 		return nil
 	}
 	consequence := "every resource would be created again"
@@ -61,8 +61,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	return specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix+"; "+override)
 }
 
-// deployedNothing stands in for the record that older releases did not write. It plans the document of the last Receipt, and
-// reports whether that has no resources.
+// deployedNothing plans the document of the last Receipt, and reports whether neither it nor its state has resources.
 func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 	if u.WithPrevious == nil {
 		return false
@@ -76,6 +75,8 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 			return err
 		}
 		defer s.close()
+		args, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_plan")
+		s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
 		p, err := s.planner.preview(ctx, planMode{})
 		empty = err == nil && !p.found && p.changes.Create == 0 && p.partial == ""
 		return err
@@ -121,11 +122,12 @@ func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 
 // checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
 func (s *session) checkMoved(ctx context.Context, p *plan) error {
-	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil || s.unit.PreviousState == stateEmpty {
+	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil {
 		return nil
 	}
 	from := s.unit.MovedFrom(ctx)
-	if from == "" {
+	// The old state decides, not the record: a failed apply or an import may have added resources since.
+	if from == "" || s.unit.PreviousState != stateHasResources && s.driver.deployedNothing(ctx, s.unit) {
 		return nil
 	}
 	u := s.unit
