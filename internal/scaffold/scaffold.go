@@ -5,6 +5,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -15,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Layout says where a repository keeps its documents.
+// A Layout holds the directories of a repository's documents.
 type Layout struct{ EnvironmentsPath, StackTemplatesPath string }
 
 // A Document is a document to be written.
@@ -117,12 +118,7 @@ func (p Project) Check(file string, data []byte) error {
 
 // YAML implements Document.
 func (p Project) YAML() string {
-	or := func(s, fallback string) string {
-		if s == "" {
-			s = fallback
-		}
-		return scalar(s)
-	}
+	or := func(s, fallback string) string { return scalar(cmp.Or(s, fallback)) }
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Project"}, resource.NoProfile, p.Name) + `spec:
   # Format of the documents that are written: yaml or json.
   writeFormat: ` + or(p.WriteFormat, "yaml") + `

@@ -14,7 +14,7 @@ type Stack struct {
 	Environment, Name string
 	// Template is the name of its StackTemplate, which need not exist yet.
 	Template string
-	// Units are the Units of the template to make; nil is all.
+	// Units are the Units of the template to deploy; nil selects all.
 	Units []string
 	// Parameters is a mapping with a value for each parameter; nil is none.
 	Parameters *document.Node
@@ -45,7 +45,7 @@ func (s Stack) YAML() string {
 			b.WriteString("    " + line)
 		}
 	}
-	b.WriteString("  # Units of the template to make; without units all of them.\n")
+	b.WriteString("  # Units of the template to deploy. The default is all.\n")
 	if s.Units == nil {
 		b.WriteString("  # units: [web]\n")
 		return b.String()
@@ -60,7 +60,7 @@ func (s Stack) YAML() string {
 // A StackTemplate is a new StackTemplate.
 type StackTemplate struct {
 	Name string
-	// Text is the document as somebody wrote it; "" is an example.
+	// Text is the document that the user supplied; nil selects an example.
 	Text []byte
 }
 
@@ -76,7 +76,7 @@ func (s StackTemplate) Check(file string, data []byte) error {
 	return resource.CheckPath(file, s.Name, template.Name)
 }
 
-// YAML implements Document. A given text stays as it is, comments included; only the schema is named where it is not.
+// YAML implements Document. Text is kept, with its comments; only a missing schema directive is added.
 func (s StackTemplate) YAML() string {
 	gvk := resource.GVK{APIVersion: resource.CoreAPI, Kind: "StackTemplate"}
 	if s.Text != nil {
@@ -90,7 +90,7 @@ func (s StackTemplate) YAML() string {
   # Parameters; each Stack gives each of them a value of exactly this type: string, integer, number, boolean, object or array.
   parameters:
     - {name: size, type: string}
-    # Where the states of a Stack are: no two Stacks may share one.
+    # Backend settings. No two Stacks may share a state.
     - {name: network-backend, type: object}
     - {name: app-backend, type: object}
   # Units of each Stack by name. A Unit "app" of the Stack "shop" is called shop/app.
@@ -110,7 +110,7 @@ func (s StackTemplate) YAML() string {
     app:
       apiVersion: unit.gitopsctr.io/v1
       kind: Terraform
-      # Units of this template that come first; references say it by themselves.
+      # Units of this template to deploy first. References imply this order.
       dependsOn: [network]
       spec:
         source: {path: app, inputs: ["**/*"]}

@@ -20,7 +20,7 @@ type Unit struct {
 	Bundle string
 }
 
-// KindOf returns the Unit kind that a person means by the name of a kind or of its driver.
+// KindOf returns the Unit kind with the given name or driver name.
 func KindOf(name string) (kind string, ok bool) {
 	for _, k := range resource.UnitKinds() {
 		if facts, _ := resource.UnitKindOf(k); strings.EqualFold(name, k) || name == facts.Driver {

@@ -31,7 +31,7 @@ func (f *Fingerprints) merge(other Fingerprints) {
 
 func (f *Fingerprints) node() *document.Node {
 	if len(f.fields) == 0 {
-		return nothing
+		return document.NewNull()
 	}
 	return document.NewMap(f.fields...)
 }
@@ -50,13 +50,10 @@ func (i *Inputs) Merge(other Inputs) {
 	i.ImportedEvidence.merge(other.ImportedEvidence)
 }
 
-// nothing is the null that most of them are.
-var nothing = document.NewNull()
-
 // Node returns spec.resolvedInputs: null without fingerprints, else an object with all five keys, null where empty.
 func (i *Inputs) Node() *document.Node {
 	if i.Promotions.Len()+i.Receipts.Len()+i.Artifacts.Len()+i.ImportedArtifacts.Len()+i.ImportedEvidence.Len() == 0 {
-		return nothing
+		return document.NewNull()
 	}
 	return document.NewMap(
 		document.NewField("promotions", i.Promotions.node()),

@@ -8,6 +8,7 @@ package expression
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -61,6 +62,9 @@ type Reference struct {
 	Node *document.Node
 }
 
+// ReadsProducer reports whether the reference reads a Unit's Receipt or artifact.
+func (r *Reference) ReadsProducer() bool { return r.Kind == FromReceipt || r.Kind == FromArtifact }
+
 // String names the reference for a person: "fromReceipt infrastructure /outputs/api_url".
 func (r *Reference) String() string {
 	parts := []string{string(r.Kind)}
@@ -112,12 +116,10 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 	if kind == "" {
 		return nil, nil
 	}
-	if len(n.Fields()) != 1 {
-		for _, f := range n.Fields() {
-			if f.Key != string(kind) {
-				return nil, fault(at, n, fmt.Sprintf("%s stands beside %q, but a reference must be the only key of its mapping", kind, f.Key),
-					"move the other keys out of this mapping")
-			}
+	for _, f := range n.Fields() {
+		if f.Key != string(kind) {
+			return nil, fault(at, n, fmt.Sprintf("%s stands beside %q, but a reference must be the only key of its mapping", kind, f.Key),
+				"move the other keys out of this mapping")
 		}
 	}
 	target := n.Fields()[0].Value
@@ -182,13 +184,13 @@ func (r *Reference) set(at string, f document.Field) error {
 		}
 	case "unit":
 		r.Unit = text
-		if !qualifiedName(text) {
+		if resource.CheckQualifiedName(text) != nil {
 			return fault(at, f.Value, fmt.Sprintf("%q is not a Unit name", text),
 				"use lower-case letters, digits and '-', with '/' between a Stack and its Unit")
 		}
 	case "name":
 		r.Name = text
-		if !qualifiedName(text) {
+		if resource.CheckQualifiedName(text) != nil {
 			return fault(at, f.Value, fmt.Sprintf("%q is not a name", text), "use lower-case letters, digits and '-'")
 		}
 	case "apiVersion":
@@ -214,34 +216,30 @@ func (r *Reference) set(at string, f document.Field) error {
 // Walk calls visit for every outer reference in the template n, in document order; it stops at the first error. It does
 // not descend into a reference: fallbacks are parsed (an invalid one is an error) but not visited.
 func Walk(at string, n *document.Node, visit func(*Reference) error) error {
-	return walk(&place{pointer: at}, n, visit)
+	return walk([]string{at}, n, visit)
 }
 
-func walk(at *place, n *document.Node, visit func(*Reference) error) error {
+// walk keeps the pointer as a list of tokens, because only references need it joined.
+func walk(at []string, n *document.Node, visit func(*Reference) error) error {
 	if referenceKind(n) != "" {
-		ref, err := Parse(at.String(), n)
+		ref, err := Parse(strings.Join(at, "/"), n)
 		if err != nil {
 			return err
 		}
 		return visit(ref)
 	}
-	if n == nil || len(n.Items())+len(n.Fields()) == 0 {
-		return nil
+	_, err := n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
+		return child, walk(append(at, childToken(n, i)), child, visit)
+	})
+	return err
+}
+
+// childToken returns the JSON Pointer token of a node's i-th child.
+func childToken(n *document.Node, i int) string {
+	if n.Kind == document.Map {
+		return document.PointerToken(n.Fields()[i].Key)
 	}
-	below := &place{above: at} // one for all: it is read before the next one's turn
-	for i, item := range n.Items() {
-		below.index = i
-		if err := walk(below, item, visit); err != nil {
-			return err
-		}
-	}
-	for i := range n.Fields() {
-		below.member = &n.Fields()[i]
-		if err := walk(below, below.member.Value, visit); err != nil {
-			return err
-		}
-	}
-	return nil
+	return strconv.Itoa(i)
 }
 
 // Normal returns the normal form of the template n, as input hashes and desired documents know it: each reference holds
@@ -287,9 +285,7 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 		target.Add(field)
 	}
 	normal := document.NewMap(document.NewField(string(r.Kind), target))
-	if r.Node != nil {
-		normal.Line, normal.Column = r.Node.Line, r.Node.Column
-	}
+	normal.Line, normal.Column = r.Node.Line, r.Node.Column
 	return normal, nil
 }
 
@@ -322,21 +318,6 @@ func kindOf(n *document.Node) string {
 		return document.Null.String()
 	}
 	return n.Kind.String()
-}
-
-// qualifiedName tells whether s is name(/name)*, each [a-z0-9][a-z0-9-]*.
-func qualifiedName(s string) bool {
-	for part := range strings.SplitSeq(s, "/") {
-		if part == "" || part[0] == '-' {
-			return false
-		}
-		for i := range len(part) {
-			if c := part[i]; (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 func upperCamel(s string) bool {

@@ -38,11 +38,10 @@ type Cause string
 
 // The causes.
 const (
-	NoReceipt     Cause = "receipt does not exist"
-	StaleReceipt  Cause = "receipt is stale"
-	NoObservedRef Cause = "observed state does not exist"
-	BadArtifact   Cause = "artifact does not match its descriptor"
-	NoPromotion   Cause = "no promotion is active"
+	NoReceipt    Cause = "receipt does not exist"
+	StaleReceipt Cause = "receipt is stale"
+	BadArtifact  Cause = "artifact does not match its descriptor"
+	NoPromotion  Cause = "no promotion is active"
 	// LapsedPromotion is a recorded promotion whose source was rewritten or removed since. No fallback hides it.
 	LapsedPromotion Cause = "promotion is no longer valid"
 	// NoImport is an artifact that a Stack imports and that the promoted environment does not have.
@@ -98,7 +97,7 @@ type Result struct {
 // *document.Error with the place of the reference that failed.
 func Resolve(at, own string, n *document.Node, lookup Lookup, dry bool) (Result, error) {
 	r := resolver{lookup: lookup, own: own, dry: dry}
-	value, err := r.template(&place{pointer: at}, n)
+	value, err := r.template([]string{at}, n)
 	if err != nil {
 		return Result{}, err
 	}
@@ -113,7 +112,7 @@ func Resolve(at, own string, n *document.Node, lookup Lookup, dry bool) (Result,
 // says so: "(known after apply of network)". Only people may read what comes of it.
 func Draft(at, own string, n *document.Node, lookup Lookup) (*document.Node, error) {
 	r := resolver{lookup: lookup, own: own, dry: true, draft: true}
-	return r.template(&place{pointer: at}, n)
+	return r.template([]string{at}, n)
 }
 
 type resolver struct {
@@ -126,22 +125,17 @@ type resolver struct {
 	fallbacks []*Reference
 }
 
-func (r *resolver) template(at *place, n *document.Node) (*document.Node, error) {
+func (r *resolver) template(at []string, n *document.Node) (*document.Node, error) {
 	if referenceKind(n) != "" {
-		pointer := at.String()
+		pointer := strings.Join(at, "/")
 		ref, err := Parse(pointer, n)
 		if err != nil {
 			return nil, err
 		}
 		return r.reference(pointer, ref)
 	}
-	below := place{above: at} // one for all: it is read before the next one's turn
 	return n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
-		below.index = i
-		if n.Kind == document.Map {
-			below.member = &n.Fields()[i]
-		}
-		return r.template(&below, child)
+		return r.template(append(at, childToken(n, i)), child)
 	})
 }
 
@@ -156,7 +150,7 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 	case errors.As(err, &wait):
 		if r.dry && ref.Fallback != nil && wait.Cause != LapsedPromotion {
 			r.fallbacks = append(r.fallbacks, ref)
-			return r.template(&place{pointer: at}, ref.Fallback)
+			return r.template([]string{at}, ref.Fallback)
 		}
 		if r.draft {
 			return document.NewString(unknownText(wait, ref)), nil

@@ -138,7 +138,6 @@ type Builder struct {
 type cache struct {
 	last     *desired.Candidate
 	hasher   *source.Hasher
-	hashes   *desired.InputHashes
 	usable   map[string]bool // by source revision
 	renderer *runner.Renderer
 
@@ -156,7 +155,7 @@ type cache struct {
 func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
 	in := &Inputs{Reader: r, Scope: s, Request: request, Documents: documents, Promoting: promoting}
 	return &Builder{Inputs: in, ownership: ownershipCheck{Inputs: in}, cache: cache{
-		recorded: promotion.NewRecorded(documents.Declarations), hasher: &source.Hasher{}, hashes: &desired.InputHashes{}, usable: map[string]bool{},
+		recorded: promotion.NewRecorded(documents.Declarations), hasher: &source.Hasher{}, usable: map[string]bool{},
 	}}
 }
 
@@ -195,7 +194,6 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Sources:        b.Analyzer.Index,
 		Materializer:   b.renderer(),
 		Hasher:         b.cache.hasher,
-		InputHashes:    b.cache.hashes,
 		State:          view.State,
 		Usable:         b.revisionUsable,
 		ExternalInputs: b.changedExternalInputs,
@@ -235,7 +233,6 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err != nil {
 		return nil, err
 	}
-	view.Cache.Know(candidate)
 	return candidate, nil
 }
 

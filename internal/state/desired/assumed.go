@@ -13,35 +13,32 @@ type Assumed interface {
 	Artifact(ref *expression.Reference) (expression.Evidence, bool)
 }
 
-// assuming is a lookup in which assumed evidence takes the place of evidence that is not there. Evidence that is there wins.
-type assuming struct {
+// substituting is a lookup that falls back to planned or assumed evidence. artifact may be nil.
+type substituting struct {
 	expression.Lookup
-	assumed Assumed
+	receipt  func(unit string) (expression.Evidence, bool)
+	artifact func(*expression.Reference) (expression.Evidence, bool)
 }
 
 // Receipt implements expression.Lookup.
-func (a assuming) Receipt(unit string) (expression.Evidence, error) {
-	e, err := a.Lookup.Receipt(unit)
-	var missing *expression.Unavailable
-	if !errors.As(err, &missing) {
-		return e, err
-	}
-	if assumed, ok := a.assumed.Receipt(unit); ok {
-		assumed.Planned = true // a pointer that leads nowhere in it waits
-		return assumed, nil
+func (s substituting) Receipt(unit string) (expression.Evidence, error) {
+	e, err := s.Lookup.Receipt(unit)
+	if _, waits := errors.AsType[*expression.Unavailable](err); waits {
+		if substitute, ok := s.receipt(unit); ok {
+			substitute.Planned = true // a missing output waits
+			return substitute, nil
+		}
 	}
 	return e, err
 }
 
 // Artifact implements expression.Lookup.
-func (a assuming) Artifact(ref *expression.Reference) (expression.Evidence, error) {
-	e, err := a.Lookup.Artifact(ref)
-	var missing *expression.Unavailable
-	if !errors.As(err, &missing) {
-		return e, err
-	}
-	if assumed, ok := a.assumed.Artifact(ref); ok {
-		return assumed, nil
+func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+	e, err := s.Lookup.Artifact(ref)
+	if _, waits := errors.AsType[*expression.Unavailable](err); waits && s.artifact != nil {
+		if substitute, ok := s.artifact(ref); ok {
+			return substitute, nil
+		}
 	}
 	return e, err
 }
@@ -56,10 +53,7 @@ func (b *builder) assume(in *unitInput, lookup expression.Lookup) {
 		*in = attempt
 		return
 	}
-	for _, path := range b.candidate.owned[in.name] {
-		b.candidate.drop(path)
-	}
-	delete(b.candidate.owned, in.name)
+	b.candidate.dropUnit(in.name)
 	values := map[string]*document.Node{}
 	for _, template := range in.doc.Unit.Templates() {
 		if value, err := expression.Draft(template.Pointer, in.name, template.Node, lookup); err == nil {

@@ -15,7 +15,6 @@ func BenchmarkBuild(b *testing.B) {
 		b.Run(fmt.Sprintf("units=%d", units), func(b *testing.B) {
 			s := chain(b, units)
 			in := s.input(b)
-			in.InputHashes = &InputHashes{}
 			candidate, err := Build(b.Context(), in)
 			check(b, err)
 			if waiting := len(candidate.Waiting()); waiting > 0 {

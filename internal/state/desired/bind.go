@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -38,38 +37,12 @@ func (b *builder) bind() error {
 	for path, f := range b.Projection.files {
 		b.root(path, f)
 	}
-	stacks := b.Projection.stacks
-	from, complete := make([]string, len(stacks)), make([]*stackDocument, len(stacks))
-	parallel.Each(len(stacks), func(i int) {
-		if from[i] = b.boundFrom(stacks[i]); stacks[i].bound.path == "" || stacks[i].bound.from != from[i] {
-			if active := b.completeProjection(stacks[i]); active != nil {
-				complete[i] = b.stackDocument(stacks[i], active)
-			}
-		}
-	})
-	for i, s := range stacks {
-		if err := b.bindStack(s, from[i], complete[i]); err != nil {
+	for _, s := range b.Projection.stacks {
+		if err := b.bindStack(s); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// completeProjection is the active projection of a Stack with all of its Units; nil when one waits or is missing.
-func (b *builder) completeProjection(s *projected) *document.Node {
-	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
-	bindings := make([]document.Field, 0, len(s.declared))
-	for _, u := range s.declared {
-		unit := b.candidate.units[name+"/"+u.Name]
-		if unit == nil || b.candidate.Blocks[name+"/"+u.Name] != "" {
-			return nil
-		}
-		bindings = append(bindings, document.NewField(u.Name, stack.Binding(structural, u, unit.Unit)))
-	}
-	if _, dropped := stack.DropUnbound(bindings); len(dropped) > 0 {
-		return nil
-	}
-	return stack.Active(structural, bindings)
 }
 
 // root writes a root document; an older one in another format goes.
@@ -113,19 +86,15 @@ func (b *builder) boundFrom(s *projected) string {
 
 // bindStack writes one Stack. A run builds its candidate after each Receipt, and most Stacks are as they were then. complete is
 // its document with all of its Units, nil when it has to be put together Unit by Unit.
-func (b *builder) bindStack(s *projected, from string, complete *stackDocument) error {
+func (b *builder) bindStack(s *projected) error {
+	from := b.boundFrom(s)
 	if s.bound.path != "" && s.bound.from == from {
 		b.root(s.bound.path, s.bound.file)
 		return nil
 	}
 	before := b.unstable
 	b.unstable = false
-	var err error
-	if complete != nil {
-		err = b.writeStack(complete)
-	} else {
-		err = b.bindAnew(s)
-	}
+	err := b.bindAnew(s)
 	if err == nil && !b.unstable {
 		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
 		s.bound = bound{from, path, b.candidate.Files[path]}
@@ -171,7 +140,7 @@ func (b *builder) bindAnew(s *projected) error {
 		}
 		b.omit(name+"/"+unit, waits)
 	}
-	return b.writeStack(b.stackDocument(s, stack.Active(structural, rest)))
+	return b.writeStack(s, stack.Active(structural, rest))
 }
 
 func sameDependencies(binding *document.Node, u stack.Unit) bool {
@@ -181,31 +150,20 @@ func sameDependencies(binding *document.Node, u stack.Unit) bool {
 	return binding.Get("kind").Str() == u.Kind && slices.Equal(was, is)
 }
 
-// A stackDocument is the document of a Stack, which may be the one that is there.
-type stackDocument struct {
-	resource.Stack
-	path  string
-	there bool
-}
-
-func (b *builder) stackDocument(s *projected, active *document.Node) *stackDocument {
-	d := &stackDocument{Stack: *s.resource, path: rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)}
+// writeStack writes a Stack with an active projection. An equal document keeps its bytes.
+func (b *builder) writeStack(s *projected, active *document.Node) error {
+	d, path := *s.resource, rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
 	d.Spec = d.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
 	was := b.roots["Stack "+d.Metadata.Name]
-	d.there = was != nil && was.Path == d.path && was.Metadata.Equal(d.Metadata) && document.Equal(was.Spec, d.Spec)
-	return d
-}
-
-func (b *builder) writeStack(d *stackDocument) error {
-	if d.there {
-		b.root(d.path, File{Blob: blobIn(b.State.Desired.Tree, d.path)})
+	if was != nil && was.Path == path && was.Metadata.Equal(d.Metadata) && document.Equal(was.Spec, d.Spec) {
+		b.root(path, File{Blob: was.Blob})
 		return nil
 	}
 	data, err := d.Encode(b.Project.WriteFormat)
 	if err != nil {
 		return fmt.Errorf("Stack %s: %w", d.Metadata.Name, err)
 	}
-	b.root(d.path, written(data))
+	b.root(path, written(data))
 	return nil
 }
 
@@ -224,7 +182,7 @@ func (b *builder) incompatible(s *projected, unit, waits string, previous *docum
 			b.omit(name+"/"+u.Name, waits)
 		}
 	}
-	return b.writeStack(b.stackDocument(s, previous))
+	return b.writeStack(s, previous)
 }
 
 // omit takes a Unit out of the candidate that depends on one which is not there yet.
@@ -253,11 +211,7 @@ func (b *builder) retain(name string) {
 // altered takes out what the candidate has of a Unit. Such a candidate is no base for the next one.
 func (b *builder) altered(name string) {
 	b.unstable = true
-	for _, path := range b.candidate.owned[name] {
-		b.candidate.drop(path)
-	}
-	delete(b.candidate.owned, name)
-	delete(b.candidate.units, name)
+	b.candidate.dropUnit(name)
 }
 
 func (b *builder) decide(name string, change func(*Decision)) {

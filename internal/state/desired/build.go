@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -34,8 +33,6 @@ type Input struct {
 	Materializer Materializer
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
-	// InputHashes keep the hashes of the documents over several builds of one run; nil keeps nothing.
-	InputHashes *InputHashes
 	// State are the environment's current planes.
 	State *observed.State
 	// Usable tells whether a Unit may keep the source revision that it has (chapter B, 3.4 step 6).
@@ -188,9 +185,10 @@ func (b *builder) admit() error {
 		b.order = append(b.order, name)
 	}
 	slices.Sort(b.order)
-	checked := make([]error, len(b.order))
-	parallel.Each(len(b.order), func(i int) { checked[i] = b.check(b.inputs[b.order[i]].doc) })
-	return errors.Join(append(faults, checked...)...)
+	for _, name := range b.order {
+		faults = append(faults, b.check(b.inputs[name].doc))
+	}
+	return errors.Join(faults...)
 }
 
 // check checks one document, beside all that there are.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // outcome is what a test says of a Decision.
@@ -250,26 +249,5 @@ func TestSourceUnavailable(t *testing.T) {
 	}
 	if diff := cmp.Diff(SourceUnavailableError{Unit: "app", Revision: revision}, *refused); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
-// TestInputHashesAreKept: a second build on the same documents and source reads no source file again.
-func TestInputHashesAreKept(t *testing.T) {
-	t.Parallel()
-	s := pair(t)
-	in := s.input(t)
-	in.InputHashes = &InputHashes{}
-	first, err := Build(t.Context(), in)
-	check(t, err)
-	clear(s.source) // from here on reading a file fails
-	in.Hasher = &source.Hasher{}
-	second, err := Build(t.Context(), in)
-	check(t, err)
-	if diff := cmp.Diff(after(first, s.desired), after(second, s.desired)); diff != "" {
-		t.Errorf("(-first +second):\n%s", diff)
-	}
-	in.InputHashes = nil
-	if _, err := Build(t.Context(), in); err == nil {
-		t.Error("without the hashes: want an error of reading the source")
 	}
 }

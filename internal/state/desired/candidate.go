@@ -67,8 +67,6 @@ type File struct {
 	Content []byte // nil when carried
 }
 
-var _ observed.Written = (*Candidate)(nil)
-
 // A Candidate is the next tree of the desired ref.
 type Candidate struct {
 	Files     map[string]File
@@ -79,60 +77,45 @@ type Candidate struct {
 	units   map[string]*candidateUnit
 	owned   map[string][]string // the files that are there for a Unit's sake, by its name
 	differs map[string]bool     // the paths at which the candidate is not as the current tree
-	edits   []gitstate.Edit     // what Edits returns, nil until asked for
 	// built is what the candidate was built by, nil once it was altered: then it is no base for the next one.
 	built *builder
 }
 
 type candidateUnit struct {
 	*resource.Unit
-	path, blob string
+	blob string
 }
 
 // Edits are the differences between the current tree and the candidate, sorted by path; none means a no-op.
 func (c *Candidate) Edits() []gitstate.Edit {
-	if c.edits == nil {
-		c.edits = make([]gitstate.Edit, 0, len(c.differs))
-		for _, path := range slices.Sorted(maps.Keys(c.differs)) {
-			if f, kept := c.Files[path]; kept {
-				c.edits = append(c.edits, gitstate.Edit{Path: path, Content: f.Content, Blob: carriedBlob(f)})
-			} else {
-				c.edits = append(c.edits, gitstate.Edit{Path: path, Delete: true})
-			}
+	edits := make([]gitstate.Edit, 0, len(c.differs))
+	for _, path := range slices.Sorted(maps.Keys(c.differs)) {
+		if f, kept := c.Files[path]; kept {
+			edits = append(edits, gitstate.Edit{Path: path, Content: f.Content, Blob: carriedBlob(f)})
+		} else {
+			edits = append(edits, gitstate.Edit{Path: path, Delete: true})
 		}
 	}
-	return slices.Clone(c.edits)
+	return edits
 }
 
 // compare finds all paths at which the candidate is not as the current tree.
 func (c *Candidate) compare() {
-	c.differs, c.edits = map[string]bool{}, nil
-	kept := 0
-	for _, f := range c.current.Files("") {
-		switch now, ok := c.Files[f.Path]; {
-		case !ok:
-			c.differs[f.Path] = true
-		case now.Blob == f.Blob:
-			kept++
-			continue
-		default:
-			kept++
-			c.differs[f.Path] = true
-		}
-	}
-	if kept == len(c.Files) {
-		return
-	}
+	c.differs = map[string]bool{}
 	for path := range c.Files {
-		if !c.differs[path] {
-			c.compareAt(path)
+		c.differs[path] = true
+	}
+	for _, f := range c.current.Files("") {
+		if c.Files[f.Path].Blob == f.Blob {
+			delete(c.differs, f.Path)
+		} else {
+			c.differs[f.Path] = true
 		}
 	}
 }
 
 // compareAt finds whether the candidate is as the current tree at a path.
 func (c *Candidate) compareAt(path string) {
-	c.edits = nil
 	if c.Files[path].Blob == blobIn(c.current, path) {
 		delete(c.differs, path)
 	} else {
@@ -211,27 +194,6 @@ func (c *Candidate) Keeps(u *observed.Unit) bool {
 	return kept != nil && kept.blob == u.Blob
 }
 
-// WrittenUnit implements observed.Written. The values of a document that is read from a file are no shared objects (chapter A 4), so a
-// Unit with such objects is left out.
-func (c *Candidate) WrittenUnit(name, path, blob string) *resource.Unit {
-	u := c.units[name]
-	if u == nil || u.path != path || u.blob != blob || u.Spec.Shares() {
-		return nil
-	}
-	if u.File == path {
-		return u.Unit
-	}
-	written := *u.Unit
-	written.File = path
-	return &written
-}
-
-// WrittenBlocks implements observed.Written.
-func (c *Candidate) WrittenBlocks(blob string) (resource.TransitionBlocks, bool) {
-	f := c.Files[resource.BlocksPath]
-	return c.Blocks, f.Content != nil && f.Blob == blob
-}
-
 // Decision is what the candidate does with a Unit; false when it has no such Unit or is nil.
 func (c *Candidate) Decision(unit string) (Decision, bool) {
 	if c == nil {
@@ -279,3 +241,12 @@ func (c *Candidate) setFor(unit, path string, f File) {
 func written(content []byte) File { return File{Blob: document.BlobID(content), Content: content} }
 
 func (c *Candidate) carry(f gitstate.File) { c.set(f.Path, File{Blob: f.Blob}) }
+
+// dropUnit removes a Unit's document and payload.
+func (c *Candidate) dropUnit(name string) {
+	for _, path := range c.owned[name] {
+		c.drop(path)
+	}
+	delete(c.owned, name)
+	delete(c.units, name)
+}

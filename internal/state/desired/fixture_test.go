@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"bytes"
 	"context"
 	"io/fs"
 	"maps"
@@ -119,38 +118,7 @@ func (s setting) build(t testing.TB) *Candidate {
 	t.Helper()
 	c, err := Build(t.Context(), s.input(t))
 	check(t, err)
-	checkWritten(t, c)
 	return c
-}
-
-// checkWritten holds what a candidate tells of the Units that it writes against what a reader of their files finds.
-func checkWritten(t testing.TB, c *Candidate) {
-	t.Helper()
-	for path, f := range c.Files {
-		name, ok := resource.QualifiedNameOf(path, resource.UnitsPath)
-		if !ok || f.Content == nil {
-			continue
-		}
-		read, err := resource.DecodeUnit(path, f.Content)
-		check(t, err)
-		written := c.WrittenUnit(name, path, f.Blob)
-		if written == nil {
-			if d, _ := c.Decision(name); d.Disposition == Resolved && !c.Unit(name).Spec.Shares() {
-				t.Errorf("%s: the candidate does not tell the Unit that it writes", path)
-			}
-			continue
-		}
-		again, err := written.Marked().Encode(document.FormatOf(path))
-		check(t, err)
-		want, err := read.Marked().Encode(document.FormatOf(path))
-		check(t, err)
-		if written.File != read.File || !read.Says(written.Kind, written.Metadata, written.Spec) || !bytes.Equal(again, want) {
-			t.Errorf("%s: the candidate tells another Unit than it writes:\n%s\nwant\n%s", path, again, want)
-		}
-		if !slices.Equal(written.Producers(), read.Producers()) {
-			t.Errorf("%s: want the producers %v, got %v", path, read.Producers(), written.Producers())
-		}
-	}
 }
 
 // after is the desired plane that publishing the candidate leaves.

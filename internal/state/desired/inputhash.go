@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -12,55 +11,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// InputHashes keep the input hashes of authored Units over several builds on the same documents and source: a converge
-// builds again after every Receipt, and evidence does not enter the hash. The zero value is ready; it may be used
-// concurrently; nil keeps nothing.
-type InputHashes struct {
-	mu     sync.Mutex
-	hashes map[inputHashKey]string
-}
-
-type inputHashKey struct {
-	unit *resource.AuthoredUnit
-	tree *source.Index
-}
-
-func (h *InputHashes) get(key inputHashKey) (string, bool) {
-	if h == nil {
-		return "", false
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	hash, ok := h.hashes[key]
-	return hash, ok
-}
-
-func (h *InputHashes) put(key inputHashKey, hash string) {
-	if h == nil {
-		return
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.hashes == nil {
-		h.hashes = map[inputHashKey]string{}
-	}
-	h.hashes[key] = hash
-}
-
 // inputHash hashes the authored spec, with its references in normal form, and the input files (chapter B, 3.2 and 3.3). A
 // Unit without source has none.
 func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) {
 	authored := in.doc.Unit.Source()
-	if authored == nil {
-		return "", nil
+	if authored == nil || in.hash != "" {
+		return in.hash, nil
 	}
 	tree, err := b.sourceOf(ctx, authored)
 	if err != nil {
 		return "", fmt.Errorf("Unit %s: %w", in.name, err)
-	}
-	key := inputHashKey{in.doc.Unit, tree}
-	if known, ok := b.InputHashes.get(key); ok {
-		return known, nil
 	}
 	normal, err := in.doc.hashed().Normal(expression.Normal)
 	if err != nil {
@@ -75,9 +35,8 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 		return "", in.sourceFault(err)
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
-	hash := resource.InputHash(kind, normal, inputFiles(files))
-	b.InputHashes.put(key, hash)
-	return hash, nil
+	in.hash = resource.InputHash(kind, normal, inputFiles(files))
+	return in.hash, nil
 }
 
 // sourceOf is the tree that a source's files are in: the one of the revision that it names, or that of the run.
@@ -93,9 +52,6 @@ func (b *builder) sourceOf(ctx context.Context, authored *resource.Source) (*sou
 
 // hashInputs hashes the inputs of all documents on all CPUs and keeps the hashes; faults show when the Unit's own turn comes.
 func (b *builder) hashInputs(ctx context.Context) {
-	if b.InputHashes == nil {
-		return
-	}
 	parallel.Each(len(b.order), func(i int) {
 		in := b.inputs[b.order[i]]
 		if in.doc.Unit != nil && (b.SourceRevision != "" || in.doc.SourceRevision() != "") {

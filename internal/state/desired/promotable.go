@@ -131,16 +131,3 @@ func inAnySpec(kind, pointer string) error {
 	}
 	return resource.CheckSpecPointer(kind, pointer)
 }
-
-// eachReference visits all references of a Unit, those in fallbacks included; faults of parsing are reported elsewhere.
-func eachReference(u *resource.AuthoredUnit, visit func(*expression.Reference)) {
-	var walk func(r *expression.Reference) error
-	walk = func(r *expression.Reference) error {
-		visit(r)
-		if r.Fallback == nil {
-			return nil
-		}
-		return expression.Walk(r.At, r.Fallback, walk)
-	}
-	_ = expression.Walk("", u.Spec, walk) // what cannot be parsed is no reference
-}

@@ -48,16 +48,7 @@ func (p *Promotion) unit(name string) (*resource.Unit, string, error) {
 }
 
 func (p *Promotion) load(name string) (*resource.Unit, string, error) {
-	blobs := map[string]string{}
-	path, err := resource.Representation(resource.UnitsPath+"/"+name, func(path string) bool {
-		for _, f := range p.Tree.Files(path) {
-			if f.Path == path {
-				blobs[path] = f.Blob
-				return true
-			}
-		}
-		return false
-	})
+	path, err := resource.Representation(resource.UnitsPath+"/"+name, func(path string) bool { return blobIn(p.Tree, path) != "" })
 	if err != nil {
 		return nil, "", fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
 	}
@@ -72,7 +63,7 @@ func (p *Promotion) load(name string) (*resource.Unit, string, error) {
 	if err != nil {
 		return nil, "", fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
 	}
-	return u, blobs[path], nil
+	return u, blobIn(p.Tree, path), nil
 }
 
 // promotionOf is what fromPromotion reads from in a document, nil when no promotion is active.

@@ -1,41 +1,51 @@
 package desired
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Producers returns the Units of its own environment that a document reads, outside of fallbacks, and those of spec.dependsOn, sorted.
+// Producers returns the Units of its own environment that a document depends on or reads outside fallbacks, sorted.
 func Producers(u *resource.AuthoredUnit) []string {
 	out := u.Spec.Get("dependsOn").Strs()
-	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // a fault is reported where documents are admitted
-		if (r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact) && !resource.IsExternal(r.Unit) && !slices.Contains(out, r.Unit) {
+	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // CheckReferences reports parse errors
+		if r.ReadsProducer() && !resource.IsExternal(r.Unit) {
 			out = append(out, r.Unit)
 		}
 		return nil
 	})
 	slices.Sort(out)
-	return out
+	return slices.Compact(out)
 }
 
-// ReadsPromotion tells whether a document holds fromPromotion, in a dryFallback too.
-func ReadsPromotion(d Declaration) bool {
-	if d.Unit == nil {
-		return false
-	}
-	found := errors.New("found")
-	var visit func(r *expression.Reference) error
-	visit = func(r *expression.Reference) error {
-		if r.Kind == expression.FromPromotion {
-			return found
+// readsOf is Producers including fallbacks and other environments.
+func readsOf(u *resource.AuthoredUnit) []string {
+	out := u.Spec.Get("dependsOn").Strs()
+	eachReference(u, func(r *expression.Reference) {
+		if r.ReadsProducer() {
+			out = append(out, r.Unit)
 		}
-		if r.Fallback == nil {
-			return nil
-		}
-		return expression.Walk(r.At, r.Fallback, visit)
+	})
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// ReadsPromotion reports whether a document uses fromPromotion, even in a fallback.
+func ReadsPromotion(d Declaration) (found bool) {
+	if d.Unit != nil {
+		eachReference(d.Unit, func(r *expression.Reference) { found = found || r.Kind == expression.FromPromotion })
 	}
-	return errors.Is(expression.Walk("", d.Unit.Spec, visit), found)
+	return found
+}
+
+// eachReference visits all references of a Unit, including those in fallbacks.
+func eachReference(u *resource.AuthoredUnit, visit func(*expression.Reference)) {
+	var walk func(r *expression.Reference) error
+	walk = func(r *expression.Reference) error {
+		visit(r)
+		return expression.Walk(r.At, r.Fallback, walk)
+	}
+	_ = expression.Walk("", u.Spec, walk) // CheckReferences reports parse errors
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -152,11 +151,7 @@ func (r *rebuilding) markReadersDue(name string) {
 
 // forget takes out what the candidate has of a Unit.
 func (r *rebuilding) forget(name string) {
-	for _, path := range r.candidate.owned[name] {
-		r.candidate.drop(path)
-	}
-	delete(r.candidate.owned, name)
-	delete(r.candidate.units, name)
+	r.candidate.dropUnit(name)
 	delete(r.candidate.Blocks, name)
 }
 
@@ -250,24 +245,6 @@ func linksOf(inputs map[string]*unitInput) *links {
 		}
 	}
 	return l
-}
-
-// readsOf are the Units whose evidence a document may read, in its fallbacks too, and those of spec.dependsOn.
-func readsOf(u *resource.AuthoredUnit) []string {
-	out := u.Spec.Get("dependsOn").Strs()
-	var visit func(r *expression.Reference) error
-	visit = func(r *expression.Reference) error {
-		if r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact {
-			out = append(out, r.Unit)
-		}
-		if r.Fallback == nil {
-			return nil
-		}
-		return expression.Walk(r.At, r.Fallback, visit)
-	}
-	_ = expression.Walk("", u.Spec, visit) // a fault is told where documents are admitted
-	slices.Sort(out)
-	return slices.Compact(out)
 }
 
 // ranked is a heap of Units by their rank.

@@ -53,7 +53,7 @@ type life struct {
 	setting
 	names []string
 	dry   bool
-	told  map[string]string // what plans predict, by Unit
+	seen  map[string]string // what plans predict, by Unit
 	state *observed.State
 }
 
@@ -96,7 +96,7 @@ func (l *life) happen() {
 		}
 	case 13:
 		if l.dry {
-			l.told[name] = fmt.Sprintf(`{"outputs":{"host":"t%d"}}`, l.random.IntN(2))
+			l.seen[name] = fmt.Sprintf(`{"outputs":{"host":"t%d"}}`, l.random.IntN(2))
 		}
 	}
 }
@@ -118,7 +118,7 @@ func said(c *Candidate) any {
 	type unit struct{ Path, Blob string }
 	units := map[string]unit{}
 	for name, u := range c.units {
-		units[name] = unit{u.path, u.blob}
+		units[name] = unit{u.blob}
 	}
 	decisions := make([]string, len(c.Decisions))
 	for i, d := range c.Decisions {
@@ -145,7 +145,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 7))
-			l := &life{t: t, random: random, dry: seed%4 == 3, told: map[string]string{},
+			l := &life{t: t, random: random, dry: seed%4 == 3, seen: map[string]string{},
 				setting: setting{source: plane{}, authored: plane{}, desired: plane{}, observed: plane{}, dry: seed%4 == 3}}
 			for i := range 14 {
 				name := fmt.Sprintf("u%02d", i)
@@ -168,10 +168,9 @@ func TestRebuildIsAsBuild(t *testing.T) {
 			}
 			in := l.input(t)
 			in.FinishesDeletions = seed%3 == 0
-			in.InputHashes = &InputHashes{}
 			if l.dry {
 				in.Planned = func(unit string) (expression.Evidence, bool) {
-					text := l.told[unit]
+					text := l.seen[unit]
 					if text == "" {
 						return expression.Evidence{}, false
 					}
@@ -181,7 +180,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 			var previous *Candidate
 			reused := 0
 			for round := range 60 {
-				told := maps.Clone(l.told)
+				seen := maps.Clone(l.seen)
 				for range random.IntN(4) {
 					l.happen()
 				}
@@ -191,8 +190,8 @@ func TestRebuildIsAsBuild(t *testing.T) {
 				in.State, in.Previous, in.Changed = l.state, nil, nil
 				want, wantErr := Build(t.Context(), in)
 				in.Previous = previous
-				for name, text := range l.told {
-					if told[name] != text {
+				for name, text := range l.seen {
+					if seen[name] != text {
 						in.Changed = append(in.Changed, name)
 					}
 				}
@@ -225,7 +224,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 // A run builds its candidate hundreds of times: the last one must not keep those before it.
 func TestRebuildKeepsNothingOfItsPast(t *testing.T) {
 	t.Parallel()
-	l := &life{t: t, told: map[string]string{}, setting: setting{desired: plane{}, observed: plane{},
+	l := &life{t: t, seen: map[string]string{}, setting: setting{desired: plane{}, observed: plane{},
 		source: plane{"app/main.tf": "app"}, authored: plane{"app.yaml": terraformUnit("app", "size: 1") + "    observeOutputs: [host]\n"}}}
 	in := l.input(t)
 	l.next()

@@ -64,7 +64,7 @@ func runAgain(before, now []stack.Unit) int {
 		old, there := was[u.Name]
 		changed[u.Name] = there && !document.Equal(old.Spec, u.Spec)
 		_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // it was parsed before
-			if r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact {
+			if r.ReadsProducer() {
 				reads[u.Name] = append(reads[u.Name], r.Unit)
 			}
 			return nil

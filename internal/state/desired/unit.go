@@ -17,7 +17,8 @@ type unitInput struct {
 	doc    *Declaration
 	name   string
 	source *resource.Source
-	moved  bool // the source revision had to be refreshed without a change of inputs
+	moved  bool   // the source revision had to be refreshed without a change of inputs
+	hash   string // the input hash, once computed
 	stage  stage
 	waits  []*expression.Unavailable
 	// blocked is a reason that has no reference: another resource of this name has to go first.
@@ -187,12 +188,12 @@ func (b *builder) resolveOnce(in *unitInput) error {
 		known: func(unit string) bool { return b.inputs[unit] != nil || b.State.Unit(unit) != nil }}
 	var lookup expression.Lookup = present
 	if b.Planned != nil {
-		lookup = predicting{lookup, b.Planned}
+		lookup = substituting{Lookup: present, receipt: b.Planned}
 	}
 	if err := b.fill(in, lookup); err != nil || b.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
 		return err
 	}
-	b.assume(in, assuming{present, b.Assumed})
+	b.assume(in, substituting{present, b.Assumed.Receipt, b.Assumed.Artifact})
 	return nil
 }
 
@@ -249,7 +250,7 @@ func (b *builder) write(in *unitInput, spec *document.Node) error {
 	path := resource.UnitPath(in.name, b.Project.WriteFormat)
 	if in.blocked == "" && current != nil && current.Path == path && current.Says(in.doc.Kind(), metadata, spec) {
 		b.candidate.setFor(in.name, path, File{Blob: current.Blob})
-		b.candidate.units[in.name] = &candidateUnit{Unit: current.Unit, path: path, blob: current.Blob}
+		b.candidate.units[in.name] = &candidateUnit{Unit: current.Unit, blob: current.Blob}
 		return nil
 	}
 	u, err := resource.NewUnit(in.doc.Kind(), metadata, spec)
@@ -265,7 +266,7 @@ func (b *builder) write(in *unitInput, spec *document.Node) error {
 		return fmt.Errorf("Unit %s: %w", in.name, err)
 	}
 	b.candidate.setFor(in.name, path, written(data))
-	b.candidate.units[in.name] = &candidateUnit{Unit: u, path: path, blob: b.candidate.Files[path].Blob}
+	b.candidate.units[in.name] = &candidateUnit{Unit: u, blob: b.candidate.Files[path].Blob}
 	in.causes = causes(in.causes, current, spec)
 	return nil
 }

@@ -130,9 +130,7 @@ func (s *State) readUnit(name string, d gitstate.Difference) error {
 		return duplicate(other, &Unit{Path: d.Path})
 	}
 	u := &Unit{Name: name, Path: d.Path, Blob: d.After}
-	if u.Unit = s.cache.writtenUnit(u); u.Unit != nil {
-		u.producers = u.Unit.Producers()
-	} else if err := u.load(s.Desired.Tree, nil); err != nil { // what is superseded is not asked for again
+	if err := u.load(s.Desired.Tree, nil); err != nil { // what is superseded is not asked for again
 		return err
 	}
 	s.units[name] = u

@@ -71,39 +71,6 @@ type State struct {
 // may be used concurrently; a nil Cache keeps nothing.
 type Cache struct {
 	units, receipts sync.Map
-	written         atomic.Pointer[Written]
-}
-
-// A Written knows the desired documents that this run wrote itself, so that nobody decodes them again. What it returns must not change
-// any more.
-type Written interface {
-	// WrittenUnit is the Unit whose document has the path and blob id, nil when it is not there.
-	WrittenUnit(name, path, blob string) *resource.Unit
-	// WrittenBlocks are the blocks whose file has the blob id; false when they are not there.
-	WrittenBlocks(blob string) (resource.TransitionBlocks, bool)
-}
-
-// Know tells the cache who wrote the newest documents.
-func (c *Cache) Know(w Written) { c.written.Store(&w) }
-
-func (c *Cache) writtenUnit(u *Unit) *resource.Unit {
-	if c == nil {
-		return nil
-	}
-	if w := c.written.Load(); w != nil {
-		return (*w).WrittenUnit(u.Name, u.Path, u.Blob)
-	}
-	return nil
-}
-
-func (c *Cache) writtenBlocks(blob string) (resource.TransitionBlocks, bool) {
-	if c == nil || blob == "" {
-		return nil, false
-	}
-	if w := c.written.Load(); w != nil {
-		return (*w).WrittenBlocks(blob)
-	}
-	return nil, false
 }
 
 // NewCache returns an empty Cache.
@@ -229,16 +196,6 @@ func (s *State) loadControl() error {
 
 func (s *State) loadBlocks() error {
 	s.Blocks = resource.TransitionBlocks{}
-	var blob string
-	for _, f := range s.Desired.Tree.Files(resource.BlocksPath) {
-		if f.Path == resource.BlocksPath {
-			blob = f.Blob
-		}
-	}
-	if blocks, ok := s.cache.writtenBlocks(blob); ok {
-		s.Blocks = blocks
-		return nil
-	}
 	data, err := s.Desired.Tree.ReadFile(resource.BlocksPath)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
