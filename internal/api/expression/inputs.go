@@ -2,7 +2,7 @@ package expression
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// Fingerprints maps what was read to what identifies that version of it, in the order of first reading.
+// Fingerprints maps each piece of evidence to the version that was read, in the order of first use.
 type Fingerprints struct {
 	fields []document.Field
 	places map[string]int // key → index in fields
@@ -36,7 +36,7 @@ func (f *Fingerprints) node() *document.Node {
 	return document.NewMap(f.fields...)
 }
 
-// Inputs are the fingerprints of everything that a Unit's references read, by kind of evidence (chapter B, 5.3).
+// Inputs are the fingerprints of all evidence that a Unit read (docs/spec/b-apply-references.md, section 5.3).
 type Inputs struct {
 	Promotions, Receipts, Artifacts, ImportedArtifacts, ImportedEvidence Fingerprints
 }

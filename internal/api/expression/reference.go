@@ -1,8 +1,8 @@
-// Package expression is the reference language of Unit specs: fromReceipt, fromArtifact, fromPromotion, fromEnvironment
-// and fromParameter (specification, chapter B section 5).
+// Package expression is the reference language of Unit specs: fromReceipt, fromArtifact, fromPromotion, fromEnvironment and
+// fromParameter (docs/spec/b-apply-references.md, section 5).
 //
-// Its central idea is that resolving has three outcomes: a value with the fingerprints of what was read, a wait with its
-// reasons, or an error. The package knows no git, no files and no drivers: evidence comes through the Lookup interface.
+// Resolving has three outcomes: a value with the fingerprints of its evidence, a wait with reasons, or an error. The package does not
+// access Git, files or drivers: evidence comes through a Lookup.
 package expression
 
 import (
@@ -50,8 +50,8 @@ type Reference struct {
 	Unit string
 	// Name, APIVersion and ArtifactKind select an artifact; Name is also the parameter of fromParameter.
 	Name, APIVersion, ArtifactKind string
-	// Pointer selects a part of the value; "" is the whole. HasPointer tells a given "" from none, which matters for
-	// fromPromotion only: there an absent pointer is inferred from the expression's place.
+	// Pointer selects a part of the value. HasPointer distinguishes an empty pointer from an absent one, which fromPromotion infers from
+	// the reference's position.
 	Pointer    string
 	HasPointer bool
 	// Fallback is dryFallback as authored, nil when there is none; an authored null is a Null node.
@@ -65,7 +65,7 @@ type Reference struct {
 // ReadsProducer reports whether the reference reads a Unit's Receipt or artifact.
 func (r *Reference) ReadsProducer() bool { return r.Kind == FromReceipt || r.Kind == FromArtifact }
 
-// String names the reference for a person: "fromReceipt infrastructure /outputs/api_url".
+// String formats the reference for messages: "fromReceipt infrastructure /outputs/api_url".
 func (r *Reference) String() string {
 	parts := []string{string(r.Kind)}
 	switch r.Kind {
@@ -84,8 +84,8 @@ func (r *Reference) String() string {
 	return strings.Join(parts, " ")
 }
 
-// Origin says for a person which value the reference reads: "/outputs/api_url of the Receipt of Unit infrastructure". The
-// pointer below leads on from there; own is the name of the Unit that the reference stands in.
+// Origin describes the referenced value: "/outputs/api_url of the Receipt of Unit infrastructure". own is the consumer's name, and
+// below is appended to the pointer.
 func (r *Reference) Origin(own, below string) string {
 	unit, pointer := r.Unit, r.Pointer
 	if r.Kind == FromPromotion {
@@ -109,8 +109,7 @@ func (r *Reference) Origin(own, below string) string {
 	return pointer + below + " of " + what
 }
 
-// Parse reads n as a reference. It returns nil and no error when n is plain data, and a *document.Error, positioned and
-// with a pointer below "/spec", when n has a reference key but is no valid expression. Nested fallbacks are parsed too.
+// Parse parses a reference, including its fallbacks. It returns nil for plain data, and a *document.Error for an invalid reference.
 func Parse(at string, n *document.Node) (*Reference, error) {
 	kind := referenceKind(n)
 	if kind == "" {
@@ -118,40 +117,40 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 	}
 	for _, f := range n.Fields() {
 		if f.Key != string(kind) {
-			return nil, fault(at, n, fmt.Sprintf("%s stands beside %q, but a reference must be the only key of its mapping", kind, f.Key),
+			return nil, errorAt(at, n, fmt.Sprintf("%s has the sibling key %q, but a reference must be the only key of its mapping", kind, f.Key),
 				"move the other keys out of this mapping")
 		}
 	}
 	target := n.Fields()[0].Value
-	at2 := at + "/" + string(kind)
+	targetAt := at + "/" + string(kind)
 	if target == nil || target.Kind != document.Map {
-		return nil, fault(at2, orElse(target, n), fmt.Sprintf("%s must be a mapping, not %s", kind, kindOf(target)),
+		return nil, errorAt(targetAt, orElse(target, n), fmt.Sprintf("%s must be a mapping, not %s", kind, kindOf(target)),
 			"write its fields: "+strings.Join(fieldsOf[kind], ", "))
 	}
 	ref := &Reference{Kind: kind, At: at, Node: n}
 	for _, f := range target.Fields() {
 		if !slices.Contains(fieldsOf[kind], f.Key) {
-			e := fault(at2+"/"+document.PointerToken(f.Key), f.Value, fmt.Sprintf("%s has no field %q", kind, f.Key),
+			e := errorAt(targetAt+"/"+document.PointerToken(f.Key), f.Value, fmt.Sprintf("%s has no field %q", kind, f.Key),
 				"its fields are "+strings.Join(fieldsOf[kind], ", "))
 			if f.Line > 0 {
 				e.Line, e.Column = f.Line, f.Column
 			}
 			return nil, e
 		}
-		if err := ref.set(at2, f); err != nil {
+		if err := ref.set(targetAt, f); err != nil {
 			return nil, err
 		}
 	}
 	for _, name := range requiredOf[kind] {
 		if !target.Has(name) {
-			return nil, fault(at2, orElse(target, n), fmt.Sprintf("%s needs the field %q", kind, name), "")
+			return nil, errorAt(targetAt, orElse(target, n), fmt.Sprintf("%s needs the field %q", kind, name), "")
 		}
 	}
 	ref.Unit = resource.ExternalName(target.Get("environment").Str(), ref.Unit)
 	return ref, nil
 }
 
-// referenceKind is the first reference key of n, "" for plain data.
+// referenceKind returns the first reference key of n, or "" for plain data.
 func referenceKind(n *document.Node) Kind {
 	if n == nil || n.Kind != document.Map {
 		return ""
@@ -174,40 +173,40 @@ func (r *Reference) set(at string, f document.Field) error {
 		return Walk(r.At, r.Fallback, func(*Reference) error { return nil })
 	}
 	if f.Value == nil || f.Value.Kind != document.String {
-		return fault(at, f.Value, fmt.Sprintf("%s must be a string, not %s", f.Key, kindOf(f.Value)), "quote the value")
+		return errorAt(at, f.Value, fmt.Sprintf("%s must be a string, not %s", f.Key, kindOf(f.Value)), "quote the value")
 	}
 	text := f.Value.Text
 	switch f.Key {
 	case "environment":
 		if resource.CheckName(text) != nil {
-			return fault(at, f.Value, fmt.Sprintf("%q is not an environment name", text), "use lower-case letters, digits and '-'")
+			return errorAt(at, f.Value, fmt.Sprintf("%q is not an environment name", text), "use lower-case letters, digits and '-'")
 		}
 	case "unit":
 		r.Unit = text
 		if resource.CheckQualifiedName(text) != nil {
-			return fault(at, f.Value, fmt.Sprintf("%q is not a Unit name", text),
+			return errorAt(at, f.Value, fmt.Sprintf("%q is not a Unit name", text),
 				"use lower-case letters, digits and '-', with '/' between a Stack and its Unit")
 		}
 	case "name":
 		r.Name = text
 		if resource.CheckQualifiedName(text) != nil {
-			return fault(at, f.Value, fmt.Sprintf("%q is not a name", text), "use lower-case letters, digits and '-'")
+			return errorAt(at, f.Value, fmt.Sprintf("%q is not a name", text), "use lower-case letters, digits and '-'")
 		}
 	case "apiVersion":
 		r.APIVersion = text
 		if !strings.Contains(text, "/") {
-			return fault(at, f.Value, fmt.Sprintf("%q is not an API version", text),
+			return errorAt(at, f.Value, fmt.Sprintf("%q is not an API version", text),
 				"write group/version, for example artifact.gitopsctr.io/v1")
 		}
 	case "kind":
 		r.ArtifactKind = text
 		if !upperCamel(text) {
-			return fault(at, f.Value, fmt.Sprintf("%q is not a kind", text), "start with a capital letter, then letters and digits")
+			return errorAt(at, f.Value, fmt.Sprintf("%q is not a kind", text), "start with a capital letter, then letters and digits")
 		}
 	case "pointer":
 		r.Pointer, r.HasPointer = text, true
 		if _, err := document.ParsePointer(text); err != nil {
-			return fault(at, f.Value, err.Error(), "start with '/'; write '~' as '~0' and '/' inside a key as '~1'")
+			return errorAt(at, f.Value, err.Error(), "start with '/'; write '~' as '~0' and '/' inside a key as '~1'")
 		}
 	}
 	return nil
@@ -242,9 +241,8 @@ func childToken(n *document.Node, i int) string {
 	return strconv.Itoa(i)
 }
 
-// Normal returns the normal form of the template n, as input hashes and desired documents know it: each reference holds
-// only the fields of its kind, in their order; an empty pointer is left out, except that it stays for fromPromotion when
-// given, and that the typed positions of FrontendS3Cloudfront always write it (chapter B, 3.3 and 5.1).
+// Normal returns the form of a template that is hashed and stored: fields are ordered and defaults omitted. In typed positions an
+// empty pointer is written too (docs/spec/b-apply-references.md, section 5.1).
 func Normal(n *document.Node, typed bool) (*document.Node, error) {
 	ref, err := Parse("", n)
 	if err != nil {
@@ -298,7 +296,7 @@ func Localize(n *document.Node, environment string) *document.Node {
 	return n.Mapped(func(child *document.Node) *document.Node { return Localize(child, environment) })
 }
 
-func fault(at string, n *document.Node, message, fix string) *document.Error {
+func errorAt(at string, n *document.Node, message, fix string) *document.Error {
 	e := &document.Error{Pointer: "/spec" + at, Message: message, Fix: fix}
 	if n != nil {
 		e.Line, e.Column = n.Line, n.Column

@@ -106,7 +106,7 @@ func TestVectors(t *testing.T) {
 func TestParseErrorsSayWhereAndHow(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ in, want string }{
-		"sibling key":    {`{"fromReceipt":{"unit":"a"},"x":1}`, `:1:6: /spec/v: fromReceipt stands beside "x", but a reference must be the only key of its mapping; move the other keys out of this mapping`},
+		"sibling key":    {`{"fromReceipt":{"unit":"a"},"x":1}`, `:1:6: /spec/v: fromReceipt has the sibling key "x", but a reference must be the only key of its mapping; move the other keys out of this mapping`},
 		"unknown field":  {`{"fromReceipt":{"unit":"a","point":"/x"}}`, `:1:33: /spec/v/fromReceipt/point: fromReceipt has no field "point"; its fields are environment, unit, pointer, dryFallback`},
 		"missing unit":   {`{"fromReceipt":{}}`, `:1:21: /spec/v/fromReceipt: fromReceipt needs the field "unit"`},
 		"null target":    {`{"fromPromotion":null}`, `:1:23: /spec/v/fromPromotion: fromPromotion must be a mapping, not null; write its fields: unit, pointer, dryFallback`},

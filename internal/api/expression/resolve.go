@@ -8,32 +8,30 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Lookup finds the evidence that references read. An *Unavailable error makes the Unit wait (its Reference is filled in
-// here); any other error ends the whole command.
+// A Lookup finds the evidence for references. An *Unavailable error makes the Unit wait; any other error fails the command.
 type Lookup interface {
-	// Receipt returns status.result of the Unit's current Receipt, and the Receipt file's blob id.
+	// Receipt returns status.result of the Unit's current Receipt, and the Receipt file's blob ID.
 	Receipt(unit string) (Evidence, error)
 	// Artifact returns the whole artifact document, and its descriptor's digest.
 	Artifact(ref *Reference) (Evidence, error)
-	// Promotion returns the spec of a Unit in the promotion's source, and its file's blob id. inferred tells that the
-	// pointer is not authored, so that the kinds must be equal.
+	// Promotion returns the spec and blob ID of a promoted Unit. If the pointer is inferred, both Units must have the same kind.
 	Promotion(unit string, inferred bool) (Evidence, error)
 	// Environment returns {name, …spec} of the Environment as authored.
 	Environment() *document.Node
 }
 
-// Evidence is a document that a reference reads from, and what identifies exactly this version of it.
+// Evidence is a document that references read, with the fingerprint of its version.
 type Evidence struct {
 	Document    *document.Node
 	Fingerprint string
 	// Imported is the evidence object of an artifact that a Stack imports, nil for an artifact of this environment.
 	Imported *document.Node
-	// Planned tells that the Document holds only what a plan predicts: a member of a member of it is complete, but more of
-	// them may come. So a pointer that leads nowhere, or not that deep, waits.
+	// Planned is set if Document holds only planned outputs. Each output is complete but others may be missing, so a pointer waits unless
+	// it reaches a known output.
 	Planned bool
 }
 
-// Cause is the kind of thing that a waiting reference lacks.
+// A Cause is the reason why a reference waits.
 type Cause string
 
 // The causes.
@@ -58,17 +56,15 @@ const (
 type Unavailable struct {
 	Reference *Reference
 	Cause     Cause
-	// Producer is the qualified name of the Unit that has to be observed first, "" when it is no Unit's evidence.
+	// Producer is the Unit that must be deployed first, if any.
 	Producer string
-	// Detail adds to the cause what a person needs, "" for nothing.
+	// Detail optionally explains the cause.
 	Detail string
-	// Hint says why the evidence is not there, as far as it is known, "" for nothing. It is for reports and no part of the
-	// stored reason.
+	// Hint is an optional remedy for reports. It is not stored.
 	Hint string
 }
 
-// Error returns the text that is stored as the block's reason. It holds no revision and no time, so that the same cause
-// gives the same bytes (chapter B, section 6).
+// Error returns the reason to store. It has no revision or time, so the same cause always gives the same bytes.
 func (u *Unavailable) Error() string {
 	s := string(u.Cause)
 	if u.Producer != "" {
@@ -84,17 +80,16 @@ func (u *Unavailable) Error() string {
 type Result struct {
 	// Value is the template with every reference replaced; nil when something waits.
 	Value *document.Node
-	// Inputs are the fingerprints of what was read.
+	// Inputs are the fingerprints of the evidence.
 	Inputs Inputs
 	// Waits are the references without evidence, in document order; empty when Value is complete.
 	Waits []*Unavailable
-	// Fallbacks are the references whose dryFallback stands in Value.
+	// Fallbacks are the references that were replaced by their dryFallback.
 	Fallbacks []*Reference
 }
 
-// Resolve replaces every reference in the template n, whose place below spec is at. own is the Unit's own qualified name.
-// With dry, a waiting reference takes its dryFallback. The result waits, or the value holds no reference. An error is a
-// *document.Error with the place of the reference that failed.
+// Resolve replaces the references in a template. at is its pointer below spec, and own the Unit's qualified name. With dry, a waiting
+// reference takes its dryFallback. An error is a *document.Error at the failed reference.
 func Resolve(at, own string, n *document.Node, lookup Lookup, dry bool) (Result, error) {
 	r := resolver{lookup: lookup, own: own, dry: dry}
 	value, err := r.template([]string{at}, n)
@@ -108,8 +103,7 @@ func Resolve(at, own string, n *document.Node, lookup Lookup, dry bool) (Result,
 	return result, nil
 }
 
-// Draft replaces every reference in the template n as Resolve does in a dry run, and those whose value is not known by a text that
-// says so: "(known after apply of network)". Only people may read what comes of it.
+// Draft is a dry Resolve for display only. It replaces unknown values by placeholders such as "(known after apply of network)".
 func Draft(at, own string, n *document.Node, lookup Lookup) (*document.Node, error) {
 	r := resolver{lookup: lookup, own: own, dry: true, draft: true}
 	return r.template([]string{at}, n)
@@ -119,7 +113,7 @@ type resolver struct {
 	lookup    Lookup
 	own       string
 	dry       bool
-	draft     bool // a text stands for what is not known
+	draft     bool // use placeholders for unknown values
 	inputs    Inputs
 	waits     []*Unavailable
 	fallbacks []*Reference
@@ -139,8 +133,8 @@ func (r *resolver) template(at []string, n *document.Node) (*document.Node, erro
 	})
 }
 
-// reference returns the value of one reference, or nil after noting that it waits. Once something waits, a failing
-// reference is noted no more: its error shows when the wait is over, as if resolving had stopped at the wait.
+// reference returns the value of a reference, or records a wait and returns nil. Errors after the first wait are postponed until that
+// wait is over.
 func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) {
 	value, err := r.read(at, ref)
 	var wait *Unavailable
@@ -163,20 +157,20 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 		return nil, nil
 	}
 	if ref.Kind == FromParameter {
-		return nil, fault(at, ref.Node, "fromParameter stands outside a StackTemplate",
+		return nil, errorAt(at, ref.Node, "fromParameter is used outside a StackTemplate",
 			"only StackTemplates have parameters; write the value, or use another reference")
 	}
-	// The fault of another document is told at the reference, where the author can act.
+	// Report errors of other documents at the reference, where the author can act.
 	message := strings.ReplaceAll(err.Error(), "\n", "; ")
 	fix := ""
-	var missing *notThere
+	var missing *missingValueError
 	if errors.As(err, &missing) {
 		fix = missing.fix()
 	}
-	return nil, fault(at, ref.Node, fmt.Sprintf("%s cannot be resolved: %s", ref, message), fix)
+	return nil, errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved: %s", ref, message), fix)
 }
 
-// unknownText stands for a value that is not known.
+// unknownText returns the placeholder for an unknown value.
 func unknownText(wait *Unavailable, ref *Reference) string {
 	if wait.Producer == "" || ref.Kind == FromPromotion {
 		return "(not known: " + string(wait.Cause) + ")"
@@ -242,21 +236,21 @@ func (r *resolver) valueOf(e Evidence, pointer string, into *Fingerprints, key, 
 // valueAt follows a pointer into evidence.
 func valueAt(n *document.Node, pointer string) (*document.Node, error) {
 	value, err := n.At(pointer)
-	var fault *document.PointerError
-	if errors.As(err, &fault) {
-		return nil, &notThere{fault, n}
+	var problem *document.PointerError
+	if errors.As(err, &problem) {
+		return nil, &missingValueError{problem, n}
 	}
 	return value, err
 }
 
-// notThere is a pointer that leads nowhere in the evidence that it was followed in.
-type notThere struct {
+// A missingValueError reports a pointer that does not resolve in the evidence.
+type missingValueError struct {
 	*document.PointerError
 	in *document.Node
 }
 
-// fix names the keys that stand where the pointer goes wrong; values are never named.
-func (e *notThere) fix() string {
+// fix lists the available keys. It never shows values.
+func (e *missingValueError) fix() string {
 	tokens, err := document.ParsePointer(e.Pointer)
 	if err != nil || e.Index < 0 || e.Index >= len(tokens) {
 		return ""
@@ -271,7 +265,7 @@ func (e *notThere) fix() string {
 		return ""
 	}
 	if len(at.Fields()) == 0 {
-		return "there is nothing to read at that place"
+		return "that mapping is empty"
 	}
 	const most = 12
 	var keys []string
@@ -281,5 +275,5 @@ func (e *notThere) fix() string {
 	if len(at.Fields()) > most {
 		keys = append(keys, "…")
 	}
-	return "known there: " + strings.Join(keys, ", ")
+	return "available keys: " + strings.Join(keys, ", ")
 }

@@ -84,7 +84,7 @@ func TestResolve(t *testing.T) {
 		"promotion infers its pointer":      {in: `{"fromPromotion":{}}`, promoted: true, value: `"1.2"`, inputs: `{"promotions":{"me#/v":"src-me-true"}}`},
 		"promotion with an explicit whole":  {in: `{"fromPromotion":{"unit":"other","pointer":""}}`, promoted: true, value: `{"x":1}`, inputs: `{"promotions":{"other#":"src-other-false"}}`},
 		"promotion from a missing Unit":     {in: `{"fromPromotion":{"unit":"none","dryFallback":1}}`, promoted: true, dry: true, err: `/spec/v: fromPromotion none cannot be resolved: the promotion's source has no Unit none`},
-		"parameter outside a template":      {in: `{"fromParameter":{"name":"p"}}`, err: `/spec/v: fromParameter stands outside a StackTemplate`},
+		"parameter outside a template":      {in: `{"fromParameter":{"name":"p"}}`, err: `/spec/v: fromParameter is used outside a StackTemplate`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

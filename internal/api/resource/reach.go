@@ -107,7 +107,7 @@ func nothingThere(known []string) string {
 		return "there is nothing below that place"
 	}
 	slices.Sort(known)
-	return "is not there; known there: " + strings.Join(slices.Compact(known), ", ")
+	return "is not there; available keys: " + strings.Join(slices.Compact(known), ", ")
 }
 
 // isIndex tells whether a reference token can be a list index.

@@ -102,7 +102,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	projection, err := desired.Project(desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: in.Templates, Stacks: in.Stacks,
-		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, Durable: b.StacksOnly, Only: b.stacksOf,
+		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: b.StacksOnly, Only: b.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
 		Within:    func(revision, of string) (bool, error) { return b.Store.History.IsAncestor(ctx, revision, of) },

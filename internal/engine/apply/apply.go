@@ -93,7 +93,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 func Unstorable(run *report.Run, c *desired.Candidate) error {
 	var units []string
 	for _, d := range c.Decisions {
-		if d.Fault != nil {
+		if d.Err != nil {
 			units = append(units, d.Unit)
 		}
 	}

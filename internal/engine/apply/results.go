@@ -30,8 +30,8 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 		if d.Reason != "" && d.Disposition != desired.Untouched {
 			out[i].Reason = waitReason(d)
 		}
-		if d.Fault != nil {
-			out[i].Outcome, out[i].Err = report.Failed, d.Fault.Error()
+		if d.Err != nil {
+			out[i].Outcome, out[i].Err = report.Failed, d.Err.Error()
 		}
 		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
 			out[i].Producers = slices.Clone(a.Documents.Producers[out[i].Unit])
@@ -88,8 +88,8 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 			continue
 		}
 		a.Reported[d.Unit] = d.Reason
-		if d.Fault != nil {
-			for _, problem := range report.Problems(d.Fault) {
+		if d.Err != nil {
+			for _, problem := range report.Problems(d.Err) {
 				problem.Unit = d.Unit
 				a.svc.Report.Emit(problem)
 			}

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// Assumed are values for what is not known yet, such as those that were recorded last. false means that there is none to assume.
+// Assumed supplies substitutes, such as the last recorded values, for unavailable evidence. false means that there is none.
 type Assumed interface {
 	Receipt(unit string) (expression.Evidence, bool)
 	Artifact(ref *expression.Reference) (expression.Evidence, bool)
@@ -43,8 +43,8 @@ func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, 
 	return e, err
 }
 
-// assume tries to give a Unit that waits its document with assumed values. Where that comes to nothing, for want of a value or
-// because one has a wrong type, the Unit goes on waiting, and its draft shows what its author wrote.
+// assume resolves a waiting Unit with assumed values. If one is missing or has the wrong type, the Unit keeps waiting and gets a draft
+// instead.
 func (b *builder) assume(in *unitInput, lookup expression.Lookup) {
 	attempt := *in
 	attempt.waits, attempt.fallbacks = nil, nil

@@ -11,10 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An IncompatibleStackError refuses a change of a Stack's topology that cannot be taken over while Units of it wait.
+// An IncompatibleStackError refuses to change a Stack's dependencies while one of its Units waits.
 type IncompatibleStackError struct {
 	Stack, File string
-	// Unit is the Unit whose bond cannot be kept, Waits who waits, with the reason.
+	// Unit is the Unit whose binding would change. Waits is the Unit that waits, for Reason.
 	Unit, Waits, Reason string
 }
 
@@ -24,7 +24,7 @@ func (e *IncompatibleStackError) Error() string {
 		e.Stack, e.Unit, e.Waits, e.Reason)
 }
 
-// bind writes the projected Stacks with the Units that stand for them (chapter E, 7.5).
+// bind writes the projected Stacks with the bindings of their Units (docs/spec/e-stacks.md, section 7.5).
 func (b *builder) bind() error {
 	if b.Projection == nil {
 		return nil
@@ -35,7 +35,7 @@ func (b *builder) bind() error {
 	}
 	b.roots = roots
 	for path, f := range b.Projection.files {
-		b.root(path, f)
+		b.writeRoot(path, f)
 	}
 	for _, s := range b.Projection.stacks {
 		if err := b.bindStack(s); err != nil {
@@ -45,12 +45,12 @@ func (b *builder) bind() error {
 	return nil
 }
 
-// root writes a root document; an older one in another format goes.
-func (b *builder) root(path string, f File) {
+// writeRoot writes a Stack or StackTemplate, and removes copies in other formats.
+func (b *builder) writeRoot(path string, f File) {
 	if stem, dotted := strings.CutSuffix(path, path[strings.LastIndexByte(path, '.'):]); dotted && !isControl(path) {
 		for _, other := range resource.Representations(stem) {
 			if other != path {
-				if _, there := b.candidate.Files[other]; there {
+				if _, exists := b.candidate.Files[other]; exists {
 					b.candidate.drop(other)
 				}
 			}
@@ -59,14 +59,14 @@ func (b *builder) root(path string, f File) {
 	b.candidate.set(path, f)
 }
 
-// bound is what a Stack's document came to the last time, and what of.
-type bound struct {
+// boundStack caches the document of a Stack. from is its bindingKey.
+type boundStack struct {
 	from, path string
 	file       File
 }
 
-// boundFrom names what a Stack's document depends on in the candidate.
-func (b *builder) boundFrom(s *projected) string {
+// bindingKey identifies the parts of the candidate that determine a Stack's document.
+func (b *builder) bindingKey(s *projected) string {
 	name := s.resource.Metadata.Name
 	var from strings.Builder
 	if was := b.roots["Stack "+name]; was != nil {
@@ -84,26 +84,25 @@ func (b *builder) boundFrom(s *projected) string {
 	return from.String()
 }
 
-// bindStack writes one Stack. A run builds its candidate after each Receipt, and most Stacks are as they were then. complete is
-// its document with all of its Units, nil when it has to be put together Unit by Unit.
+// bindStack writes one Stack. The cache keeps a rebuild proportional to the Stacks that changed.
 func (b *builder) bindStack(s *projected) error {
-	from := b.boundFrom(s)
+	from := b.bindingKey(s)
 	if s.bound.path != "" && s.bound.from == from {
-		b.root(s.bound.path, s.bound.file)
+		b.writeRoot(s.bound.path, s.bound.file)
 		return nil
 	}
 	before := b.unstable
 	b.unstable = false
-	err := b.bindAnew(s)
+	err := b.bindUnits(s)
 	if err == nil && !b.unstable {
 		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
-		s.bound = bound{from, path, b.candidate.Files[path]}
+		s.bound = boundStack{from, path, b.candidate.Files[path]}
 	}
 	b.unstable = b.unstable || before
 	return err
 }
 
-func (b *builder) bindAnew(s *projected) error {
+func (b *builder) bindUnits(s *projected) error {
 	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
 	var previous *document.Node
 	if was := b.roots["Stack "+name]; was != nil {
@@ -156,19 +155,18 @@ func (b *builder) writeStack(s *projected, active *document.Node) error {
 	d.Spec = d.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
 	was := b.roots["Stack "+d.Metadata.Name]
 	if was != nil && was.Path == path && was.Metadata.Equal(d.Metadata) && document.Equal(was.Spec, d.Spec) {
-		b.root(path, File{Blob: was.Blob})
+		b.writeRoot(path, File{Blob: was.Blob})
 		return nil
 	}
 	data, err := d.Encode(b.Project.WriteFormat)
 	if err != nil {
 		return fmt.Errorf("Stack %s: %w", d.Metadata.Name, err)
 	}
-	b.root(path, written(data))
+	b.writeRoot(path, written(data))
 	return nil
 }
 
-// incompatible refuses a change of a Stack's topology that nobody could finish. Progress without documents keeps the Stack as it
-// is instead: what it bound stays bound.
+// incompatible refuses a change of dependencies that would deadlock. A run without documents keeps the previous bindings instead.
 func (b *builder) incompatible(s *projected, unit, waits string, previous *document.Node) error {
 	name := s.resource.Metadata.Name
 	if s.asked || b.Projection.moved != nil {
@@ -185,31 +183,31 @@ func (b *builder) incompatible(s *projected, unit, waits string, previous *docum
 	return b.writeStack(s, previous)
 }
 
-// omit takes a Unit out of the candidate that depends on one which is not there yet.
+// omit removes a Unit whose dependency has no document yet.
 func (b *builder) omit(name, waitsFor string) {
 	b.decide(name, func(d *Decision) {
 		d.Disposition, d.Changed = Omitted, false
 		if d.Reason == "" {
-			d.Reason = "depends on Units that are not there yet: " + waitsFor + " waits"
+			d.Reason = "depends on Units that do not exist yet: " + waitsFor + " waits"
 		}
 	})
-	b.altered(name)
+	b.discard(name)
 }
 
-// retain keeps a Unit's documents as they are now.
+// retain keeps a Unit's current files.
 func (b *builder) retain(name string) {
 	current := b.State.Unit(name)
 	if current == nil {
 		return
 	}
-	b.altered(name)
+	b.discard(name)
 	b.candidate.setFor(name, current.Path, File{Blob: current.Blob})
 	b.carryPayload(name)
 	b.decide(name, func(d *Decision) { d.Disposition, d.Changed = Retained, false })
 }
 
-// altered takes out what the candidate has of a Unit. Such a candidate is no base for the next one.
-func (b *builder) altered(name string) {
+// discard removes a Unit's files. The candidate cannot be rebuilt incrementally afterwards.
+func (b *builder) discard(name string) {
 	b.unstable = true
 	b.candidate.dropUnit(name)
 }
@@ -223,7 +221,7 @@ func (b *builder) decide(name string, change func(*Decision)) {
 	}
 }
 
-// released tells whether a Unit belongs to a projected Stack that no longer declares it: then it is to go.
+// released reports whether a Unit's Stack no longer declares it.
 func (b *builder) released(u *observed.Unit) bool {
 	owner := u.Metadata.Owner
 	if owner == nil || u.Metadata.Deletion != nil || b.Projection == nil {
@@ -235,7 +233,7 @@ func (b *builder) released(u *observed.Unit) bool {
 	return found && b.Projection.stacks[at].resource.Metadata.UID == owner.UID
 }
 
-// prune finds the Stacks and StackTemplates of the partition that are not among its documents (chapter E, section 10).
+// prune finds the partition's Stacks and StackTemplates that have no document (docs/spec/e-stacks.md, section 10).
 func (b *builder) prune() error {
 	if b.Partition == "" {
 		return nil
@@ -253,7 +251,7 @@ func (b *builder) prune() error {
 	return nil
 }
 
-// markPruned marks them for deletion, as they are now.
+// markPruned marks the pruned roots for deletion.
 func (b *builder) markPruned() error {
 	roots, err := b.State.Roots()
 	if err != nil || len(b.pruned) == 0 {

@@ -20,10 +20,9 @@ type Input struct {
 	Environment *resource.Environment
 	// Declarations are the Units of the request; only they are applied.
 	Declarations []Declaration
-	// Projection are the Stacks of the request, whose Units are among the declarations; nil without Stacks.
+	// Projection holds the Stacks of the request, or is nil. Their Units are among the declarations.
 	Projection *Projection
-	// Source is the tree that input hashes are taken over, with the explicit documents in place of the authored ones. It serves
-	// the declarations that name no revision of their own.
+	// Source is the tree to hash for declarations without their own revision. Explicit documents replace the authored ones in it.
 	Source *source.Index
 	// SourceRevision is the commit of Source, "" for the worktree.
 	SourceRevision string
@@ -33,14 +32,13 @@ type Input struct {
 	Materializer Materializer
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
-	// State are the environment's current planes.
+	// State is the environment's current state.
 	State *observed.State
-	// Usable tells whether a Unit may keep the source revision that it has (chapter B, 3.4 step 6).
+	// Usable reports whether a Unit may keep its source revision (docs/spec/b-apply-references.md, section 3.4).
 	Usable func(ctx context.Context, revision string) (bool, error)
-	// ExternalInputs tells which parts of the source outside of a document's inputs, on which its outcome depends, differ between a
-	// revision and SourceRevision; nil tells of none.
+	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and SourceRevision.
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
-	// Promotion is what fromPromotion of roots reads from, nil when none is active: such a reference then waits.
+	// Promotion serves fromPromotion in direct Units. If it is nil, such references wait.
 	Promotion *Promotion
 	// Partition is the partition that owns the documents, "" for none.
 	Partition string
@@ -48,31 +46,29 @@ type Input struct {
 	Partial bool
 	// Frozen are Units that keep their current document and do not wait. Previous must be nil with them.
 	Frozen []string
-	// FinishesDeletions lets Units that are being deleted wait, since the caller carries the deletions out; else they are faults.
+	// FinishesDeletions is set if the caller carries out deletions. The document of a marked Unit then waits instead of failing.
 	FinishesDeletions bool
-	// Runnable refuses a Unit that this program could not run once it is desired; nil refuses none. It is asked before
-	// something is deleted for the Unit's sake; marked tells that this was decided before.
+	// Runnable, if set, refuses a replacement that could not run, before the old Unit is deleted. marked reports whether the old Unit is
+	// already marked.
 	Runnable func(d *Declaration, marked bool) error
 	// Dry resolves with fallbacks.
 	Dry bool
 	// DryPlan is set to honour whenUnavailableDuringPlan instead of the apply's policy.
 	DryPlan bool
-	// Previous is the candidate that the same request was built into before, nil for none. The documents, the source and the
-	// functions have to be the same; a candidate that was built otherwise, or altered since, is ignored.
+	// Previous is an optional earlier candidate of the same request. It is ignored if it was modified or built from other inputs.
 	Previous *Candidate
-	// Changed are the Units of which Planned tells something else than it did for Previous.
+	// Changed are the Units whose planned outputs have changed since Previous.
 	Changed []string
 	// Planned returns the result that a producer's plan predicts where its Receipt is missing or stale; nil outside of plans.
 	Planned func(unit string) (expression.Evidence, bool)
-	// Assumed stands in for evidence that is missing, stale or not wholly predicted, so that Units which wait for it have a
-	// document that a plan can be made from; their decisions say so. nil assumes nothing: what is published never holds any.
+	// Assumed, if set, supplies values for approximate plans. Such a candidate must not be published.
 	Assumed Assumed
 }
 
-// A SourceUnavailableError refuses a retained source revision by policy (chapter B, 3.4).
+// A SourceUnavailableError reports that the Project's policy forbids refreshing a lost source revision.
 type SourceUnavailableError struct {
 	Unit, Revision string
-	// Plan tells that the policy for plans refused it.
+	// Plan is set if the policy for plans applied.
 	Plan bool
 }
 
@@ -92,19 +88,18 @@ type builder struct {
 	inputs    map[string]*unitInput // by Unit name
 	order     []string              // names of the inputs, sorted
 	decisions []Decision
-	links     *links // made when the next candidate is built on this one
+	links     *links // computed by the first rebuild
 	// materialize renders a payload within the build's context.
 	materialize func(r Rendering) (Payload, error)
-	// tangled says that files are there for the sake of two Units.
-	tangled bool
-	// unstable says that binding a Stack took Units out again.
+	// sharedFiles is set if a payload file belongs to two Units.
+	sharedFiles bool
+	// unstable is set if binding a Stack discarded Units.
 	unstable bool
 	pruned   map[string]bool           // the Stacks and StackTemplates that their partition no longer has, by kind and name
 	roots    map[string]*observed.Root // the current Stacks and StackTemplates, when there is a projection
 }
 
-// Build makes the candidate. Faults of authored documents come back joined, each with its file, line and pointer. With
-// Input.Previous it decides anew only what may have become different since.
+// Build returns the candidate, or the errors of all documents with their positions.
 func Build(ctx context.Context, in Input) (*Candidate, error) {
 	if c := rebuild(ctx, in); c != nil {
 		return c, nil
@@ -124,25 +119,25 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 		return nil, err
 	}
 	b.hashInputs(ctx)
-	var faults []error
+	var errs []error
 	for _, name := range b.order {
 		if err := b.prepare(ctx, b.inputs[name]); err != nil {
-			faults = append(faults, b.inputs[name].doc.Placed(err))
+			errs = append(errs, b.inputs[name].doc.Placed(err))
 		}
 	}
-	if len(faults) > 0 {
-		return nil, errors.Join(faults...)
+	if len(errs) > 0 {
+		return nil, errors.Join(errs...)
 	}
 	if err := b.freeze(); err != nil {
 		return nil, err
 	}
 	for _, name := range b.order {
 		if err := b.resolve(b.inputs[name]); err != nil {
-			faults = append(faults, b.inputs[name].doc.Placed(err))
+			errs = append(errs, b.inputs[name].doc.Placed(err))
 		}
 	}
-	if len(faults) > 0 {
-		return nil, errors.Join(faults...)
+	if len(errs) > 0 {
+		return nil, errors.Join(errs...)
 	}
 	for _, name := range b.order {
 		if err := b.settle(b.inputs[name]); err != nil {
@@ -169,14 +164,14 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 
 func byUnit(x, y Decision) int { return strings.Compare(x.Unit, y.Unit) }
 
-// admit checks the set of documents (chapter B, 2.1 and 2.3) and indexes it by name.
+// admit validates the documents and indexes them by name (docs/spec/b-apply-references.md, section 2.3).
 func (b *builder) admit() error {
-	var faults []error
+	var errs []error
 	for i := range b.Declarations {
 		d := &b.Declarations[i]
 		name := d.Name()
 		if other := b.inputs[name]; other != nil {
-			faults = append(faults, &document.Error{File: d.File, Pointer: "/metadata/name",
+			errs = append(errs, &document.Error{File: d.File, Pointer: "/metadata/name",
 				Message: fmt.Sprintf("Unit %q is given twice; the other document is %s", name, other.doc.File),
 				Fix:     "remove or rename one of them"})
 			continue
@@ -186,12 +181,12 @@ func (b *builder) admit() error {
 	}
 	slices.Sort(b.order)
 	for _, name := range b.order {
-		faults = append(faults, b.check(b.inputs[name].doc))
+		errs = append(errs, b.check(b.inputs[name].doc))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// check checks one document, beside all that there are.
+// check validates one document against the others.
 func (b *builder) check(d *Declaration) error {
 	if d.Unit == nil {
 		return nil
@@ -206,8 +201,7 @@ func (b *builder) check(d *Declaration) error {
 	return direct
 }
 
-// carryControl copies what every apply keeps: tombstones, projection contexts and the promotion (chapter B, section 4 step 1),
-// and the files that are none of ours.
+// carryControl copies tombstones, projection contexts, the promotion and files that gitopsctr does not manage.
 func (b *builder) carryControl() {
 	for _, f := range b.State.Desired.Tree.Files("") {
 		if isControl(f.Path) {
@@ -224,8 +218,8 @@ func isPromotion(path string) bool {
 	return slices.Contains(resource.Representations("promotion"), path)
 }
 
-// carryRest keeps every current Unit, Stack and StackTemplate that is not among the documents, as the bytes that are
-// there, and marks the missing members of the partition for deletion (chapter B, section 4 steps 7 and 8, and section 7).
+// carryRest keeps the resources that have no document, or marks them for deletion if they belong to the partition
+// (docs/spec/b-apply-references.md, section 7).
 func (b *builder) carryRest() error {
 	if err := b.prune(); err != nil {
 		return err
@@ -257,7 +251,7 @@ var rootDirs = []string{"stacks/", "stack-templates/"}
 func (b *builder) carryOther(name string) error {
 	u := b.State.Unit(name)
 	decision := Decision{Unit: name, Disposition: Untouched}
-	if decision.Gone = b.gone(u); decision.Gone != "" {
+	if decision.Gone = b.deletionReason(u); decision.Gone != "" {
 		if err := b.markDeleted(u); err != nil {
 			return err
 		}
@@ -274,8 +268,8 @@ func (b *builder) carryOther(name string) error {
 	return nil
 }
 
-// gone says why a Unit that is not among the documents is marked for deletion, "" when it stays as it is.
-func (b *builder) gone(u *observed.Unit) string {
+// deletionReason returns why a Unit without a document is marked for deletion, or "" if it stays.
+func (b *builder) deletionReason(u *observed.Unit) string {
 	owner := u.Metadata.Owner
 	switch {
 	case b.released(u):
@@ -296,13 +290,12 @@ func (b *builder) carryPayload(name string) {
 		b.candidate.setFor(name, f.Path, File{Blob: f.Blob})
 		below, _, _ := strings.Cut(strings.TrimPrefix(f.Path, prefix), "/")
 		if nested := name + "/" + below; b.State.Unit(nested) != nil || b.inputs[nested] != nil {
-			b.tangled = true
+			b.sharedFiles = true
 		}
 	}
 }
 
-// writeBlocks records the blocks: those of this apply's Units as just decided, those of others as they were. A block whose
-// Unit is neither among the documents nor on the desired ref is dropped (chapter B, section 6).
+// writeBlocks stores the reasons of waiting Units (docs/spec/b-apply-references.md, section 6).
 func (b *builder) writeBlocks() error {
 	data, err := b.candidate.Blocks.Encode()
 	if data != nil {

@@ -188,7 +188,7 @@ func TestHints(t *testing.T) {
 	}
 	want := map[string]string{
 		"a": "", "b": `Unit "a" waits itself`, "c": `no Unit "nte" is known; correct the name, or apply that Unit`,
-		"d": "it reads its own evidence, which can never be there first",
+		"d": "a Unit cannot read its own Receipt or artifacts",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("hints (-want +got):\n%s", diff)

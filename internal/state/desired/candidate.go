@@ -1,8 +1,8 @@
-// Package desired builds an environment's desired candidate: authored documents plus evidence become, Unit by Unit, a
-// resolved document, a wait with its reason, or an error (specification, chapter B).
+// Package desired builds a candidate from authored documents and evidence. Each Unit becomes a resolved document, a wait with its
+// reason, or an error (docs/spec/b-apply-references.md).
 //
-// Its central idea is that the candidate is the complete next tree of the desired ref, compared with the current one by
-// blob ids: what did not change is carried as the bytes that are there. It publishes nothing and runs no driver.
+// A candidate is the complete next tree of the desired branch. Unchanged files keep their bytes. The package publishes nothing and
+// runs no driver.
 package desired
 
 import (
@@ -17,12 +17,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Disposition is what became of one Unit.
+// A Disposition is the outcome of a build for one Unit.
 type Disposition string
 
 // The dispositions.
 const (
-	Resolved       Disposition = "resolved"        // its document holds the present inputs
+	Resolved       Disposition = "resolved"        // its document has the current inputs
 	CarriedForward Disposition = "carried forward" // waits; its old document was moved to the new source revision
 	Retained       Disposition = "retained"        // waits; its old document stays
 	Omitted        Disposition = "omitted"         // waits; it was never written
@@ -30,38 +30,36 @@ const (
 	Marked         Disposition = "marked"          // marked for deletion
 )
 
-// A Decision is what the candidate does with one Unit and why.
+// A Decision records and explains the outcome for one Unit.
 type Decision struct {
 	Unit        string
 	Disposition Disposition
-	// Document is the authored document, nil for an untouched Unit.
+	// Declaration is nil for a Unit without a document.
 	Declaration *Declaration
 	// Source is the source that the Unit has once it is resolved; nil without one.
 	Source *resource.Source
-	// Waits are the references without evidence, in document order; Reason is what is stored in the block.
+	// Waits are the references without evidence, in document order. Reason is the stored explanation.
 	Waits  []*expression.Unavailable
 	Reason string
-	// Fallbacks are the references whose dryFallback stands in the document (dry only).
+	// Fallbacks are the references that were replaced by their dryFallback.
 	Fallbacks []*expression.Reference
-	// Fault is why a Unit whose references are all there cannot be written: a value that it reads has what no desired document can
-	// hold. It waits with its previous document, and nobody else is held back.
-	Fault error
-	// Causes say what changed against the current document: "source inputs changed", ...
+	// Err reports a resolved value that cannot be stored. The Unit keeps its document, and other Units continue.
+	Err error
+	// Causes describe the differences from the current document, such as "source inputs changed".
 	Causes []string
-	// Assumed are the references that wait, and whose assumed values stand in the document.
+	// Assumed are the waiting references that were given assumed values.
 	Assumed []*expression.Unavailable
-	// Draft is the authored spec of a Unit that waits although values may be assumed: a text stands for each value that is not
-	// known. nil for every other Unit.
+	// Draft is the spec with placeholders, for a Unit that waits even with assumed values.
 	Draft *document.Node
-	// Next is the spec that a Unit which is being deleted will have when it is made anew, nil when it is not known yet.
+	// Next is the spec with which a marked Unit will be recreated, or nil if it is unknown.
 	Next *document.Node
-	// Gone says why a Unit without a document is marked for deletion, "" for all others.
+	// Gone is the reason why a Unit without a document is marked for deletion.
 	Gone string
-	// Changed tells whether the Unit's file differs from the current one.
+	// Changed reports whether the Unit's file differs from the current one.
 	Changed bool
 }
 
-// A File is one file of the candidate tree: carried by blob id, or new content.
+// A File is one file of the candidate tree: carried by blob ID, or new content.
 type File struct {
 	Blob    string
 	Content []byte // nil when carried
@@ -75,9 +73,9 @@ type Candidate struct {
 
 	current observed.Tree
 	units   map[string]*candidateUnit
-	owned   map[string][]string // the files that are there for a Unit's sake, by its name
-	differs map[string]bool     // the paths at which the candidate is not as the current tree
-	// built is what the candidate was built by, nil once it was altered: then it is no base for the next one.
+	owned   map[string][]string // the files of each Unit
+	differs map[string]bool     // the paths that differ from the current tree
+	// built is the builder to continue from. Modifying the candidate clears it.
 	built *builder
 }
 
@@ -86,7 +84,7 @@ type candidateUnit struct {
 	blob string
 }
 
-// Edits are the differences between the current tree and the candidate, sorted by path; none means a no-op.
+// Edits returns the differences from the current tree, sorted by path.
 func (c *Candidate) Edits() []gitstate.Edit {
 	edits := make([]gitstate.Edit, 0, len(c.differs))
 	for _, path := range slices.Sorted(maps.Keys(c.differs)) {
@@ -99,7 +97,7 @@ func (c *Candidate) Edits() []gitstate.Edit {
 	return edits
 }
 
-// compare finds all paths at which the candidate is not as the current tree.
+// compare finds all paths that differ from the current tree.
 func (c *Candidate) compare() {
 	c.differs = map[string]bool{}
 	for path := range c.Files {
@@ -114,7 +112,7 @@ func (c *Candidate) compare() {
 	}
 }
 
-// compareAt finds whether the candidate is as the current tree at a path.
+// compareAt updates the comparison for one path.
 func (c *Candidate) compareAt(path string) {
 	if c.Files[path].Blob == blobIn(c.current, path) {
 		delete(c.differs, path)
@@ -123,7 +121,7 @@ func (c *Candidate) compareAt(path string) {
 	}
 }
 
-// blobIn is the blob id of a file, "" when there is none.
+// blobIn returns the blob ID of a file, or "" if it does not exist.
 func blobIn(t observed.Tree, path string) string {
 	if ids, ok := t.(interface {
 		Blob(path string) (id string, ok bool)
@@ -139,19 +137,19 @@ func blobIn(t observed.Tree, path string) string {
 	return ""
 }
 
-// Put puts a file into the candidate.
+// Put adds or replaces a file.
 func (c *Candidate) Put(path string, f File) {
 	c.built = nil
 	c.set(path, f)
 }
 
-// Remove takes a file out of the candidate.
+// Remove removes a file.
 func (c *Candidate) Remove(path string) {
 	c.built = nil
 	c.drop(path)
 }
 
-// Clear takes all files out of the candidate.
+// Clear removes all files.
 func (c *Candidate) Clear() {
 	c.built = nil
 	clear(c.Files)
@@ -160,7 +158,7 @@ func (c *Candidate) Clear() {
 
 func (c *Candidate) set(path string, f File) {
 	c.Files[path] = f
-	if c.differs != nil { // else all is compared in the end
+	if c.differs != nil { // otherwise Build compares everything at the end
 		c.compareAt(path)
 	}
 }
@@ -172,7 +170,7 @@ func (c *Candidate) drop(path string) {
 	}
 }
 
-// carriedBlob names the blob of a file without content of its own, which a copy below another path has.
+// carriedBlob returns the blob ID of a carried file, or "" for new content.
 func carriedBlob(f File) string {
 	if f.Content == nil {
 		return f.Blob
@@ -188,13 +186,13 @@ func (c *Candidate) Unit(name string) *resource.Unit {
 	return nil
 }
 
-// Keeps tells whether the candidate has a Unit's document as it is.
+// Keeps reports whether the candidate leaves a Unit's document unchanged.
 func (c *Candidate) Keeps(u *observed.Unit) bool {
 	kept := c.units[u.Name]
 	return kept != nil && kept.blob == u.Blob
 }
 
-// Decision is what the candidate does with a Unit; false when it has no such Unit or is nil.
+// Decision returns the decision for a Unit. A nil candidate has none.
 func (c *Candidate) Decision(unit string) (Decision, bool) {
 	if c == nil {
 		return Decision{}, false
@@ -206,7 +204,7 @@ func (c *Candidate) Decision(unit string) (Decision, bool) {
 	return c.Decisions[i], true
 }
 
-// Waiting are the decisions that wait, sorted by Unit.
+// Waiting returns the decisions of waiting Units, sorted by name.
 func (c *Candidate) Waiting() []Decision {
 	var out []Decision
 	for _, d := range c.Decisions {
@@ -217,7 +215,7 @@ func (c *Candidate) Waiting() []Decision {
 	return out
 }
 
-// ChangedUnits are the qualified names of the Units whose file the candidate adds, changes or removes, sorted.
+// ChangedUnits returns the Units whose document is added, changed or removed, sorted.
 func (c *Candidate) ChangedUnits() []string {
 	var out []string
 	for _, e := range c.Edits() {
@@ -229,7 +227,7 @@ func (c *Candidate) ChangedUnits() []string {
 	return slices.Compact(out)
 }
 
-// setFor sets a file that is there for a Unit's sake.
+// setFor sets a file that belongs to a Unit.
 func (c *Candidate) setFor(unit, path string, f File) {
 	if !slices.Contains(c.owned[unit], path) {
 		c.owned[unit] = append(c.owned[unit], path)
@@ -237,7 +235,7 @@ func (c *Candidate) setFor(unit, path string, f File) {
 	c.set(path, f)
 }
 
-// written is a file with new content.
+// written returns a File with new content.
 func written(content []byte) File { return File{Blob: document.BlobID(content), Content: content} }
 
 func (c *Candidate) carry(f gitstate.File) { c.set(f.Path, File{Blob: f.Blob}) }

@@ -7,10 +7,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Declaration is one Unit that an apply is to bring to the desired ref: what people wrote, or what a Stack makes of its
-// template. It says itself who owns the Unit and where its files are; nothing is assumed to be the same for all.
+// A Declaration is one Unit to apply: an authored document, or a Unit expanded from a StackTemplate.
 type Declaration struct {
-	// File is the path as a person knows it, relative to the repository where it lies inside.
+	// File is the path for messages, relative to the repository if possible.
 	File string
 	// Unit is an authored Unit; Canonical is a desired Unit given as input (it has a metadata.uid). Exactly one is set.
 	Unit      *resource.AuthoredUnit
@@ -19,17 +18,16 @@ type Declaration struct {
 	Owner *resource.OwnerReference
 	// Node is the whole document as read.
 	Node *document.Node
-	// Environment is what fromEnvironment reads in it, nil for the environment of the run: a Stack keeps the one that it was
-	// applied in (chapter E, 7.1).
+	// Environment, if set, serves fromEnvironment. A Stack keeps the Environment that it was applied with (docs/spec/e-stacks.md, section
+	// 7.1).
 	Environment *document.Node
-	// Promotion is what fromPromotion reads from in a Unit of a Stack: the promotion in the Stack's projection context (chapter F,
-	// 3.4). Roots read from that of the run.
+	// Promotion serves fromPromotion in a Unit of a Stack. Direct Units use Input.Promotion.
 	Promotion *Promotion
 	// Imports are the artifacts that the Unit's Stack takes from that promotion, nil for none.
 	Imports *Imports
 }
 
-// Name is the Unit's qualified name: "db", or "shop/db" for one that the Stack shop owns.
+// Name returns the qualified name, such as "db" or "shop/db".
 func (d *Declaration) Name() string {
 	if d.Owner != nil {
 		return d.Owner.Name + "/" + d.LocalName()
@@ -37,7 +35,7 @@ func (d *Declaration) Name() string {
 	return d.LocalName()
 }
 
-// LocalName is metadata.name.
+// LocalName returns metadata.name.
 func (d *Declaration) LocalName() string {
 	if d.Unit != nil {
 		return d.Unit.Name
@@ -45,7 +43,7 @@ func (d *Declaration) LocalName() string {
 	return d.Canonical.Metadata.Name
 }
 
-// Kind is the Unit's kind.
+// Kind returns the Unit's kind.
 func (d *Declaration) Kind() string {
 	if d.Unit != nil {
 		return d.Unit.Kind
@@ -53,8 +51,7 @@ func (d *Declaration) Kind() string {
 	return d.Canonical.Kind
 }
 
-// SourceRevision is the commit that the declaration pins the Unit's source to, as Units of Stacks do (chapter E, 6.1). "" is
-// the revision of the run, or the one that the Unit has while its inputs are the same (chapter B, 3.4).
+// SourceRevision returns the commit that a Stack pins the source to, or "" if the run chooses it.
 func (d *Declaration) SourceRevision() string {
 	if d.Unit == nil {
 		return ""
@@ -75,12 +72,12 @@ func (d *Declaration) hashed() *resource.AuthoredUnit {
 	return &unit
 }
 
-// position is where pointer, from the document's root, lies in the file; 0 when unknown.
+// position returns the line and column of a pointer, or zeros.
 func (d *Declaration) position(pointer string) (line, column int32) {
 	if below, ok := strings.CutPrefix(pointer, "/spec"); ok && d.Unit != nil {
 		return d.Unit.Spec.Locate(below)
 	}
-	if at, ok := strings.CutPrefix(pointer, "/"); ok && d.Node != nil && d.Node.Get(at) != nil { // a member of the document itself
+	if at, ok := strings.CutPrefix(pointer, "/"); ok && d.Node != nil && d.Node.Get(at) != nil { // a top-level field
 		return d.Node.Get(at).Line, d.Node.Get(at).Column
 	}
 	return 0, 0

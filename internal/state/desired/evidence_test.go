@@ -131,12 +131,12 @@ func TestEvidence(t *testing.T) {
 			i := strings.Index(s.observed["units/net.yaml"], "  result:")
 			s.observed["units/net.yaml"] = s.observed["units/net.yaml"][:i] + "  result: {published: {bundle: b, artifactDigest: d, runtimeConfigHash: h, url: u}}\n"
 		}, wait: "artifact does not match its descriptor: net (the Receipt of net on gitopsctr/observed/dev is of kind FrontendS3Cloudfront, but the Unit is of kind Terraform)"},
-		{name: "receipt: a missing key is an error, never a wait", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/nope","dryFallback":1}}`, err: `no such key; known there: host, gone, list`, hardened: true},
+		{name: "receipt: a missing key is an error, never a wait", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/nope","dryFallback":1}}`, err: `no such key; available keys: host, gone, list`, hardened: true},
 		{name: "receipt: an index out of range is an error", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/list/2","dryFallback":1}}`, err: "the list has 2 items", hardened: true},
 		{name: "receipt: a step into a text is an error", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/host/x","dryFallback":1}}`, err: "cannot step into a string", hardened: true},
 		{name: "receipt: a step into null is an error", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/gone/x","dryFallback":1}}`, err: "cannot step into", hardened: true},
 		{name: "receipt: a present null is a value", in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/gone","dryFallback":1}}`, want: `null`},
-		{name: "receipt: identity and metadata are out of reach", in: `{"fromReceipt":{"unit":"net","pointer":"/status","dryFallback":1}}`, err: "known there: applied, outputs", hardened: true},
+		{name: "receipt: identity and metadata are out of reach", in: `{"fromReceipt":{"unit":"net","pointer":"/status","dryFallback":1}}`, err: "available keys: applied, outputs", hardened: true},
 
 		{name: "artifact: all is current", in: image, want: `"example.test/app@sha256:1"`},
 		{name: "artifact: the whole document is in reach", in: `{"fromArtifact":{` + imageRef + `,"pointer":"/producer/sourceRevision"}}`, want: `"` + revision + `"`},
@@ -180,13 +180,13 @@ func TestEvidence(t *testing.T) {
 			wait: "artifact does not match its descriptor: img (it was made from another version of its Unit)"},
 		{name: "artifact: 7 its producer is another driver version", in: image, given: reobserve(func(a *resource.Artifact) { a.Producer.DriverVersion = 9 }, sameDescriptor),
 			wait: "artifact does not match its descriptor: img (it was made from another version of its Unit)"},
-		{name: "artifact: a missing key is an error", in: strings.ReplaceAll(image, "/images/app/", "/images/web/"), err: "known there: app", hardened: true},
+		{name: "artifact: a missing key is an error", in: strings.ReplaceAll(image, "/images/app/", "/images/web/"), err: "available keys: app", hardened: true},
 
 		{name: "promotion: none is active", in: `{"fromPromotion":{"unit":"net","pointer":"","dryFallback":"f"}}`, wait: "no promotion is active"},
 		{name: "promotion: active, explicit pointer", in: `{"fromPromotion":{"unit":"net","pointer":"/source/path"}}`, given: promoted(func(*Promotion) {}), want: `"net"`},
 		{name: "promotion: an explicit pointer may read another kind", in: `{"fromPromotion":{"unit":"img","pointer":"/build/platform"}}`, given: promoted(func(*Promotion) {}), want: `"linux/amd64"`},
 		{name: "promotion: defaults and nulls are in reach", in: `{"fromPromotion":{"unit":"net","pointer":"/terraform/checks"}}`, given: promoted(func(*Promotion) {}), want: `null`},
-		{name: "promotion: metadata is out of reach", in: `{"fromPromotion":{"unit":"net","pointer":"/metadata","dryFallback":1}}`, given: promoted(func(*Promotion) {}), err: "known there: source, terraform, inputs, resolvedInputs", hardened: true},
+		{name: "promotion: metadata is out of reach", in: `{"fromPromotion":{"unit":"net","pointer":"/metadata","dryFallback":1}}`, given: promoted(func(*Promotion) {}), err: "available keys: source, terraform, inputs, resolvedInputs", hardened: true},
 		{name: "promotion: the inferred pointer leads nowhere", in: `{"fromPromotion":{"unit":"net","dryFallback":1}}`, given: promoted(func(*Promotion) {}), err: `JSON Pointer "/terraform/variables/v": at "v": cannot step into null`, hardened: true},
 		{name: "promotion: the inferred pointer asks for the same kind", in: `{"fromPromotion":{"unit":"img","dryFallback":1}}`, given: promoted(func(*Promotion) {}), err: `in environment dev the Unit "img" is a OciImages, this one is a Terraform`, hardened: true},
 		{name: "promotion: no such Unit", in: `{"fromPromotion":{"unit":"web","dryFallback":1}}`, given: promoted(func(*Promotion) {}), err: `the promoted state of environment dev has no Unit "web"`, hardened: true},
@@ -197,7 +197,7 @@ func TestEvidence(t *testing.T) {
 			wait: "promotion is no longer valid (the branch x does not exist any more)", hardened: true},
 
 		{name: "environment: a value", in: `{"fromEnvironment":{"pointer":"/name"}}`, want: `"dev"`},
-		{name: "environment: no defaults are added", in: `{"fromEnvironment":{"pointer":"/changeGate"}}`, err: "no such key; known there: name", hardened: true},
+		{name: "environment: no defaults are added", in: `{"fromEnvironment":{"pointer":"/changeGate"}}`, err: "no such key; available keys: name", hardened: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

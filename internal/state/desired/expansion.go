@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// An expansion is one Stack that is projected, and what its template made of it. Stacks are expanded by themselves, several at a time.
+// An expansion is one Stack with the Units of its template. Stacks are expanded concurrently.
 type expansion struct {
-	file     string // where people find the Stack
+	file     string // for messages
 	asked    bool   // the request names it
 	metadata resource.Metadata
 	template *projectedTemplate
@@ -20,27 +20,26 @@ type expansion struct {
 	context  string // the digest of its projection context
 
 	units      []stack.Unit
-	made       []madeUnit // of units
+	made       []expandedUnit // in the order of units
 	structural *document.Node
 	err        error
 }
 
-// A madeUnit is the document that a Stack's Unit would have if somebody wrote it.
-type madeUnit struct {
-	node *document.Node
-	unit *resource.AuthoredUnit
-	uid  string
-	// readsPromotion tells whether it holds fromPromotion.
+// An expandedUnit is a Unit of a Stack in authored form.
+type expandedUnit struct {
+	node           *document.Node
+	unit           *resource.AuthoredUnit
+	uid            string
 	readsPromotion bool
 	err            error
 }
 
-// expandAll expands the Stacks that have no fault yet.
+// expandAll expands the Stacks that have no error yet.
 func (p *projector) expandAll() {
-	var asking sync.Mutex
+	var mu sync.Mutex
 	within := func(revision, of string) (bool, error) {
-		asking.Lock()
-		defer asking.Unlock()
+		mu.Lock()
+		defer mu.Unlock()
 		return p.Within(revision, of)
 	}
 	parallel.Each(len(p.expansions), func(i int) {
@@ -60,7 +59,7 @@ func (e *expansion) expand(environment string, within func(revision, of string) 
 	}
 	e.structural = stack.Structural(stack.Identity{StackUID: e.metadata.UID, TemplateUID: t.metadata.UID,
 		TemplateContentDigest: t.digest, ContextDigest: e.context}, e.units)
-	e.made = make([]madeUnit, len(e.units))
+	e.made = make([]expandedUnit, len(e.units))
 	for i, u := range e.units {
 		made := &e.made[i]
 		made.node = stack.Concrete(e.metadata.Name, u, e.units)

@@ -10,15 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Imports are the artifacts that a Stack takes from the environment it is promoted from, in place of those of Units that it does not
-// make (chapter E, section 8).
+// Imports are the artifacts that a Stack takes from the source of a promotion instead of building them (docs/spec/e-stacks.md, section
+// 8).
 type Imports struct {
 	// Entries are the Stack's spec.artifactImports, StackUID is its UID.
 	Entries  *document.Node
 	StackUID string
 }
 
-// find returns the import that a reference means, nil for none.
+// find returns the import that matches a reference, or nil.
 func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
 	var found *document.Node
 	if i == nil {
@@ -39,7 +39,7 @@ func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
 	return found, nil
 }
 
-// Artifact implements expression.Lookup: a Unit of the environment goes before an import.
+// Artifact implements expression.Lookup. A Unit of the environment takes precedence over an import.
 func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
 	if resource.IsExternal(ref.Unit) {
 		return l.external(ref.Unit, func(e *observed.Evidence, unit string) (expression.Evidence, error) {
@@ -70,8 +70,7 @@ func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, er
 	return expression.Evidence{Document: evidence.Get("artifactDocument"), Fingerprint: digest, Imported: evidence}, nil
 }
 
-// artifact is the evidence of an artifact of a promoted Stack: that which its own Unit made, or, when it imported the artifact itself,
-// the evidence that it was imported by.
+// artifact returns the evidence of an artifact that a promoted Stack built or imported.
 func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (evidence *document.Node, digest string, err error) {
 	name, unit := entry.Path("fromPromotion", "stack").Str(), entry.Get("unit").Str()
 	state, _, root, err := p.stack(name)
@@ -110,7 +109,7 @@ func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (e
 		document.NewField("artifactDocument", found.Document)), found.Fingerprint, nil
 }
 
-// chained is the evidence by which a promoted Stack imported an artifact itself: it goes on as it is, to where the artifact was made.
+// chained returns the evidence of an artifact that the promoted Stack imported. It still names the original producer.
 func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Reference) (*document.Node, string, error) {
 	imported := root.Spec.Get("resolvedArtifactImports")
 	if !imported.IsNull() {
@@ -126,7 +125,7 @@ func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Re
 		root.Name, p.Environment, unit, ref.Name)
 }
 
-// resolvedImports are the evidence of all that the Units of a Stack import, null for nothing.
+// resolvedImports returns the import evidence of all Units of a Stack, or a null node.
 func (b *builder) resolvedImports(s *projected) *document.Node {
 	all := document.NewMap()
 	for _, u := range s.declared {

@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// inputHash hashes the authored spec, with its references in normal form, and the input files (chapter B, 3.2 and 3.3). A
-// Unit without source has none.
+// inputHash hashes the normalized spec and the input files (docs/spec/b-apply-references.md, section 3.3). It is empty without a
+// source.
 func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) {
 	authored := in.doc.Unit.Source()
 	if authored == nil || in.hash != "" {
@@ -28,18 +28,18 @@ func (b *builder) inputHash(ctx context.Context, in *unitInput) (string, error) 
 	}
 	selected, err := tree.Select(authored)
 	if err != nil {
-		return "", in.sourceFault(err)
+		return "", in.sourceError(err)
 	}
 	files, err := b.Hasher.Hash(ctx, tree, selected)
 	if err != nil {
-		return "", in.sourceFault(err)
+		return "", in.sourceError(err)
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
 	in.hash = resource.InputHash(kind, normal, inputFiles(files))
 	return in.hash, nil
 }
 
-// sourceOf is the tree that a source's files are in: the one of the revision that it names, or that of the run.
+// sourceOf returns the tree of a source's own revision, or else the run's.
 func (b *builder) sourceOf(ctx context.Context, authored *resource.Source) (*source.Index, error) {
 	switch {
 	case authored.Revision == "":
@@ -50,20 +50,20 @@ func (b *builder) sourceOf(ctx context.Context, authored *resource.Source) (*sou
 	return b.Sources(ctx, authored.Revision)
 }
 
-// hashInputs hashes the inputs of all documents on all CPUs and keeps the hashes; faults show when the Unit's own turn comes.
+// hashInputs hashes the inputs of all documents concurrently.
 func (b *builder) hashInputs(ctx context.Context) {
 	parallel.Each(len(b.order), func(i int) {
 		in := b.inputs[b.order[i]]
 		if in.doc.Unit != nil && (b.SourceRevision != "" || in.doc.SourceRevision() != "") {
-			_, _ = b.inputHash(ctx, in) // told by prepare
+			_, _ = b.inputHash(ctx, in) // prepare reports the error
 		}
 	})
 }
 
-func (in *unitInput) sourceFault(err error) error {
+func (in *unitInput) sourceError(err error) error {
 	var e *source.InputError
 	if errors.As(err, &e) {
-		return in.fault("/spec"+e.Pointer(), e.Error(), "")
+		return in.errorAt("/spec"+e.Pointer(), e.Error(), "")
 	}
 	return fmt.Errorf("Unit %s: %w", in.name, err)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Keep takes back what the candidate would do to a Unit's documents and payload: they stay as they are now. It is for
-// Units that somebody's effect holds while the rest of the candidate is published (chapter D, 6.7).
+// Keep reverts the changes to a Unit that is locked by a lease, so that the rest can be published (docs/spec/d-reconcile.md, section
+// 6.7).
 func (c *Candidate) Keep(name string) {
 	belongs := func(path string) bool {
 		for _, collection := range []string{resource.UnitsPath, resource.CleanupPath} {
@@ -40,16 +40,16 @@ func (c *Candidate) Keep(name string) {
 	}
 }
 
-// keepBinding makes the Stack of a kept Unit bind it as it is: what a Stack binds is what is there (chapter E, 7.3). Mixed
-// provenance is what staged projections have too.
+// keepBinding restores the binding of a kept Unit, because a Stack must bind the published documents (docs/spec/e-stacks.md, section
+// 7.3).
 func (c *Candidate) keepBinding(name string) {
 	owner, local, owned := strings.Cut(name, "/")
 	if !owned {
 		return
 	}
 	for _, path := range resource.Representations(resource.StacksPath + "/" + owner) {
-		f, there := c.Files[path]
-		if !there || f.Content == nil {
+		f, exists := c.Files[path]
+		if !exists || f.Content == nil {
 			continue
 		}
 		next, err := resource.DecodeStack(path, f.Content)
@@ -85,8 +85,8 @@ func (c *Candidate) currentStack(name string) *resource.Stack {
 	return nil
 }
 
-// OnlyNotesWaits tells whether the candidate changes no more than what is noted of Units that wait, and none stops waiting. blocks
-// are those of the current tree. The first content of a branch behind a change gate says nothing either.
+// OnlyNotesWaits reports whether the candidate only adds or rewords waits, given the current blocks. The approval record and the
+// initial file of a gated branch do not count.
 func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	for path := range c.differs {
 		if path != resource.BlocksPath && path != resource.ApprovalPath && !slices.Contains(resource.Representations("environment"), path) {
@@ -101,7 +101,7 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	return len(c.differs) > 0
 }
 
-// Withdraw makes the candidate what is there already; its decisions stay.
+// Withdraw reverts all file changes and keeps the decisions.
 func (c *Candidate) Withdraw() {
 	for _, path := range slices.Collect(maps.Keys(c.differs)) {
 		if blob := blobIn(c.current, path); blob != "" {

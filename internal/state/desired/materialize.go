@@ -11,37 +11,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Materializer renders the payloads of Units whose kind publishes files beside the desired document (chapter B, section 8).
-// It has no effects: the same Rendering gives the same Payload.
+// A Materializer renders the files that are published with a Unit (docs/spec/b-apply-references.md, section 8). It is deterministic
+// and has no side effects.
 type Materializer interface {
-	// Materializes tells whether Units of a kind can be rendered.
+	// Materializes reports whether Units of a kind can be rendered.
 	Materializes(kind string) bool
 	// Materialize renders one Unit. A *document.Error with a Pointer below the document is placed in its file.
 	Materialize(ctx context.Context, r Rendering) (Payload, error)
 }
 
-// A Rendering is a Unit whose payload is wanted.
+// A Rendering is a request for a Unit's payload.
 type Rendering struct {
 	// Unit is the qualified name.
 	Unit, Kind string
 	// Spec is the desired spec, resolved and complete, spec.materialization null.
 	Spec *document.Node
-	// Source says where the Unit's files are: at the revision that the Unit is pinned to, which need not be that of the run.
+	// Source is the Unit's pinned source, whose revision may differ from the run's.
 	Source *resource.Source
 }
 
-// A Payload are the files that are published for a Unit, and what its document says of them.
+// A Payload holds the rendered files of a Unit and their metadata.
 type Payload struct {
 	// Files are the contents by path below materialized/<qualified name>/; at least one. All are published with mode 100644.
 	Files map[string][]byte
-	// MediaType and Metadata become members of spec.materialization, beside the digest.
+	// MediaType and Metadata become fields of spec.materialization.
 	MediaType string
 	Metadata  *document.Node
 }
 
 // materializeIn is Materialize within the context of one build.
 func (in *Input) materializeIn(ctx context.Context) func(Rendering) (Payload, error) {
-	m := in.Materializer // alone: in would keep the candidate before, which has one of its own, and so all of a run's candidates
+	m := in.Materializer // capturing in would keep all earlier candidates in memory
 	return func(r Rendering) (Payload, error) { return m.Materialize(ctx, r) }
 }
 
@@ -49,15 +49,15 @@ func (in *Input) materializes(kind string) bool {
 	return in.Materializer != nil && in.Materializer.Materializes(kind)
 }
 
-// NotRendered is the fault of a Unit of a kind whose payload this program does not render.
+// NotRendered returns the error for a kind that has no renderer.
 func NotRendered(file, kind string) *document.Error {
 	return &document.Error{File: file, Pointer: "/kind", Message: "this version of gitopsctr does not render " + kind + " Units",
 		Fix: "leave the Unit out of the documents of this apply"}
 }
 
-// materialization gives a Unit its payload, and returns what spec.materialization says of it; nil for a kind without. The payload of
-// a Unit whose document did not change otherwise is kept, and nothing is rendered, whatever the renderer's version. What a blocked
-// Unit would come to is rendered and not kept: nothing may be torn down for the sake of manifests that cannot be made.
+// materialization adds a Unit's payload and returns spec.materialization, or nil for a kind without payloads. An otherwise unchanged
+// Unit keeps its payload, whatever the renderer's version. A blocked Unit is rendered only as a check, so that nothing is destroyed
+// for a replacement that cannot be rendered.
 func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
 	if !kind.Materializes() {
@@ -67,7 +67,7 @@ func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*
 		payload := current.Spec.Get("materialization")
 		same, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, payload)
 		if err != nil {
-			return nil, in.typeFault(err)
+			return nil, in.typeError(err)
 		}
 		if document.Equal(same, current.Spec) {
 			b.carryPayload(in.name)
@@ -79,7 +79,7 @@ func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*
 	}
 	resolved, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, nil)
 	if err != nil {
-		return nil, in.typeFault(err)
+		return nil, in.typeError(err)
 	}
 	payload, err := b.materialize(Rendering{Unit: in.name, Kind: kind.Kind, Spec: resolved, Source: in.source})
 	if err != nil {
@@ -104,7 +104,7 @@ func (b *builder) writePayload(in *unitInput, payload Payload) (*document.Node, 
 		}
 		content := payload.Files[path]
 		if content == nil {
-			content = []byte{} // nil would be a file that is carried
+			content = []byte{} // nil means a carried file
 		}
 		b.candidate.setFor(in.name, resource.MaterializedPath+"/"+in.name+"/"+path, written(content))
 		files = append(files, resource.InputFile{Path: path, Mode: "100644", SHA256: document.SHA256Hex(content)})

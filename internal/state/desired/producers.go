@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// checkProducers checks what can be known of references before anything is observed (chapter B, 2.3): an artifact type is
-// installed, a producer among the documents declares the artifact, is ever observed, and observes the output.
+// checkProducers checks a Unit's references against the other documents of the request (docs/spec/b-apply-references.md, section 2.3).
 func (b *builder) checkProducers(u *resource.AuthoredUnit) error {
 	known := func(name string) (string, *document.Node, bool) {
 		in := b.inputs[name]
@@ -23,11 +22,8 @@ func (b *builder) checkProducers(u *resource.AuthoredUnit) error {
 	return CheckReferences(u, known, false)
 }
 
-// CheckReferences validates the references of one authored Unit against the producers that known tells of (by name, their
-// kind and authored spec); an unknown producer is accepted. Faults come joined, each at its place in the document. strict
-// adds what can never work but which apply takes as waiting: a Unit that reads its own evidence, a pointer that no artifact of
-// the producer can ever hold, and all faults inside fallbacks. An output that the producer does not observe is a fault always:
-// it would be found when the producer was applied, and nothing that a plan promises can come of it.
+// CheckReferences validates a Unit's references against the producers that known returns; unknown producers are accepted. strict also
+// reports the problems that apply treats as waits: self references, impossible artifact pointers, and errors in fallbacks.
 func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind string, spec *document.Node, ok bool), strict bool) error {
 	c := referenceChecker{unit: u, known: known, strict: strict}
 	if err := expression.Walk("", u.Spec, c.visit); err != nil {
@@ -37,28 +33,28 @@ func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind str
 			placed.File = u.File
 			err = &placed
 		}
-		c.faults = append(c.faults, err)
+		c.errs = append(c.errs, err)
 	}
 	if slices.Contains(u.Spec.Get("dependsOn").Strs(), u.Name) {
 		line, column := u.Spec.Locate("/dependsOn")
-		c.faults = append(c.faults, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/dependsOn",
+		c.errs = append(c.errs, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/dependsOn",
 			Message: "a Unit cannot depend on itself", Fix: "remove " + u.Name})
 	}
-	return errors.Join(c.faults...)
+	return errors.Join(c.errs...)
 }
 
 type referenceChecker struct {
 	unit   *resource.AuthoredUnit
 	known  func(name string) (kind string, spec *document.Node, ok bool)
 	strict bool
-	faults []error
+	errs   []error
 }
 
-// visit checks one reference; the error is one of parsing only.
+// visit checks one reference. It returns only parse errors.
 func (c *referenceChecker) visit(r *expression.Reference) error {
 	switch r.Kind {
 	case expression.FromParameter:
-		c.report(r, "", "fromParameter stands outside a StackTemplate",
+		c.report(r, "", "fromParameter is used outside a StackTemplate",
 			"only StackTemplates have parameters; write the value, or use another reference")
 	case expression.FromReceipt, expression.FromArtifact:
 		c.producer(r)
@@ -95,7 +91,7 @@ func (c *referenceChecker) producer(r *expression.Reference) {
 		return
 	}
 	if !c.strict && len(kind.Artifacts) > 0 {
-		return // a Unit that changes its kind may stand between what was read and what will be
+		return // the producer may be changing its kind
 	}
 	if r.Kind == expression.FromArtifact {
 		c.pointer(r, resource.CheckArtifactPointer(gvk, kindName, spec, r.Pointer), "")
@@ -108,14 +104,14 @@ func (c *referenceChecker) producer(r *expression.Reference) {
 	c.pointer(r, resource.CheckResultPointer(kindName, spec, r.Pointer), fix)
 }
 
-// pointer reports a pointer that can never lead anywhere.
+// pointer reports a pointer that can never resolve.
 func (c *referenceChecker) pointer(r *expression.Reference, err error, fix string) {
 	if err != nil {
 		c.report(r, "pointer", fmt.Sprintf("%s can never be resolved: %s", r, err), fix)
 	}
 }
 
-// report notes a fault at a field of the reference, or at the reference as a whole.
+// report records an error at a field of the reference, or at the whole reference.
 func (c *referenceChecker) report(r *expression.Reference, field, message, fix string) {
 	e := &document.Error{File: c.unit.File, Pointer: "/spec" + r.At, Message: message, Fix: fix}
 	below := "/" + string(r.Kind) + "/" + field
@@ -127,7 +123,7 @@ func (c *referenceChecker) report(r *expression.Reference, field, message, fix s
 	if below != "" {
 		e.Line, e.Column = r.Node.Locate(below)
 	}
-	c.faults = append(c.faults, e)
+	c.errs = append(c.errs, e)
 }
 
 func artifactsOf(kind resource.UnitKind) string {

@@ -46,7 +46,7 @@ func TestCheckReferences(t *testing.T) {
 		{in: receipt("nobody", "/whatever")},
 		{in: receipt("net", "/outputs/hots"), apply: `its observeOutputs are ["host" "gone" "list"]`},
 		{in: receipt("web", "/outputs/host"), apply: "its observeOutputs are none"},
-		{in: receipt("net", "/result/outputs"), apply: `at "result": is not there; known there: applied, outputs`},
+		{in: receipt("net", "/result/outputs"), apply: `at "result": is not there; available keys: applied, outputs`},
 		{in: receipt("img", "/images"), strict: `it makes "containers" of type artifact.gitopsctr.io/v1/ContainerImages, to be read with fromArtifact`},
 		{in: receipt("img", "''")},
 		{in: receipt("dir", "/applied/inventory/0/name")},
@@ -59,9 +59,9 @@ func TestCheckReferences(t *testing.T) {
 		{in: artifact("img", "containers", "ContainerImages", "/images")},
 		{in: artifact("img", "containers", "ContainerImages", "/producer/name")},
 		{in: artifact("img", "containers", "ContainerImages", "/images/web/uri"), strict: `its targets are ["app"]`},
-		{in: artifact("img", "containers", "ContainerImages", "/images/app/digest"), strict: "known there: uri"},
+		{in: artifact("img", "containers", "ContainerImages", "/images/app/digest"), strict: "available keys: uri"},
 		{in: artifact("vit", "frontend", "FrontendBundle", "/bundle/uri")},
-		{in: artifact("vit", "frontend", "FrontendBundle", "/images"), strict: "known there: apiVersion, bundle, kind, metadata, producer"},
+		{in: artifact("vit", "frontend", "FrontendBundle", "/images"), strict: "available keys: apiVersion, bundle, kind, metadata, producer"},
 		{in: artifact("img", "charts", "ContainerImages", "''"), apply: `makes no artifact "charts"`},
 		{in: artifact("img", "containers", "FrontendBundle", "''"), apply: `makes no artifact "containers" of type artifact.gitopsctr.io/v1/FrontendBundle`},
 		{in: artifact("nobody", "containers", "Charts", "''"), apply: "is not a supported artifact type"},
@@ -102,29 +102,29 @@ func TestCheckPromotionReferences(t *testing.T) {
 	for _, tt := range []struct {
 		in      string
 		sources map[string]map[string]*resource.AuthoredUnit
-		fault   string
+		problem string
 		doubt   string
 	}{
 		{in: "{fromPromotion: {}}", sources: sources},
 		{in: "{fromPromotion: {unit: img, pointer: /build/platform}}", sources: sources},
-		{in: "{fromPromotion: {}}", doubt: "nothing can be promoted into this environment, so the reference waits for ever; list the environments to promote from in spec.promotion.allowedSources of the Environment"},
+		{in: "{fromPromotion: {}}", doubt: "nothing can be promoted into this environment, so the reference waits forever; list the environments to promote from in spec.promotion.allowedSources of the Environment"},
 		{in: "{fromPromotion: {unit: web}}", sources: sources, doubt: `no environment that may be promoted from defines the Unit "web"`},
 		{in: "{fromPromotion: {unit: img}}", sources: sources, doubt: `the Unit "img" of environment dev is a OciImages, this one is a Terraform; give the pointer into its spec`},
 		{in: "{fromPromotion: {unit: img, pointer: /terraform/variables/v}}", sources: sources,
-			doubt: `the Unit "img" of environment dev: JSON Pointer "/terraform/variables/v": at "terraform": is not there; known there: build, dependsOn, env, inputs, publish, resolvedInputs, retry, secretEnv, source, timeout`},
+			doubt: `the Unit "img" of environment dev: JSON Pointer "/terraform/variables/v": at "terraform": is not there; available keys: build, dependsOn, env, inputs, publish, resolvedInputs, retry, secretEnv, source, timeout`},
 		{in: "{fromPromotion: {pointer: /metadata/name}}", sources: sources,
-			fault: `app.yaml:8:10: /spec/terraform/variables/v: fromPromotion /metadata/name can never be resolved: JSON Pointer "/metadata/name": at "metadata": is not there; known there: dependsOn, env, inputs, prepare, resolvedInputs, retry, secretEnv, source, terraform, timeout; the pointer starts at the promoted Unit's spec`},
+			problem: `app.yaml:8:10: /spec/terraform/variables/v: fromPromotion /metadata/name can never be resolved: JSON Pointer "/metadata/name": at "metadata": is not there; available keys: dependsOn, env, inputs, prepare, resolvedInputs, retry, secretEnv, source, terraform, timeout; the pointer starts at the promoted Unit's spec`},
 	} {
 		u := authoredDocument(t, "app.yaml", terraformUnit("app", "v: "+tt.in)).Unit
-		faults, doubts := CheckPromotionReferences(u, tt.sources)
-		var fault, doubt string
-		for _, f := range faults {
-			fault += f.Error()
+		errs, warnings := CheckPromotionReferences(u, tt.sources)
+		var problem, doubt string
+		for _, f := range errs {
+			problem += f.Error()
 		}
-		for _, d := range doubts {
+		for _, d := range warnings {
 			doubt += d.Reason
 		}
-		if diff := cmp.Diff([]string{tt.fault, tt.doubt}, []string{fault, doubt}); diff != "" {
+		if diff := cmp.Diff([]string{tt.problem, tt.doubt}, []string{problem, doubt}); diff != "" {
 			t.Errorf("%s: fault, doubt (-want +got):\n%s", tt.in, diff)
 		}
 	}

@@ -16,13 +16,13 @@ import (
 // A StackInput is a Stack of the request.
 type StackInput struct {
 	File, Name string
-	// Spec is the authored one, complete.
+	// Spec is the authored spec with defaults.
 	Spec *document.Node
-	// Canonical tells that it was given in desired form.
+	// Canonical is set if the Stack was given in desired form.
 	Canonical bool
 }
 
-// A ProjectionInput is what Stacks are projected from (chapter E, 7.4 steps 1 and 2).
+// A ProjectionInput holds the inputs of Project (docs/spec/e-stacks.md, section 7.4).
 type ProjectionInput struct {
 	Project     *resource.Project
 	Environment string
@@ -31,32 +31,32 @@ type ProjectionInput struct {
 	Stacks      []StackInput
 	// SourceRevision is the commit of the request, "" for the worktree.
 	SourceRevision, Partition string
-	// Context is the record of the request's configuration, nil in durable progress.
+	// Context is the record of the request's configuration, or nil with StacksOnly.
 	Context *document.Node
-	// Durable projects every living Stack anew from what is desired already (chapter E, 7.6), or those of the partition Only.
-	Durable bool
-	Only    string
-	// Promotion opens a promotion that a context records; it is asked for Stacks that read from one. It gives the same value for the
-	// same document as long as the run lasts.
+	// StacksOnly re-expands the desired Stacks without documents (docs/spec/e-stacks.md, section 7.6). Only, if set, limits them to a
+	// partition.
+	StacksOnly bool
+	Only       string
+	// Promotion opens the promotion that a context records. Within a run it must return the same value for the same document.
 	Promotion func(document *document.Node) (*Promotion, error)
-	// Moved tells whether the source of a declaration, which is pinned to the commit from, is another one in the commit to.
+	// Moved reports whether a declaration's source differs between two commits.
 	Moved func(d *Declaration, from, to string) (bool, error)
-	// Within tells whether a commit is in the history of another.
+	// Within reports whether a commit is in the history of another.
 	Within func(revision, of string) (bool, error)
 }
 
-// A Projection is what the Stacks of a request come to: root documents to write, and the Units that they declare.
+// A Projection holds the Stack and StackTemplate documents to write, and the Units that they declare.
 type Projection struct {
 	// Declarations are the Units of the projected Stacks, sorted by Stack and in the template's order.
 	Declarations []Declaration
 	stacks       []*projected
 	files        map[string]File
 	given        map[string]bool // the roots that the request names, by kind and name
-	// moved are the Stacks that a template of the request projects anew though the request does not name them.
+	// moved are the Stacks that are expanded only because the request includes their template.
 	moved []string
 }
 
-// Stacks are the names of the projected Stacks, sorted.
+// Stacks returns the names of the projected Stacks, sorted.
 func (p *Projection) Stacks() []string {
 	var out []string
 	for _, s := range p.stacks {
@@ -65,16 +65,16 @@ func (p *Projection) Stacks() []string {
 	return out
 }
 
-// projected is one Stack with a new structural projection; what stands for it is decided when the Units are.
+// projected is a Stack with a new structural projection. Its Units are bound once they are resolved.
 type projected struct {
 	resource *resource.Stack
 	declared []stack.Unit
-	file     string // where people find it
+	file     string // for messages
 	asked    bool   // the request names it
-	// before is the spec that is desired now, nil for a new Stack; template is the one of the request where that changes, else nil.
+	// before is the current spec, or nil for a new Stack. template is set if the request changes the template.
 	before   *document.Node
 	template *projectedTemplate
-	bound    bound
+	bound    boundStack
 }
 
 type projector struct {
@@ -82,14 +82,13 @@ type projector struct {
 	roots      map[string]*observed.Root
 	out        *Projection
 	templates  map[string]*projectedTemplate
-	faults     []error
+	errs       []error
 	expansions []*expansion
 
 	contexts map[string]*boundContext // by digest
 }
 
-// Project makes the root documents of a request's StackTemplates and Stacks and the declarations of their Units. It projects
-// the Stacks that the request names and every other living one whose template it names. Faults come joined.
+// Project expands the Stacks of a request, and all other live Stacks of its templates. It returns all errors, joined.
 func Project(in ProjectionInput) (*Projection, error) {
 	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}},
 		templates: map[string]*projectedTemplate{}, contexts: map[string]*boundContext{}}
@@ -100,7 +99,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 	for i := range in.Templates {
 		p.note(p.template(&in.Templates[i]))
 	}
-	if err := errors.Join(p.faults...); err != nil {
+	if err := errors.Join(p.errs...); err != nil {
 		return nil, err
 	}
 	for i := range in.Templates {
@@ -122,12 +121,12 @@ func Project(in ProjectionInput) (*Projection, error) {
 			continue
 		}
 		if in.Partition != "" && root.Metadata.Partition() == in.Partition {
-			continue // it is no longer in the partition, and goes
+			continue // it has left the partition and will be deleted
 		}
-		if in.Durable && in.Only != "" && root.Metadata.Partition() != in.Only {
+		if in.StacksOnly && in.Only != "" && root.Metadata.Partition() != in.Only {
 			continue
 		}
-		if t := p.templates[root.Spec.Path("templateRef", "name").Str()]; in.Durable || t != nil && t.applied {
+		if t := p.templates[root.Spec.Path("templateRef", "name").Str()]; in.StacksOnly || t != nil && t.applied {
 			again[name] = root
 		}
 	}
@@ -136,7 +135,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(again)) {
 		p.expansions = append(p.expansions, p.again(again[name]))
-		if !in.Durable {
+		if !in.StacksOnly {
 			p.out.moved = append(p.out.moved, name)
 		}
 	}
@@ -150,7 +149,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 	slices.SortFunc(p.out.stacks, func(a, b *projected) int {
 		return strings.Compare(a.resource.Metadata.Name, b.resource.Metadata.Name)
 	})
-	if err := Once(p.faults...); err != nil {
+	if err := Once(p.errs...); err != nil {
 		return nil, err
 	}
 	if in.Context != nil && len(in.Templates)+len(in.Stacks) > 0 {
@@ -165,26 +164,26 @@ func Project(in ProjectionInput) (*Projection, error) {
 
 func (p *projector) note(err error) {
 	if err != nil {
-		p.faults = append(p.faults, err)
+		p.errs = append(p.errs, err)
 	}
 }
 
-// Once joins faults, the same one once: one of a template comes from every Stack of it.
-func Once(faults ...error) error {
+// Once joins errors without duplicates. Every Stack of a template repeats the template's errors.
+func Once(errs ...error) error {
 	var out []error
-	told := map[string]bool{}
+	seen := map[string]bool{}
 	var add func(err error)
 	add = func(err error) {
 		if several, ok := err.(interface{ Unwrap() []error }); ok {
 			for _, one := range several.Unwrap() {
 				add(one)
 			}
-		} else if text := err.Error(); !told[text] {
-			told[text] = true
+		} else if text := err.Error(); !seen[text] {
+			seen[text] = true
 			out = append(out, err)
 		}
 	}
-	for _, err := range faults {
+	for _, err := range errs {
 		if err != nil {
 			add(err)
 		}
@@ -192,20 +191,20 @@ func Once(faults ...error) error {
 	return errors.Join(out...)
 }
 
-// metadata is the identity of a root (chapter E, section 5).
+// metadata returns the identity of a root (docs/spec/e-stacks.md, section 5).
 func (p *projector) metadata(file, kind, name, partition string) (resource.Metadata, error) {
-	fault := func(message, fix string) error {
+	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
 	}
 	if root := p.roots[kind+" "+name]; root != nil {
 		m := root.Metadata
 		switch {
 		case m.Deletion != nil:
-			return m, fault(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst())
+			return m, errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst())
 		case partition == "" || m.Partition() == partition:
 			return m, nil
 		case m.Partition() != "":
-			return m, fault(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, name, m.Partition(), partition),
+			return m, errorAt(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, name, m.Partition(), partition),
 				"apply it with its own partition, or delete it there first")
 		}
 		return m.WithLabel(resource.PartitionLabel, partition), nil
@@ -217,7 +216,7 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 	return m, nil
 }
 
-// finishFirst is the way out when a document is there of what is being deleted. A converge with documents is refused as an apply is.
+// finishFirst returns the remedy for the document of a root that is being deleted.
 func (p *projector) finishFirst() string {
 	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it again"
 }
@@ -226,7 +225,7 @@ func rootPath(collection, name string, f document.Format) string {
 	return collection + strings.TrimPrefix(resource.UnitPath(name, f), resource.UnitsPath)
 }
 
-// applied is what a Stack of the request is projected from.
+// applied returns the expansion of a Stack of the request.
 func (p *projector) applied(in *StackInput) *expansion {
 	metadata, err := p.metadata(in.File, "Stack", in.Name, p.Partition)
 	if err != nil {
@@ -235,7 +234,7 @@ func (p *projector) applied(in *StackInput) *expansion {
 	name := in.Spec.Get("template").Str()
 	t, err := p.templateOf(name)
 	at := in.Spec.Get("template")
-	fault := func(message, fix string) *expansion {
+	errorAt := func(message, fix string) *expansion {
 		return &expansion{err: &document.Error{File: in.File, Line: at.Line, Column: at.Column, Pointer: "/spec/template",
 			Message: message, Fix: fix}}
 	}
@@ -243,17 +242,17 @@ func (p *projector) applied(in *StackInput) *expansion {
 	case err != nil:
 		return &expansion{err: err}
 	case t == nil:
-		return fault(fmt.Sprintf("the StackTemplate %q is neither desired nor among the documents", name),
+		return errorAt(fmt.Sprintf("the StackTemplate %q is neither desired nor among the documents", name),
 			"correct the name, or apply the template too: --file takes several paths")
 	case t.metadata.Deletion != nil:
-		return fault(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
+		return errorAt(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
 	case p.Partition != "" && !t.applied && t.metadata.Partition() == p.Partition:
-		return fault(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
+		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
 	}
 	return &expansion{file: in.File, asked: true, metadata: metadata, template: t, spec: in.Spec, context: p.Context.Get("digest").Str()}
 }
 
-// again is what a desired Stack is projected from, in its own context.
+// again returns the expansion of a desired Stack, in its recorded context.
 func (p *projector) again(root *observed.Root) *expansion {
 	t, err := p.templateOf(root.Spec.Path("templateRef", "name").Str())
 	if err == nil && t == nil {
@@ -264,7 +263,7 @@ func (p *projector) again(root *observed.Root) *expansion {
 		context: root.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str()}
 }
 
-// project takes in what a Stack was expanded to.
+// project adds an expanded Stack to the projection.
 func (p *projector) project(e *expansion) error {
 	file, t, spec, name := e.file, e.template, e.spec, e.metadata.Name
 	bound, err := p.context(e.context)
@@ -276,15 +275,15 @@ func (p *projector) project(e *expansion) error {
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
 		imports = &Imports{Entries: entries, StackUID: e.metadata.UID}
 	}
-	var faults []error
+	var errs []error
 	for i, u := range e.units {
 		made := e.made[i]
 		if made.err != nil {
-			faults = append(faults, made.err)
+			errs = append(errs, made.err)
 			continue
 		}
-		if err := p.canReturn(file, name, u, made.uid); err != nil {
-			faults = append(faults, err)
+		if err := p.checkIdentity(file, name, u, made.uid); err != nil {
+			errs = append(errs, err)
 			continue
 		}
 		d := Declaration{File: t.content.File, Unit: made.unit, Owner: owner, Node: made.node,
@@ -296,7 +295,7 @@ func (p *projector) project(e *expansion) error {
 		}
 		p.out.Declarations = append(p.out.Declarations, d)
 	}
-	if err := errors.Join(faults...); err != nil {
+	if err := errors.Join(errs...); err != nil {
 		return err
 	}
 	made := &projected{declared: e.units, file: file, asked: e.asked}
@@ -322,26 +321,26 @@ func (p *projector) project(e *expansion) error {
 	return nil
 }
 
-// canReturn refuses what the desired ref can never hold again: a Unit whose UID is finalized, and one of another kind than its
-// current document (chapter E, section 5, and 7.4 step 5).
-func (p *projector) canReturn(file, stackName string, u stack.Unit, uid string) error {
+// checkIdentity refuses a Unit whose UID is finalized or being deleted, or whose kind or owner would change (docs/spec/e-stacks.md,
+// section 5).
+func (p *projector) checkIdentity(file, stackName string, u stack.Unit, uid string) error {
 	name := stackName + "/" + u.Name
-	fault := func(message, fix string) error {
+	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/spec/units", Message: message, Fix: fix}
 	}
 	again := "give the Unit another name, or delete the Stack and apply it again"
 	current := p.State.Unit(name)
 	switch {
 	case current != nil && current.Kind != u.Kind:
-		return fault(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), again)
+		return errorAt(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), again)
 	case current != nil && current.Metadata.Owner == nil:
-		return fault(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), again)
+		return errorAt(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), again)
 	case current != nil && current.Metadata.Deletion != nil:
-		return fault(fmt.Sprintf("the Unit %s was taken out of the Stack and is being deleted; it cannot come back", name), again)
+		return errorAt(fmt.Sprintf("the Unit %s was taken out of the Stack and is being deleted; it cannot come back", name), again)
 	}
 	for _, kind := range resource.UnitKinds() {
 		if slices.Contains(p.State.FinalizedUIDs(kind, name), uid) {
-			return fault(fmt.Sprintf("the Unit %s was taken out of this Stack before, and its UID is finalized", name), again)
+			return errorAt(fmt.Sprintf("the Unit %s was taken out of this Stack before, and its UID is finalized", name), again)
 		}
 	}
 	return nil

@@ -10,9 +10,9 @@ import (
 
 // A boundContext is the configuration that Stacks are bound to.
 type boundContext struct {
-	environment *document.Node // what fromEnvironment reads
+	environment *document.Node // serves fromEnvironment
 	recorded    *document.Node // the Promotion document, nil without one
-	promotion   *Promotion     // nil before somebody reads from it
+	promotion   *Promotion     // opened on first use
 }
 
 // context reads the record of a digest.
@@ -42,7 +42,7 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	return p.contexts[digest], nil
 }
 
-// promotion opens that of a context, nil when it has none.
+// promotion opens the promotion of a context, or returns nil.
 func (p *projector) promotion(c *boundContext) (_ *Promotion, err error) {
 	if c.promotion == nil && c.recorded != nil {
 		c.promotion, err = p.Promotion(c.recorded)

@@ -13,21 +13,20 @@ type TemplateInput struct {
 	File, Name string
 	// Spec holds parameters and unitTemplates.
 	Spec *document.Node
-	// DocumentDigest is that of the bytes of the document that the content stands in.
+	// DocumentDigest is the digest of the file that holds the content.
 	DocumentDigest string
-	// Acquired says where the content was taken from, nil when it stands in the document itself.
+	// Acquired is the origin of the content, or nil if it is inline.
 	Acquired *Acquisition
-	// Canonical tells that it was given in desired form.
+	// Canonical is set if the template was given in desired form.
 	Canonical bool
-	// Implied tells that the request does not name it, but a Stack that does. It joins no partition, and is left alone in another
-	// one. While what it says and its Units' files are the same, it keeps its source context, so that nothing runs again (chapter E
-	// 14, 4).
+	// Implied is set if the request includes the template only through a Stack. It then joins no partition, and keeps its source context
+	// while its content and its Units' files are unchanged, so that nothing is redeployed.
 	Implied bool
 }
 
-// An Acquisition is where the content of a StackTemplate was taken from (chapter E, 3.1 and 4.3).
+// An Acquisition records the origin of a StackTemplate's content (docs/spec/e-stacks.md, section 4.3).
 type Acquisition struct {
-	// File names the document with the content, for people.
+	// File names the origin in messages.
 	File string
 	// Requested and Resolved are requestedSource and resolvedSource.
 	Requested, Resolved *document.Node
@@ -37,15 +36,15 @@ type Acquisition struct {
 
 type projectedTemplate struct {
 	content  *stack.Template
-	digest   string // of the content, once for all Stacks
+	digest   string // of the content
 	metadata resource.Metadata
 	context  *document.Node // sourceContext, null without
 	applied  bool
-	// acquisition is what an applied one records of where it is from.
+	// acquisition is spec.acquisition of an applied template.
 	acquisition *document.Node
 }
 
-// template takes a StackTemplate of the request in (chapter E, 4.3).
+// template registers a StackTemplate of the request (docs/spec/e-stacks.md, section 4.3).
 func (p *projector) template(in *TemplateInput) error {
 	if p.templates[in.Name] != nil {
 		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)
@@ -59,7 +58,7 @@ func (p *projector) template(in *TemplateInput) error {
 			partition = ""
 		}
 		if partition != "" && partition != p.Partition && p.Partition != "" {
-			return nil // it is applied with its own
+			return nil // it belongs to another partition
 		}
 	}
 	file := in.File
@@ -94,7 +93,7 @@ func (p *projector) template(in *TemplateInput) error {
 	return nil
 }
 
-// writeTemplate writes the document of a StackTemplate that was taken in.
+// writeTemplate writes the document of a registered StackTemplate.
 func (p *projector) writeTemplate(in *TemplateInput) error {
 	t := p.templates[in.Name]
 	if t == nil {
@@ -127,7 +126,7 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 	return nil
 }
 
-// keepContext leaves the source context of a template as it is when a newer commit changes nothing of what its Stacks are made of.
+// keepContext keeps a template's source context if the new commit changes none of its Stacks' sources.
 func (p *projector) keepContext(t *projectedTemplate) error {
 	current := p.roots["StackTemplate "+t.content.Name]
 	if current == nil || current.Spec.Get("contentDigest").Str() != t.digest ||
@@ -156,7 +155,7 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 		units, err := stack.Expansion{Template: t.content, File: s.File, Parameters: s.Spec.Get("parameters"),
 			Units: s.Spec.Get("units"), Revision: from}.Expand()
 		if err != nil {
-			return nil //nolint:nilerr // told where the Stack is projected
+			return nil //nolint:nilerr // reported when the Stack is projected
 		}
 		for _, u := range units {
 			key := u.Kind + " " + document.Digest(u.Spec)
@@ -167,7 +166,7 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 			node := stack.Concrete(s.Name, u, units)
 			unit, err := resource.AuthoredUnitFromNode(t.content.File, node)
 			if err != nil {
-				return nil //nolint:nilerr // told where the Stack is projected
+				return nil //nolint:nilerr // reported when the Stack is projected
 			}
 			if moved, err := p.Moved(&Declaration{File: t.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
 				return err
@@ -175,13 +174,13 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 		}
 	}
 	t.context = current.Spec.Get("sourceContext")
-	if t.acquisition.Path("resolvedSource", "fromGit") != nil { // they say the same commit
+	if t.acquisition.Path("resolvedSource", "fromGit") != nil { // both must name the same commit
 		t.acquisition = current.Spec.Get("acquisition")
 	}
 	return nil
 }
 
-// templateOf is the template of a Stack: that of the request, else the desired one.
+// templateOf returns a template from the request, or else from the desired state.
 func (p *projector) templateOf(name string) (*projectedTemplate, error) {
 	if t := p.templates[name]; t != nil {
 		return t, nil

@@ -12,10 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// CheckEnvironmentReferences validates the fromEnvironment pointers of a Unit against the Environment document, which is
-// the very document that they are resolved from. Faults come in document order.
+// CheckEnvironmentReferences validates a Unit's fromEnvironment pointers, in document order.
 func CheckEnvironmentReferences(u *resource.AuthoredUnit, env *resource.Environment) []*document.Error {
-	var faults []*document.Error
+	var errs []*document.Error
 	value := env.ReferenceValue()
 	eachReference(u, func(r *expression.Reference) {
 		if r.Kind != expression.FromEnvironment {
@@ -26,21 +25,21 @@ func CheckEnvironmentReferences(u *resource.AuthoredUnit, env *resource.Environm
 				Message: fmt.Sprintf("%s can never be resolved: %s", r, missing(value, err)),
 				Fix:     "correct the pointer, or add the value to " + env.File}
 			e.Line, e.Column = r.Node.Line, r.Node.Column
-			faults = append(faults, e)
+			errs = append(errs, e)
 		}
 	})
-	return faults
+	return errs
 }
 
-// missing says which key of the Environment a pointer misses, and those that there are, the nearest first.
+// missing describes a key that the Environment lacks and lists the available ones, the closest first.
 func missing(value *document.Node, err error) string {
-	var fault *document.PointerError
-	if !errors.As(err, &fault) || fault.Index < 0 {
+	var problem *document.PointerError
+	if !errors.As(err, &problem) || problem.Index < 0 {
 		return err.Error()
 	}
-	tokens, _ := document.ParsePointer(fault.Pointer) // it led to the fault
+	tokens, _ := document.ParsePointer(problem.Pointer) // already parsed
 	at := value
-	for _, token := range tokens[:fault.Index] {
+	for _, token := range tokens[:problem.Index] {
 		at = at.Get(token)
 	}
 	if at == nil || at.Kind != document.Map {
@@ -50,27 +49,27 @@ func missing(value *document.Node, err error) string {
 	for _, f := range at.Fields() {
 		keys = append(keys, f.Key)
 	}
-	if near := wording.Nearest(fault.Token, keys); near != "" {
+	if near := wording.Nearest(problem.Token, keys); near != "" {
 		keys = append([]string{near}, slices.DeleteFunc(keys, func(key string) bool { return key == near })...)
 	}
-	text := fmt.Sprintf("there is no %q", fault.Token)
-	if fault.Index == 0 && fault.Token == "spec" {
+	text := fmt.Sprintf("there is no %q", problem.Token)
+	if problem.Index == 0 && problem.Token == "spec" {
 		text += ", since the pointer starts within spec"
 	}
 	return text + "; there is " + wording.Some(keys, 12)
 }
 
-// A PromotionDoubt is a fromPromotion that no promotion of the environments' present documents could resolve. It is no
-// fault: what is promoted may be an older state of the source, or one that is still to come.
-type PromotionDoubt struct {
+// A PromotionWarning is a fromPromotion that the current documents of no source can resolve. It is not an error, because an earlier or
+// later state may be promoted.
+type PromotionWarning struct {
 	Reference *expression.Reference
 	Reason    string
 }
 
-// CheckPromotionReferences looks at the fromPromotion references of a Unit. sources are the environments that may be
-// promoted from, with their authored Units by name. A pointer that no desired Unit of any kind has is a fault.
+// CheckPromotionReferences checks a Unit's fromPromotion references against the authored Units of the allowed sources. A pointer that
+// no kind can have is an error.
 func CheckPromotionReferences(u *resource.AuthoredUnit,
-	sources map[string]map[string]*resource.AuthoredUnit) (faults []*document.Error, doubts []PromotionDoubt) {
+	sources map[string]map[string]*resource.AuthoredUnit) (errs []*document.Error, warnings []PromotionWarning) {
 	eachReference(u, func(r *expression.Reference) {
 		if r.Kind != expression.FromPromotion {
 			return
@@ -86,21 +85,21 @@ func CheckPromotionReferences(u *resource.AuthoredUnit,
 			e := &document.Error{File: u.File, Pointer: "/spec" + r.At, Message: fmt.Sprintf("%s can never be resolved: %s", r, err),
 				Fix: "the pointer starts at the promoted Unit's spec"}
 			e.Line, e.Column = r.Node.Line, r.Node.Column
-			faults = append(faults, e)
+			errs = append(errs, e)
 			return
 		}
-		if reason := doubt(u, r, unit, pointer, sources); reason != "" {
-			doubts = append(doubts, PromotionDoubt{r, reason})
+		if reason := unresolvable(u, r, unit, pointer, sources); reason != "" {
+			warnings = append(warnings, PromotionWarning{r, reason})
 		}
 	})
-	return faults, doubts
+	return errs, warnings
 }
 
-// doubt says why none of the sources can serve the reference, "" when one can.
-func doubt(u *resource.AuthoredUnit, r *expression.Reference, unit, pointer string,
+// unresolvable returns why no source can serve the reference, or "" if one can.
+func unresolvable(u *resource.AuthoredUnit, r *expression.Reference, unit, pointer string,
 	sources map[string]map[string]*resource.AuthoredUnit) string {
 	if len(sources) == 0 {
-		return "nothing can be promoted into this environment, so the reference waits for ever; list the environments to promote from in spec.promotion.allowedSources of the Environment"
+		return "nothing can be promoted into this environment, so the reference waits forever; list the environments to promote from in spec.promotion.allowedSources of the Environment"
 	}
 	reason := fmt.Sprintf("no environment that may be promoted from defines the Unit %q", unit)
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
@@ -122,7 +121,7 @@ func doubt(u *resource.AuthoredUnit, r *expression.Reference, unit, pointer stri
 	return reason
 }
 
-// inAnySpec tells whether the desired spec of some kind can hold the pointer; the error is about the kind given.
+// inAnySpec checks that some kind's spec can hold the pointer. The error describes the given kind.
 func inAnySpec(kind, pointer string) error {
 	for _, other := range resource.UnitKinds() {
 		if resource.CheckSpecPointer(other, pointer) == nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// state is the promoted environment with the evidence that it was promoted by. It is read once.
+// state returns the promoted state, which it reads on first use.
 func (p *Promotion) state() (*observed.State, error) {
 	if p.loaded == nil {
 		state, err := observed.Load(observed.Plane{Ref: p.DesiredRef, Revision: p.DesiredRevision, Tree: p.Tree}, p.Observed, nil)
@@ -20,7 +20,7 @@ func (p *Promotion) state() (*observed.State, error) {
 	return p.loaded, nil
 }
 
-// stack is a Stack of the promoted state that is not being deleted.
+// stack returns a promoted Stack that is not being deleted.
 func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Root, *observed.Root, error) {
 	state, err := p.state()
 	if err != nil {
@@ -40,7 +40,8 @@ func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Ro
 	return state, roots, root, nil
 }
 
-// Template is the StackTemplate of a promoted Stack, which has to be of the given name, with the lineage to record (chapter E, 4.3).
+// Template returns the StackTemplate of a promoted Stack, with its lineage. It must have the given name (docs/spec/e-stacks.md,
+// section 4.3).
 func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
 	state, roots, root, err := p.stack(stackName)
 	if err != nil {

@@ -8,19 +8,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Promotion serves fromPromotion: the desired Units of the environment that is promoted from, at the promoted commit
-// (chapter F, 3.3). Promote gives the commit that it promotes; an apply gives the one that the desired ref's Promotion
-// document records (chapter F, 3.4).
+// A Promotion serves fromPromotion from the promoted commit of the source environment. An apply uses the promotion that the desired
+// branch records (docs/spec/f-promotion-git-action.md, section 3.4).
 type Promotion struct {
 	// Environment is the name of the source environment.
 	Environment string
 	// Tree is its desired state at the promoted commit; it is not read when the promotion has lapsed.
 	Tree observed.Tree
-	// DesiredRef and DesiredRevision say where Tree is from; Observed is the evidence that proved it, empty for none.
+	// DesiredRef and DesiredRevision locate Tree. Observed holds the Receipts that proved it, if any.
 	DesiredRef, DesiredRevision string
 	Observed                    observed.Plane
-	// Lapsed says why a recorded promotion does not hold any more, "" when it does. What reads from it then waits. It
-	// becomes part of a stored reason: no revision, no time.
+	// Lapsed is the reason why the promotion is no longer valid, or "". It is stored, so it must contain no revision or time.
 	Lapsed string
 
 	read   map[string]promotedUnit
@@ -33,8 +31,7 @@ type promotedUnit struct {
 	err  error
 }
 
-// unit returns a Unit of the promoted state, and the blob id of its file. A Unit that is not there is an error: the
-// promoted state is fixed, so waiting would not help.
+// unit returns a promoted Unit and its blob ID. A missing Unit is an error, because the promoted state never changes.
 func (p *Promotion) unit(name string) (*resource.Unit, string, error) {
 	known, ok := p.read[name]
 	if !ok {
@@ -66,7 +63,7 @@ func (p *Promotion) load(name string) (*resource.Unit, string, error) {
 	return u, blobIn(p.Tree, path), nil
 }
 
-// promotionOf is what fromPromotion reads from in a document, nil when no promotion is active.
+// promotionOf returns the promotion that serves a document, or nil.
 func (b *builder) promotionOf(d *Declaration) *Promotion {
 	if d.Owner != nil {
 		return d.Promotion
@@ -74,7 +71,7 @@ func (b *builder) promotionOf(d *Declaration) *Promotion {
 	return b.Promotion
 }
 
-// unitLookup is the evidence that one Unit's references read.
+// unitLookup serves the references of one Unit.
 type unitLookup struct {
 	*observed.Evidence
 	promotion *Promotion // nil: none is active

@@ -7,8 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Proposed is the candidate that somebody has published already, as the next tree. It knows no declarations: those were what it was
-// made of. causes say why a Unit changes, given its documents now and next; both are there.
+// Proposed returns the Candidate for an existing commit. It has no declarations. causes describes the change of one Unit.
 func Proposed(current, next *observed.State, causes func(now, next *resource.Unit) []string) *Candidate {
 	c := &Candidate{Files: map[string]File{}, Blocks: next.Blocks, current: current.Desired.Tree}
 	for _, f := range next.Desired.Tree.Files("") {

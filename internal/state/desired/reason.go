@@ -9,23 +9,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// reason is the text to store in the Unit's block: the stored one while the Unit waits for the same producer for the same
-// kind of cause, so that two implementations do not rewrite each other's words with a commit each time (chapter B,
-// section 6). Nothing else is ever read out of that text.
+// reason returns the reason to store for a waiting Unit. The stored wording is kept while the cause is the same, so that the Python
+// implementation and this one do not keep rewriting it (docs/spec/b-apply-references.md, section 6).
 func (b *builder) reason(in *unitInput) string {
 	if in.refused != nil {
 		return in.refusedBy
 	}
 	first := in.waits[0]
 	stored, ok := b.State.Blocks[in.name]
-	if ok && saysSame(stored, first) {
+	if ok && describesWait(stored, first) {
 		return stored
 	}
 	return first.Error()
 }
 
-// saysSame tells whether a stored reason, in whoever's words, tells of this wait.
-func saysSame(stored string, wait *expression.Unavailable) bool {
+// describesWait reports whether a stored reason, in any implementation's wording, describes this wait.
+func describesWait(stored string, wait *expression.Unavailable) bool {
 	if strings.HasPrefix(stored, string(expression.NotDeployed)) {
 		return stored == wait.Error()
 	}
@@ -37,15 +36,14 @@ func saysSame(stored string, wait *expression.Unavailable) bool {
 	return mentions(stored, wait.Producer) && causeIn(words) == causeOf(wait.Cause)
 }
 
-// The kinds of cause that a stored reason can be told apart by. Evidence that is missing, stale, or of a producer that is not
-// selected is one kind: the reference calls a missing Receipt stale once there is an observed ref (chapter B,
-// section 6).
+// A causeKind classifies stored reasons. Missing, stale and unselected evidence are one kind, because the Python implementation does
+// not distinguish them reliably.
 type causeKind uint8
 
 const (
 	lacking causeKind = iota
 	differs
-	refused // the value is there, and cannot be stored
+	refused // the value cannot be stored
 )
 
 func causeOf(c expression.Cause) causeKind {
@@ -68,8 +66,7 @@ func causeIn(words string) causeKind {
 	return lacking
 }
 
-// hint says why a producer's evidence is not there, for a person who reads what the Unit waits for. Above all it tells a
-// misspelt name, which would wait for ever, from a producer that only has to run.
+// hint explains why a producer's evidence is unavailable. In particular it points out a misspelt name, which would wait forever.
 func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
 	producer := b.inputs[wait.Producer]
 	current := b.State.Unit(wait.Producer)
@@ -79,7 +76,7 @@ func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
 	case resource.IsExternal(wait.Producer):
 		return externalHint(b.State, wait.Producer)
 	case wait.Producer == in.name:
-		return "it reads its own evidence, which can never be there first"
+		return "a Unit cannot read its own Receipt or artifacts"
 	case producer == nil && current == nil:
 		return fmt.Sprintf("no Unit %q is known; correct the name, or apply that Unit", wait.Producer)
 	case producer == nil && current.Metadata.Deletion != nil:
@@ -92,7 +89,7 @@ func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
 	return ""
 }
 
-// mentions tells whether text has name as a whole word.
+// mentions reports whether text has name as a whole word.
 func mentions(text, name string) bool {
 	return slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && r != '-' && r != '/'

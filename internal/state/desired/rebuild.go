@@ -12,12 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A run builds its candidate again and again, as Receipts arrive and as it publishes what it built. Of ten thousand Units a
-// few are different each time: those whose document, evidence or block changed, and those that read from one whose part in
-// the candidate came out otherwise. Only these are decided anew; the result is the one that a whole build gives.
+// A run rebuilds its candidate whenever Receipts arrive. To keep that linear, only the Units whose document, evidence, block or
+// producers changed are resolved again. The result equals that of a full build.
 
-// rebuild makes the candidate from Input.Previous; nil when that is no base for it, or when there is a fault, which a whole
-// build tells.
+// rebuild updates Input.Previous. It returns nil if a full build is needed, which also reports any errors.
 func rebuild(ctx context.Context, in Input) *Candidate {
 	if in.Previous == nil || in.Previous.built == nil || in.Projection != in.Previous.built.Projection {
 		return nil
@@ -25,7 +23,7 @@ func rebuild(ctx context.Context, in Input) *Candidate {
 	before := in.Previous.built
 	touched, known := in.State.Touched(before.State)
 	differences, alsoKnown := observed.Differences(before.State.Desired.Tree, in.State.Desired.Tree)
-	if !known || !alsoKnown || before.tangled || !before.sameRequest(&in) {
+	if !known || !alsoKnown || before.sharedFiles || !before.sameRequest(&in) {
 		return nil
 	}
 	if len(before.pruned) > 0 {
@@ -35,7 +33,7 @@ func rebuild(ctx context.Context, in Input) *Candidate {
 		before.links = linksOf(before.inputs)
 	}
 	if before.links.cyclic {
-		return nil // who is resolved first in a cycle depends on all names
+		return nil // the order within a cycle depends on all names
 	}
 	r := rebuilding{
 		builder: &builder{Input: in, candidate: in.Previous.clone(in.State.Desired.Tree), inputs: maps.Clone(before.inputs),
@@ -62,7 +60,7 @@ func rebuild(ctx context.Context, in Input) *Candidate {
 		r.markReadersDue(name)
 	}
 	for _, name := range r.order {
-		if before.inputs[name].blocked != "" { // what it may become depends on all that it would wait for
+		if before.inputs[name].blocked != "" { // the outcome depends on indirect producers too
 			r.markDue(name)
 		}
 	}
@@ -110,7 +108,7 @@ func (c *Candidate) clone(current observed.Tree) *Candidate {
 	}
 }
 
-// tombstoned is the Unit of a tombstone: where its UIDs come from is where its next one does not.
+// tombstoned returns the Unit of a tombstone path. Tombstones affect the Unit's next UID.
 func tombstoned(path string) (name string, ok bool) {
 	below, ok := strings.CutPrefix(path, resource.TombstonesPath+"/"+resource.UnitAPI+"/")
 	if !ok {
@@ -123,16 +121,16 @@ func tombstoned(path string) (name string, ok bool) {
 	return strings.Join(parts[1:len(parts)-1], "/"), true
 }
 
-// A rebuilding is a builder that decides some Units anew.
+// A rebuilding is a builder that resolves only the affected Units.
 type rebuilding struct {
 	*builder
 	before *builder
-	due    map[string]bool // the documents to decide anew
-	queue  ranked          // those of them that are not resolved yet
+	due    map[string]bool // the documents to resolve again
+	queue  ranked          // the due documents that are not resolved yet
 	others map[string]bool // the touched Units that are not among the documents
 }
 
-// markDue makes a document due: what the candidate has of it is taken out.
+// markDue removes a Unit from the candidate and queues it.
 func (r *rebuilding) markDue(name string) {
 	if r.due[name] {
 		return
@@ -149,13 +147,13 @@ func (r *rebuilding) markReadersDue(name string) {
 	}
 }
 
-// forget takes out what the candidate has of a Unit.
+// forget removes a Unit's files and block.
 func (r *rebuilding) forget(name string) {
 	r.candidate.dropUnit(name)
 	delete(r.candidate.Blocks, name)
 }
 
-// resolveDue resolves the due documents, producers first; what came out otherwise makes its readers due.
+// resolveDue resolves the due documents, producers first. A changed outcome queues the consumers.
 func (r *rebuilding) resolveDue(ctx context.Context) bool {
 	for len(r.queue) > 0 {
 		next, _ := heap.Pop(&r.queue).(rankedUnit)
@@ -163,15 +161,15 @@ func (r *rebuilding) resolveDue(ctx context.Context) bool {
 		if r.prepare(ctx, in) != nil || r.resolve(in) != nil {
 			return false
 		}
-		if r.cameOutOtherwise(in) {
+		if r.outcomeChanged(in) {
 			r.markReadersDue(next.name)
 		}
 	}
 	return true
 }
 
-// cameOutOtherwise tells whether those who read from a document, or wait for it, find something else than before.
-func (r *rebuilding) cameOutOtherwise(in *unitInput) bool {
+// outcomeChanged reports whether a Unit's outcome changed in a way that its consumers can see.
+func (r *rebuilding) outcomeChanged(in *unitInput) bool {
 	old, was, now := r.before.inputs[in.name], r.before.candidate.units[in.name], r.candidate.units[in.name]
 	if (was == nil) != (now == nil) || was != nil && was.blob != now.blob {
 		return true
@@ -193,10 +191,10 @@ func (r *rebuilding) settleDue() bool {
 			return false
 		}
 	}
-	return !r.tangled
+	return !r.sharedFiles
 }
 
-// mergeDecisions puts the new decisions in the place of those before.
+// mergeDecisions replaces the previous decisions by the new ones.
 func (r *rebuilding) mergeDecisions(before []Decision) {
 	slices.SortFunc(r.decisions, byUnit)
 	merged := make([]Decision, 0, len(before)+len(r.decisions))
@@ -214,10 +212,10 @@ func (r *rebuilding) mergeDecisions(before []Decision) {
 	r.candidate.Decisions, r.decisions = merged, nil
 }
 
-// links are who reads from whom among the documents.
+// links index the dependencies between the documents.
 type links struct {
 	readers map[string][]string // by producer, which need not be a document
-	rank    map[string]int      // a document's place in an order with producers first
+	rank    map[string]int      // the topological order, producers first
 	cyclic  bool
 }
 

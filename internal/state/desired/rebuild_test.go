@@ -115,7 +115,7 @@ func (l *life) next() {
 
 // said is everything that a candidate says.
 func said(c *Candidate) any {
-	type unit struct{ Path, Blob string }
+	type unit struct{ Blob string }
 	units := map[string]unit{}
 	for name, u := range c.units {
 		units[name] = unit{u.blob}

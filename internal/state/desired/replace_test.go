@@ -102,7 +102,7 @@ func TestUnitIsBackWhileItIsDeleted(t *testing.T) {
 	in.FinishesDeletions = true
 	c, err := Build(t.Context(), in)
 	check(t, err)
-	want := []outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, "it is being deleted, and is made anew after that", false}, {"web", Resolved, "", true}}
+	want := []outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, "it is being deleted, and will then be recreated", false}, {"web", Resolved, "", true}}
 	if diff := cmp.Diff(want, outcomes(c)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -162,7 +162,7 @@ func TestReplacementIsRefused(t *testing.T) {
 	}
 }
 
-// A value that what is read does not have is a fault of the Unit that is to be made anew, as of any other.
+// A value that what is read does not have is a fault of the Unit that is to be made again, as of any other.
 func TestReplacementThatCannotBeResolvedIsRefused(t *testing.T) {
 	t.Parallel()
 	s := replaced(t, "a: {fromReceipt: {unit: net, pointer: /outputs/host/nope}}")

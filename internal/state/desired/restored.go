@@ -38,7 +38,7 @@ func (b *builder) resolveAgain(in *unitInput, current *observed.Unit) (*document
 		return nil, err
 	}
 	if spec, err = resource.BuildDesiredSpec(in.doc.Kind(), spec, in.source, fingerprints, materialization); err != nil {
-		return nil, in.typeFault(err)
+		return nil, in.typeError(err)
 	}
 	return spec, nil
 }

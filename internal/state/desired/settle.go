@@ -10,14 +10,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// settle records what became of one Unit: resolved, or waiting with its previous document kept (chapter B, section 6).
+// settle records the decision for one Unit. A waiting Unit keeps its previous document (docs/spec/b-apply-references.md, section 6).
 func (b *builder) settle(in *unitInput) error {
 	current := b.State.Unit(in.name)
 	for _, w := range slices.Concat(in.waits, in.ahead, in.assumed) {
 		w.Hint = b.hint(in, w)
 	}
 	d := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
-		Next: in.next, Fault: in.refused, Assumed: in.assumed, Draft: in.draft}
+		Next: in.next, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
 	stored := true
 	switch {
 	case in.blocked != "":
@@ -27,8 +27,8 @@ func (b *builder) settle(in *unitInput) error {
 			d.Disposition = Omitted
 		case current.Metadata.Deletion != nil || b.State.OpaqueRoot(in.name):
 			b.candidate.setFor(in.name, current.Path, File{Blob: current.Blob})
-			stored = current.Kind != in.doc.Kind() // the mark itself says why any other one waits
-		case !b.mayCome(in):
+			stored = current.Kind != in.doc.Kind() // otherwise the deletion mark explains the wait
+		case !b.willResolve(in):
 			b.candidate.setFor(in.name, current.Path, File{Blob: current.Blob})
 			d.Reason = b.staysReason(in)
 			in.waits, d.Waits = in.ahead, in.ahead
@@ -67,8 +67,7 @@ func (b *builder) settle(in *unitInput) error {
 	return nil
 }
 
-// carriesForward tells whether the old document may move to the new source revision while the Unit waits: its source is
-// the same but for the revision, and the old document holds no reference.
+// carriesForward reports whether a waiting Unit may move to the new revision: it is resolved, and its source is otherwise equal.
 func carriesForward(current *observed.Unit, in *unitInput) bool {
 	old := current.Source()
 	return old != nil && in.source != nil && old.Path == in.source.Path &&
@@ -76,7 +75,7 @@ func carriesForward(current *observed.Unit, in *unitInput) bool {
 		old.InputHash == in.source.InputHash && old.DriverVersion == in.source.DriverVersion && !current.HasReferences()
 }
 
-// markDeleted writes the Unit as it is now with a deletion mark (chapter D, 7.1).
+// markDeleted adds a deletion mark to a Unit's current document (docs/spec/d-reconcile.md, section 7.1).
 func (b *builder) markDeleted(u *observed.Unit) error {
 	m := u.Metadata
 	m.Deletion = &resource.Deletion{Generation: 1, ResourceDigest: resource.ContentDigest(u.Node())}
@@ -88,7 +87,7 @@ func (b *builder) markDeleted(u *observed.Unit) error {
 	return nil
 }
 
-// causes says what differs between the current document and the new spec, for people (chapter H, section 6).
+// causes describes the differences between the current document and the new spec (docs/spec/h-inspection.md, section 6).
 func causes(known []string, current *observed.Unit, spec *document.Node) []string {
 	if current == nil {
 		return append(known, "new Unit")
@@ -102,7 +101,7 @@ func causes(known []string, current *observed.Unit, spec *document.Node) []strin
 	}
 	if !document.Equal(strip(current.Spec), strip(spec)) {
 		if document.Equal(current.ResolvedInputs(), spec.Get("resolvedInputs")) {
-			// What was read is the same, so the author changed the spec, which is in the input hash: that says nothing of files.
+			// The author changed the spec. That changes the input hash even if no file changed.
 			known = slices.DeleteFunc(known, func(cause string) bool { return cause == "source inputs changed" })
 		}
 		known = append(known, "unit specification changed")
@@ -117,7 +116,7 @@ func strip(spec *document.Node) *document.Node {
 	return spec.Without("source").Without("resolvedInputs")
 }
 
-// changedKeys are the keys whose value differs between two mappings, sorted.
+// changedKeys returns the keys whose values differ between two mappings, sorted.
 func changedKeys(a, b *document.Node) []string {
 	var out []string
 	for _, pair := range [][2]*document.Node{{a, b}, {b, a}} {

@@ -98,7 +98,7 @@ func TestStackAloneMovesNoSource(t *testing.T) {
 func TestRetainedStackGetsOn(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "7-template")
-	l.projection.Context, l.projection.Durable = nil, true
+	l.projection.Context, l.projection.StacksOnly = nil, true
 	p, err := Project(l.projection)
 	check(t, err)
 	c := l.build(t, p)
@@ -125,7 +125,7 @@ func TestRetainedStackGetsOn(t *testing.T) {
 func TestRemovedUnitStaysMarked(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "13-removed")
-	l.projection.Context, l.projection.Durable = nil, true
+	l.projection.Context, l.projection.StacksOnly = nil, true
 	p, err := Project(l.projection)
 	check(t, err)
 	c := l.build(t, p)

@@ -10,23 +10,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// A TemplateChange is what a template of a request makes run again in Stacks that are there already.
+// A TemplateChange lists the existing Stacks that a changed template redeploys.
 type TemplateChange struct {
 	Template, File string
-	// Content tells that the template says something else, else only its source commit is another one.
+	// Content is set if the template changed, and not only its source commit.
 	Content bool
 	Stacks  []StackChange // sorted by name
 }
 
-// A StackChange is how many Units of a Stack run again: those that come out otherwise, and those that read from them.
+// A StackChange counts the changed Units of a Stack and their consumers.
 type StackChange struct {
 	Name  string
 	Units int
-	// Asked tells that the request names the Stack.
+	// Asked is set if the request names the Stack.
 	Asked bool
 }
 
-// TemplateChanges are those of the request, sorted by template (chapter E, 7.4).
+// TemplateChanges returns the changes of the request, sorted by template.
 func (p *Projection) TemplateChanges() []TemplateChange {
 	changes := map[string]*TemplateChange{}
 	var out []TemplateChange
@@ -34,7 +34,7 @@ func (p *Projection) TemplateChanges() []TemplateChange {
 		if s.before == nil || s.template == nil {
 			continue
 		}
-		again := runAgain(stack.Declared(s.before.Get("structuralProjection")), s.declared)
+		again := countRedeployed(stack.Declared(s.before.Get("structuralProjection")), s.declared)
 		if again == 0 {
 			continue
 		}
@@ -53,16 +53,16 @@ func (p *Projection) TemplateChanges() []TemplateChange {
 	return out
 }
 
-// runAgain counts the Units that are declared otherwise than before, with all that read from them.
-func runAgain(before, now []stack.Unit) int {
+// countRedeployed counts the changed Units and their transitive consumers.
+func countRedeployed(before, now []stack.Unit) int {
 	was := map[string]stack.Unit{}
 	for _, u := range before {
 		was[u.Name] = u
 	}
 	changed, reads := map[string]bool{}, map[string][]string{}
 	for _, u := range now {
-		old, there := was[u.Name]
-		changed[u.Name] = there && !document.Equal(old.Spec, u.Spec)
+		old, exists := was[u.Name]
+		changed[u.Name] = exists && !document.Equal(old.Spec, u.Spec)
 		_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // it was parsed before
 			if r.ReadsProducer() {
 				reads[u.Name] = append(reads[u.Name], r.Unit)
@@ -87,7 +87,7 @@ func runAgain(before, now []stack.Unit) int {
 	return n
 }
 
-// Where is the template's file as people can open it, "" when it is not in the repository at hand.
+// Where returns the template's file, or "" if it is outside this repository.
 func (c TemplateChange) Where() string {
 	if strings.Contains(c.File, "://") || strings.Contains(c.File, "@") {
 		return ""

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// unitInput is one document on its way through the build.
+// unitInput is the working state of one document during a build.
 type unitInput struct {
 	doc    *Declaration
 	name   string
@@ -21,20 +21,20 @@ type unitInput struct {
 	hash   string // the input hash, once computed
 	stage  stage
 	waits  []*expression.Unavailable
-	// blocked is a reason that has no reference: another resource of this name has to go first.
+	// blocked is the reason why another resource of this name must be deleted first.
 	blocked string
-	// ahead are the waits that a blocked Unit would have if nothing stood in its way.
+	// ahead are the waits that a blocked Unit will have once it is unblocked.
 	ahead []*expression.Unavailable
-	next  *document.Node // its spec then, nil as long as it waits
-	// assumed and draft are those of its Decision.
+	next  *document.Node // its spec at that point, or nil if it will wait
+	// assumed and draft are copied to the Decision.
 	assumed   []*expression.Unavailable
 	draft     *document.Node
 	fallbacks []*expression.Reference
 	causes    []string
-	// refused is the fault of values that it reads, as Decision.Fault has it, and refusedBy the reason to store for it.
+	// refused becomes Decision.Err, and refusedBy the stored reason.
 	refused   error
 	refusedBy string
-	err       error // of resolving it
+	err       error // the result of resolve
 }
 
 type stage uint8
@@ -45,17 +45,17 @@ const (
 	done
 )
 
-// prepare reads the authored spec and resolves the source (chapter B, section 4 step 3).
+// prepare checks whether the Unit is blocked, and resolves its source (docs/spec/b-apply-references.md, section 4).
 func (b *builder) prepare(ctx context.Context, in *unitInput) error {
 	current := b.State.Unit(in.name)
-	if err := b.standsInTheWay(in, current); err != nil {
+	if err := b.checkBlocked(in, current); err != nil {
 		return err
 	}
 	if in.blocked != "" || current == nil {
-		if err := b.canBeMade(in, current); err != nil {
+		if err := b.checkCreatable(in, current); err != nil {
 			return err
 		}
-		current = nil // what comes is a new resource
+		current = nil // the replacement is a new resource
 	}
 	if in.doc.Unit == nil {
 		return nil
@@ -67,7 +67,7 @@ func (b *builder) prepare(ctx context.Context, in *unitInput) error {
 	return b.resolveSource(ctx, in, current)
 }
 
-// resolveSource computes the input hash and decides which revision the Unit is pinned to (chapter B, 3.4).
+// resolveSource computes the input hash and chooses the pinned revision (docs/spec/b-apply-references.md, section 3.4).
 func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *observed.Unit) error {
 	authored := in.doc.Unit.Source()
 	if authored == nil {
@@ -78,7 +78,7 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 		revision = authored.Revision
 	}
 	if revision == "" {
-		return in.fault("/spec/source", "the Unit has a source, but no source revision is given to pin it to",
+		return in.errorAt("/spec/source", "the Unit has a source, but no source revision is given to pin it to",
 			"give --source-revision, for example HEAD")
 	}
 	hash, err := b.inputHash(ctx, in)
@@ -96,7 +96,7 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 		in.causes = append(in.causes, "source inputs changed")
 		return nil
 	}
-	if authored.Revision != "" { // a template moves its Units, and they do not stay behind
+	if authored.Revision != "" { // the Units of a Stack follow their template's revision
 		if prior.Revision != revision {
 			in.causes = append(in.causes, "source revision refreshed")
 		}
@@ -122,14 +122,14 @@ func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *obs
 	return nil
 }
 
-// keepRevision pins the Unit to the revision that it has, unless parts of the source differ that the input hash does not cover, such
-// as local modules above source.path: then the Unit has changed, and only its revision says so (chapter B, 3.4).
+// keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
+// does not cover them, so only a new revision redeploys the Unit.
 func (b *builder) keepRevision(ctx context.Context, in *unitInput, revision string) error {
 	var changed []string
 	if b.ExternalInputs != nil && revision != b.SourceRevision {
 		var err error
 		if changed, err = b.ExternalInputs(ctx, in.doc, revision); err != nil {
-			return fmt.Errorf("Unit %s: compare what lies outside of its inputs with revision %s: %w", in.name, revision, err)
+			return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
 		}
 	}
 	if len(changed) == 0 {
@@ -142,8 +142,7 @@ func (b *builder) keepRevision(ctx context.Context, in *unitInput, revision stri
 	return nil
 }
 
-// producer is the candidate as references see it: a Unit of this apply once it is resolved, any other Unit as it is now.
-// It resolves a producer on demand, so that the order of names does not matter; a cycle is left waiting.
+// producer returns a Unit as references see it. A declared Unit is resolved on demand, and the Units of a cycle wait.
 func (b *builder) producer(name string) (*resource.Unit, string, bool) {
 	in := b.inputs[name]
 	if in == nil {
@@ -153,7 +152,7 @@ func (b *builder) producer(name string) (*resource.Unit, string, bool) {
 		}
 		return u.Unit, u.Blob, true
 	}
-	// An error of the producer is reported when its own turn comes; here it only means that it is not there.
+	// Build reports the producer's error. To its consumers it is just unavailable.
 	if err := b.resolve(in); err != nil {
 		return nil, "", false
 	}
@@ -164,8 +163,7 @@ func (b *builder) producer(name string) (*resource.Unit, string, bool) {
 	return u.Unit, u.blob, true
 }
 
-// resolve fills in the references of one Unit and, when nothing waits, writes its document into the candidate. It does so
-// once: asked again, it gives the same error.
+// resolve resolves a Unit at most once, and writes its document unless it waits.
 func (b *builder) resolve(in *unitInput) error {
 	if in.stage == pending {
 		in.stage = resolving
@@ -197,7 +195,7 @@ func (b *builder) resolveOnce(in *unitInput) error {
 	return nil
 }
 
-// fill replaces the references of one Unit by what the lookup knows.
+// fill resolves the references of one Unit with a lookup.
 func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 	resolved := map[string]*document.Node{}
 	var inputs expression.Inputs
@@ -234,13 +232,12 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 	}
 	desired, err := resource.BuildDesiredSpec(in.doc.Unit.Kind, spec, in.source, read, materialization)
 	if err != nil {
-		return in.typeFault(err)
+		return in.typeError(err)
 	}
 	return b.write(in, desired)
 }
 
-// write puts the Unit's document into the candidate; an equal current document is carried as the bytes that are there. What a
-// blocked Unit would come to is only checked.
+// write adds a Unit's document to the candidate. An equal document keeps its bytes. A blocked Unit is only validated.
 func (b *builder) write(in *unitInput, spec *document.Node) error {
 	current := b.State.Unit(in.name)
 	metadata, err := b.metadata(in, current)
@@ -271,8 +268,8 @@ func (b *builder) write(in *unitInput, spec *document.Node) error {
 	return nil
 }
 
-// metadata is the identity of the Unit: the current one, or a new root's (chapter B, section 4 step 5 and section 7), or that of a Unit
-// which a Stack owns (chapter E, 6). The partition of an owned Unit is that of its Stack.
+// metadata returns the current identity of a Unit, or a new one (docs/spec/b-apply-references.md, section 7). A Stack's Units have no
+// partition label.
 func (b *builder) metadata(in *unitInput, current *observed.Unit) (resource.Metadata, error) {
 	if current != nil {
 		m := current.Metadata
@@ -280,7 +277,7 @@ func (b *builder) metadata(in *unitInput, current *observed.Unit) (resource.Meta
 			return m, nil
 		}
 		if m.Partition() != "" {
-			return m, in.fault("/metadata/name",
+			return m, in.errorAt("/metadata/name",
 				fmt.Sprintf("Unit %q belongs to partition %q, not %q", in.name, m.Partition(), b.Partition),
 				"apply it with its own partition, or delete it there first")
 		}
@@ -311,20 +308,20 @@ func (b *builder) writeCanonical(in *unitInput) error {
 	}{{u.Metadata.Owner != nil, "an owner reference"}, {u.Metadata.Deletion != nil, "a deletion mark"},
 		{!u.Spec.Get("materialization").IsNull(), "spec.materialization"}} {
 		if forbidden.present {
-			return in.fault("", "a desired Unit given as input must not carry "+forbidden.what, "remove it")
+			return in.errorAt("", "a desired Unit given as input must not carry "+forbidden.what, "remove it")
 		}
 	}
 	return b.write(in, u.Spec)
 }
 
-// fault is an error at a place of the Unit's document.
-func (in *unitInput) fault(pointer, message, fix string) error {
+// errorAt returns an error at a pointer of the Unit's document.
+func (in *unitInput) errorAt(pointer, message, fix string) error {
 	e := &document.Error{File: in.doc.File, Pointer: pointer, Message: message, Fix: fix}
 	e.Line, e.Column = in.doc.position(pointer)
 	return e
 }
 
-// locate gives an error of the Unit's spec the file and, where it is missing, the line.
+// locate adds the file and, if it is missing, the line to an error.
 func (in *unitInput) locate(err error) error {
 	var e *document.Error
 	if !errors.As(err, &e) {

@@ -135,7 +135,7 @@ func (r recordedTree) Files(prefix string) []source.File {
 
 // TestPromotionVector builds the recorded target Unit of a promotion: an inferred and an explicit promotion reference and a
 // Receipt, with their fingerprints in the order of first resolution (chapter F, 3.3). The promoted Units are our own, so
-// their recorded blob ids stand in for those of the source.
+// their recorded blob IDs stand in for those of the source.
 func TestPromotionVector(t *testing.T) {
 	t.Parallel()
 	recorded, err := resource.DecodeUnit("web.yaml", []byte(vector(t, "f-promotion/promoted-unit-web.yaml")))

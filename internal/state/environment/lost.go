@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A LostDesiredError tells that the desired branch of an environment is gone although the observed one proves that it was
-// there. That is no new environment: what runs out there would be applied anew, and what was deleted would be forgotten.
+// A LostDesiredError reports a missing desired branch that the observed branch still refers to. Treating the environment as new would
+// deploy everything again and forget its deletions.
 type LostDesiredError struct {
 	Environment           string
 	DesiredRef            string
@@ -21,7 +21,7 @@ type LostDesiredError struct {
 	Remote                string // its name in the clone
 	ObservedRevisions     []string
 	Newest                string // the revision to restore
-	NewestIsKnownToClone  bool   // it is the clone's own memory of the branch, which is newer than the evidence
+	NewestIsKnownToClone  bool   // Newest is the remote-tracking ref, which is ahead of the Receipts
 	NewestNeedsNoDownload bool
 }
 
@@ -43,8 +43,7 @@ func (e *LostDesiredError) Error() string {
 		e.DesiredRef, e.ObservedRef, wording.Some(known, 5), why, push, e.Environment, e.ObservedRef)
 }
 
-// CheckLost refuses an environment whose desired branch is gone while evidence of it is there, for readers that take only the
-// branches that they need. heads holds those that were read.
+// CheckLost returns a *LostDesiredError to callers that read no View. heads holds the branches that they have read.
 func (r *Repository) CheckLost(ctx context.Context, s *Scope, heads map[string]*gitstate.Snapshot) error {
 	if heads[s.Refs.Desired] != nil || r.Offline {
 		return nil
@@ -64,7 +63,7 @@ func (r *Repository) CheckLost(ctx context.Context, s *Scope, heads map[string]*
 	return v.checkLost(ctx)
 }
 
-// checkLost refuses an environment whose desired branch is gone while evidence of it is there. Offline nobody knows.
+// checkLost detects a deleted desired branch. That is impossible offline.
 func (v *View) checkLost(ctx context.Context) error {
 	if v.Desired.Revision() != "" || v.Observed.Revision() == "" || v.repository.Offline {
 		return nil
@@ -85,7 +84,7 @@ func (v *View) checkLost(ctx context.Context) error {
 	return lost
 }
 
-// provenRevisions are the desired commits that Receipts and evidence of teardowns name, each once, the newest Receipt's first.
+// provenRevisions returns the desired commits that Receipts and teardown records name, newest first.
 func (v *View) provenRevisions() ([]string, error) {
 	type proof struct{ at, revision string }
 	var proofs []proof
@@ -109,8 +108,7 @@ func (v *View) provenRevisions() ([]string, error) {
 		}
 		proofs = append(proofs, proof{"", evidence.DesiredRevision})
 	}
-	// What was published last is the newest, whatever the clocks of the runs said: the commit says it.
-	// Receipts that share a commit have a line each in its message.
+	// Clocks may differ between runs, so prefer the revisions that the last commit message names.
 	last := v.Observed.Message()
 	mentions := map[string]int{}
 	for _, each := range proofs {

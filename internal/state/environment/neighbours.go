@@ -10,10 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// projectDepth is how deep below the root Projects are looked for: a monorepo has them near the top.
+// projectDepth limits the search for other Projects.
 const projectDepth = 3
 
-// HomeOf is the directory of the Project that dir belongs to: the nearest one that has a Project document, "." when there is none.
+// HomeOf returns the closest directory at or above dir that has a Project document, or ".".
 func HomeOf(tree *authored.Tree, dir string) string {
 	for dir = path.Clean(dir); dir != "."; dir = path.Dir(dir) {
 		if hasProject(tree, dir) {
@@ -30,7 +30,7 @@ func hasProject(tree *authored.Tree, dir string) bool {
 	})
 }
 
-// otherProjects are the directories of the repository that have a Project document, without the tree's own.
+// otherProjects returns the directories of the repository's other Projects.
 func otherProjects(tree *authored.Tree) []string {
 	var found []string
 	var look func(dir string, depth int)
@@ -41,7 +41,7 @@ func otherProjects(tree *authored.Tree) []string {
 		if depth == projectDepth {
 			return
 		}
-		entries, _ := tree.ReadDir(dir) // what cannot be read has no Project that could be worked on
+		entries, _ := tree.ReadDir(dir) // an unreadable directory has no usable Project
 		for _, entry := range entries {
 			if entry.IsDir() && entry.Type()&fs.ModeSymlink == 0 && !strings.HasPrefix(entry.Name(), ".") &&
 				entry.Name() != "node_modules" {
@@ -53,8 +53,7 @@ func otherProjects(tree *authored.Tree) []string {
 	return found
 }
 
-// NeighbourRefs are the branches of the repository's other Projects, for one that has a directory of its own. The Project of the root is
-// not bothered by what lies below it, which may be examples: it was there first.
+// NeighbourRefs returns the branches of the repository's other Projects. The top-level Project ignores them: they may be examples.
 func NeighbourRefs(tree *authored.Tree) []RoleRef {
 	if tree.Home() == "." {
 		return nil
@@ -64,7 +63,7 @@ func NeighbourRefs(tree *authored.Tree) []RoleRef {
 		other := tree.Of(dir)
 		p, err := LoadProject(other)
 		if err != nil {
-			continue // it is told of when it is worked on
+			continue // reported when that Project is used
 		}
 		names, err := Names(other, p)
 		if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// KeepPins makes every publication of a branch with desired state of the environment, the desired one or a candidate of it, pin the
-// source commits that its Stacks name (chapter E 9).
+// KeepPins makes every push to a desired or candidate branch also pin the source commits of its Stacks (docs/spec/e-stacks.md, section
+// 9).
 func (r *Repository) KeepPins(s *Scope, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 		refs, err := r.pinsOf(ctx, s, branch, head)
@@ -22,7 +22,7 @@ func (r *Repository) KeepPins(s *Scope, branch string) {
 	})
 }
 
-// pinsOf are the updates that go with a commit on a branch of the environment.
+// pinsOf returns the pin updates to push with a commit.
 func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 	required, err := r.requiredPins(s, head)
 	if err != nil {
@@ -33,7 +33,7 @@ func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *
 
 func (r *Repository) requiredPins(s *Scope, head *gitstate.Snapshot) ([]pins.Pin, error) {
 	if len(head.Files(resource.StackTemplatesPath+"/"))+len(head.Files(resource.StacksPath+"/")) == 0 {
-		return nil, nil // nothing has to be read
+		return nil, nil // only Stacks need pins
 	}
 	state, err := r.LoadDesired(s, head)
 	if err != nil {
@@ -46,9 +46,7 @@ func (r *Repository) keeper(s *Scope) *pins.Keeper {
 	return &pins.Keeper{Store: r.Store, Environment: s.Environment, Now: time.Now, Lost: r.LostPin}
 }
 
-// TidyPins leaves, at the end of a run, exactly the pins that the environment needs: after publications of the run it removes what
-// they made superfluous, else it only adds what is missing. An error says that pins are not as they should be; nothing else is
-// wrong then.
+// TidyPins adds missing pins at the end of a run and, if the run published, removes unused ones. An error affects only the pins.
 func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	desired := v.Refs.Desired
 	if _, published := r.pinned.Load(desired); !published {
@@ -60,7 +58,7 @@ func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	}
 	heads, err := r.Store.Remote.Fetch(ctx, desired)
 	if err != nil {
-		return fmt.Errorf("look at pins: %w", err)
+		return fmt.Errorf("read pins: %w", err)
 	}
 	head := orEmpty(heads[desired])
 	required, err := r.requiredPins(v.Scope, head)
@@ -70,7 +68,7 @@ func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	return r.keeper(v.Scope).Tidy(ctx, desired, head.Revision(), required)
 }
 
-// KeepCandidatePins puts the owner refs of a candidate that was there already, where they are missing.
+// KeepCandidatePins adds the missing owner refs of an existing candidate.
 func (r *Repository) KeepCandidatePins(ctx context.Context, s *Scope, branch string, candidate *gitstate.Snapshot) error {
 	required, err := r.requiredPins(s, candidate)
 	if err != nil {

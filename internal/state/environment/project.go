@@ -60,8 +60,7 @@ func Load(tree *authored.Tree, p Project, name string) (*resource.Environment, s
 	return env, file, err
 }
 
-// Names are the visible directories below the Project's environmentsPath. A link that cannot be followed is one: what is wrong
-// with it is told when it is read.
+// Names returns the visible directories below environmentsPath. It includes broken links, which Load reports.
 func Names(tree *authored.Tree, p Project) ([]string, error) {
 	entries, err := tree.ReadDir(p.EnvironmentsPath)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -76,7 +75,7 @@ func Names(tree *authored.Tree, p Project) ([]string, error) {
 	return names, nil
 }
 
-// OpenAt is the scope of an environment as a commit configures it.
+// OpenAt returns the scope of an environment as a tree configures it.
 func OpenAt(tree *authored.Tree, p Project, name string) (*Scope, error) {
 	env, _, err := Load(tree, p, name)
 	if err != nil {
@@ -89,29 +88,29 @@ func OpenAt(tree *authored.Tree, p Project, name string) (*Scope, error) {
 	return &Scope{Target: Target{Environment: name}, Project: p, Configuration: env, Refs: refs}, nil
 }
 
-// A missingEnvironmentError tells that an environment has no document.
+// A missingEnvironmentError reports that an environment has no document.
 type missingEnvironmentError struct {
-	stem  string
-	fault *document.Error
+	stem    string
+	problem *document.Error
 }
 
-func (e *missingEnvironmentError) Error() string { return e.fault.Error() }
+func (e *missingEnvironmentError) Error() string { return e.problem.Error() }
 
-// Unwrap returns the fault with its place.
-func (e *missingEnvironmentError) Unwrap() error { return e.fault }
+// Unwrap returns the error with its position.
+func (e *missingEnvironmentError) Unwrap() error { return e.problem }
 
 func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error {
 	fix := "create it: gitopsctr create environment --name " + name
 	known, err := Names(tree, p)
 	known = slices.DeleteFunc(known, func(other string) bool { return other == name })
 	if err == nil && len(known) > 0 {
-		fix = DidYouMean(name, known) + "there are " + wording.Some(known, listed) + "; or " + fix
+		fix = DidYouMean(name, known) + "there are " + wording.Some(known, maxListed) + "; or " + fix
 	}
 	return &missingEnvironmentError{stem, &document.Error{File: stem + ".yaml",
 		Message: fmt.Sprintf("environment %q has no document", name), Fix: fix}}
 }
 
-// notCheckedOut is the fault of a document that a sparse checkout left out, nil where that is not so.
+// notCheckedOut returns an error if a sparse checkout left out the document.
 func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironmentError) error {
 	head, err := r.Store.Resolve(ctx, "HEAD")
 	if err != nil {
@@ -125,13 +124,13 @@ func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironm
 		if hasFile(tree, file) {
 			return &document.Error{File: file,
 				Message: "is in the commit, but not in the checkout, and configuration is read from the checkout",
-				Fix:     "take it into the sparse checkout (git sparse-checkout add, or disable), or restore the file"}
+				Fix:     "add it to the sparse checkout (git sparse-checkout add, or disable), or restore the file"}
 		}
 	}
 	return nil
 }
 
-// DidYouMean is "did you mean "x"? " when a name is close to one that there is, else "".
+// DidYouMean suggests a similar known name, or returns "".
 func DidYouMean(name string, known []string) string {
 	if near := wording.Nearest(name, known); near != "" {
 		return fmt.Sprintf("did you mean %q? ", near)
@@ -139,8 +138,8 @@ func DidYouMean(name string, known []string) string {
 	return ""
 }
 
-// listed is how many names a message lists.
-const listed = 10
+// maxListed limits the names in a message.
+const maxListed = 10
 
 func hasFile(tree *gitstate.Snapshot, path string) bool {
 	_, ok := tree.Blob(path)

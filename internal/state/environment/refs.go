@@ -15,15 +15,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// A StateRefError refuses a branch as one of an environment's own: it is a branch of people, or of something else, and a run
-// would write over it.
+// A StateRefError refuses a state branch that has another use, because a run would overwrite it.
 type StateRefError struct {
 	Environment string
 	Role        resource.Role
 	Ref         string
-	// What says what the branch is instead.
+	// What describes the other use.
 	What string
-	// danger says what would happen, "" for what its role says.
+	// danger describes the consequence. The default depends on the role.
 	danger string
 }
 
@@ -40,15 +39,14 @@ func (e *StateRefError) Error() string {
 		e.Role, e.Environment, e.Ref, e.What, danger, example)
 }
 
-// A RoleRef is a branch, and whose it is.
+// A RoleRef is a branch with its environment and role.
 type RoleRef struct {
 	Environment string
 	Role        resource.Role
 	Ref         string
 }
 
-// ConfiguredRefs are the branches of all environments of a Project, as their documents have them. Documents that cannot be
-// read are left out: they are told of when their own environment is worked on.
+// ConfiguredRefs returns the branches of the named environments. It skips those with unreadable documents.
 func ConfiguredRefs(tree *authored.Tree, p Project, names []string) []RoleRef {
 	var out []RoleRef
 	for _, name := range names {
@@ -69,7 +67,7 @@ func ConfiguredRefs(tree *authored.Tree, p Project, names []string) []RoleRef {
 	return out
 }
 
-// FixedCandidate is the candidate ref of an environment when it does not depend on what is proposed.
+// FixedCandidate returns the candidate ref if it is the same for all proposals.
 func FixedCandidate(p Project, env *resource.Environment, override string) (string, bool) {
 	ref, err := p.CandidateRef(env, resource.RefOverrides{Candidate: override}, "apply", strings.Repeat("0", 12))
 	if err != nil {
@@ -79,7 +77,7 @@ func FixedCandidate(p Project, env *resource.Environment, override string) (stri
 	return ref, err == nil && ref == other
 }
 
-// stateRefs are the branches that a run of the scope would write.
+// stateRefs returns the branches that a run may write.
 func (s *Scope) stateRefs() []RoleRef {
 	out := []RoleRef{{s.Environment, resource.DesiredRole, s.Refs.Desired}, {s.Environment, resource.ObservedRole, s.Refs.Observed}}
 	if s.Leases != nil {
@@ -93,20 +91,20 @@ func (s *Scope) stateRefs() []RoleRef {
 	return out
 }
 
-// CheckScope is checkRefs for what a run of the scope would write, with the Project's documents from tree.
+// CheckScope calls CheckRefs for the branches of a scope.
 func (r *Repository) CheckScope(ctx context.Context, tree *authored.Tree, s *Scope) error {
 	names, err := Names(tree, s.Project)
 	if err != nil {
 		return err
 	}
-	if fault := otherRole(s); fault != nil {
-		return fault
+	if problem := otherRole(s); problem != nil {
+		return problem
 	}
 	return r.CheckRefs(ctx, s.stateRefs(), slices.Concat(ConfiguredRefs(tree, s.Project, names), NeighbourRefs(tree)))
 }
 
-// otherRole refuses a desired ref that is named as observed ones are in the Project, and the other way round: the environment that it belongs to
-// may not be there yet. Where the names of both are alike nothing can be told.
+// otherRole refuses a desired ref that matches only the Project's observed template, and vice versa. It may belong to a future
+// environment.
 func otherRole(s *Scope) error {
 	usual, err := s.Project.Refs(&resource.Environment{Name: s.Environment}, resource.RefOverrides{})
 	if err != nil {
@@ -129,7 +127,7 @@ func otherRole(s *Scope) error {
 	return nil
 }
 
-// environmentIn is the environment whose ref a template makes so, "" for none.
+// environmentIn returns the environment for which a template yields ref, or "".
 func environmentIn(template, ref string) string {
 	before, after, templated := strings.Cut(template, "{environment}")
 	rest, begins := strings.CutPrefix(ref, before)
@@ -140,8 +138,8 @@ func environmentIn(template, ref string) string {
 	return name
 }
 
-// spelling tells of a ref that Git, too, takes for a branch of another name, "heads/main" or "origin/main", which branch that is; "" for others.
-func (r *Repository) spelling(ctx context.Context, ref string) string {
+// aliasedBranch returns the branch to which Git resolves a name such as "heads/main" or "origin/main", or "".
+func (r *Repository) aliasedBranch(ctx context.Context, ref string) string {
 	for _, prefix := range []string{"heads/", "remotes/" + r.Remote + "/", r.Remote + "/"} {
 		branch, ok := strings.CutPrefix(ref, prefix)
 		if !ok {
@@ -156,40 +154,39 @@ func (r *Repository) spelling(ctx context.Context, ref string) string {
 	return ""
 }
 
-// CheckRefs refuses branches that are something else, as far as the clone and the Project's documents tell; what only the
-// remote knows is checked when the branches are read (see checkHeads). configured are those of the whole Project.
+// CheckRefs refuses branches that the clone or the configured environments use otherwise. CheckHeads checks the remote.
 func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) error {
 	for i, own := range refs {
-		fault := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
+		problem := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
 		for _, other := range slices.Concat(refs[:i], configured) {
 			shared := own.Role == resource.LeaseRole && other.Role == resource.LeaseRole // one branch may serve several environments
 			if other.Ref == own.Ref && !shared && (other.Environment != own.Environment || other.Role != own.Role) {
-				fault.What = fmt.Sprintf("the %s ref of %s", other.Role, other.Environment)
-				return fault
+				problem.What = fmt.Sprintf("the %s ref of %s", other.Role, other.Environment)
+				return problem
 			}
 			if strings.HasPrefix(own.Ref, other.Ref+"/") || strings.HasPrefix(other.Ref, own.Ref+"/") {
-				fault.What = fmt.Sprintf("and the %s ref of %s is %q", other.Role, other.Environment, other.Ref)
-				fault.danger = "a branch and a directory of branches cannot have the same name"
-				return fault
+				problem.What = fmt.Sprintf("and the %s ref of %s is %q", other.Role, other.Environment, other.Ref)
+				problem.danger = "a branch and a directory of branches cannot have the same name"
+				return problem
 			}
 		}
-		if branch := r.spelling(ctx, own.Ref); branch != "" {
-			fault.What = fmt.Sprintf("which is another spelling of the branch %q", branch)
-			fault.danger = "a new branch of that name would be made beside it"
-			return fault
+		if branch := r.aliasedBranch(ctx, own.Ref); branch != "" {
+			problem.What = fmt.Sprintf("which is another spelling of the branch %q", branch)
+			problem.danger = "a second branch would be created"
+			return problem
 		}
 		switch own.Ref {
 		case r.Store.Clone.CurrentBranch():
-			fault.What = "the branch that the worktree is on, with the source"
-			return fault
+			problem.What = "the branch that the worktree is on, with the source"
+			return problem
 		case r.Store.Clone.KnownDefaultBranch(r.Remote):
-			fault.What = "the default branch of the remote"
-			return fault
+			problem.What = "the default branch of the remote"
+			return problem
 		}
 		for _, known := range []string{"refs/heads/" + own.Ref, "refs/remotes/" + r.Remote + "/" + own.Ref} {
 			if head, ok := r.Store.Known(ctx, known); ok {
-				if fault.What = holdsProject(head); fault.What != "" {
-					return fault
+				if problem.What = holdsProject(head); problem.What != "" {
+					return problem
 				}
 			}
 		}
@@ -197,7 +194,7 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 	return nil
 }
 
-// holdsProject says that a branch is one of source, "" when it is not.
+// holdsProject describes a source branch, and returns "" for others.
 func holdsProject(tree *gitstate.Snapshot) string {
 	for _, name := range resource.ProjectFileNames() {
 		if _, ok := tree.Blob(name); ok {
@@ -207,27 +204,25 @@ func holdsProject(tree *gitstate.Snapshot) string {
 	return ""
 }
 
-// CheckHeads refuses branches whose present content is not that of their role. A branch that does not exist is all right,
-// and so are files of people beside ours.
+// CheckHeads refuses branches whose content does not fit their role. Missing branches and additional files are allowed.
 func (r *Repository) CheckHeads(refs []RoleRef, heads map[string]*gitstate.Snapshot) error {
 	for _, own := range refs {
 		head := heads[own.Ref]
-		fault := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
+		problem := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
 		switch {
 		case !r.Offline && own.Ref == r.Store.Remote.DefaultBranch():
-			fault.What = "the default branch of the remote"
+			problem.What = "the default branch of the remote"
 		case head != nil:
-			fault.What = foreignContent(own.Role, head)
+			problem.What = foreignContent(own.Role, head)
 		}
-		if fault.What != "" {
-			return fault
+		if problem.What != "" {
+			return problem
 		}
 	}
 	return nil
 }
 
-// foreignContent says what a branch holds that cannot be one of the role, "" when it can. Its first document that tells
-// decides; that all of them are right is for their readers to say.
+// foreignContent describes content that does not fit the role, or returns "". One fitting document is enough.
 func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
 	if what := holdsProject(head); what != "" {
 		return what
@@ -235,31 +230,31 @@ func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
 	if role == resource.CandidateRole {
 		role = resource.DesiredRole
 	}
-	var odd []string
-	doubtful := 0
+	var foreign []string
+	probed := 0
 	for _, f := range head.Files("") {
 		switch resource.MarkOf(role, f.Path) {
 		case resource.Ours:
 			return ""
 		case resource.MaybeOurs:
-			if doubtful++; doubtful <= maxDoubtful && belongs(role, head, f.Path) {
+			if probed++; probed <= maxProbed && belongs(role, head, f.Path) {
 				return ""
 			}
-			odd = append(odd, f.Path)
+			foreign = append(foreign, f.Path)
 		case resource.NoMark:
 			if strings.HasPrefix(f.Path, ".gitopsctr/") || !resource.IsHarmless(f.Path) {
-				odd = append(odd, f.Path)
+				foreign = append(foreign, f.Path)
 			}
 		}
 	}
-	if len(odd) == 0 {
+	if len(foreign) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("which holds %s and no document of %s %s branch", wording.Some(odd, 3), article(role), role)
+	return fmt.Sprintf("which holds %s and no document of %s %s branch", wording.Some(foreign, 3), article(role), role)
 }
 
-// maxDoubtful bounds how many documents are looked at to learn what a branch is.
-const maxDoubtful = 20
+// maxProbed limits the documents that are decoded to classify a branch.
+const maxProbed = 20
 
 func article(role resource.Role) string {
 	if role == resource.ObservedRole {
@@ -268,8 +263,7 @@ func article(role resource.Role) string {
 	return "a"
 }
 
-// belongs tells whether a file is a document of a branch with this role. What cannot be read is for the branch's own readers
-// to name.
+// belongs reports whether a file is a readable document for a branch of this role.
 func belongs(role resource.Role, head *gitstate.Snapshot, file string) bool {
 	data, err := head.ReadFile(file)
 	if err != nil {
@@ -279,39 +273,39 @@ func belongs(role resource.Role, head *gitstate.Snapshot, file string) bool {
 	return err == nil && resource.Belongs(role, n.Get("apiVersion").Str(), n.Get("kind").Str())
 }
 
-// asFault places a refused ref in the document that names it.
-func (e *StateRefError) asFault(p Project, env *resource.Environment) *document.Error {
-	fault := &document.Error{File: env.File, Message: e.Error(), Pointer: "/spec/refs/" + string(e.Role)}
+// inDocument returns the error at the field that configures the ref.
+func (e *StateRefError) inDocument(p Project, env *resource.Environment) *document.Error {
+	problem := &document.Error{File: env.File, Message: e.Error(), Pointer: "/spec/refs/" + string(e.Role)}
 	n := env.Document
 	if !n.Path("spec", "refs").Has(string(e.Role)) {
-		fault.File, fault.Pointer, n = p.File, "/spec/environmentDefaults/refs/"+string(e.Role), p.Document
+		problem.File, problem.Pointer, n = p.File, "/spec/environmentDefaults/refs/"+string(e.Role), p.Document
 	}
 	if e.Role == resource.LeaseRole {
-		fault.File, fault.Pointer, n = p.File, "/spec/effectLease/store/branch/ref", p.Document
+		problem.File, problem.Pointer, n = p.File, "/spec/effectLease/store/branch/ref", p.Document
 	}
-	fault.Line, fault.Column = n.Locate(fault.Pointer)
-	return fault
+	problem.Line, problem.Column = n.Locate(problem.Pointer)
+	return problem
 }
 
-// Placed puts a refused ref in the document that names it; one that a flag or an input named has no document.
+// Placed adds the position of a refused ref, unless a flag or input named it.
 func (s *Scope) Placed(err error) error {
-	var fault *StateRefError
-	if !errors.As(err, &fault) {
+	var problem *StateRefError
+	if !errors.As(err, &problem) {
 		return err
 	}
 	override := map[resource.Role]string{resource.DesiredRole: s.DesiredRef, resource.ObservedRole: s.ObservedRef,
 		resource.CandidateRole: s.CandidateRef}
-	if override[fault.Role] != "" {
+	if override[problem.Role] != "" {
 		return err
 	}
 	return Placed(err, s.Project, s.Configuration)
 }
 
-// Placed is a refused ref with its place, or the error as it is.
+// Placed adds the position to a *StateRefError. Other errors are unchanged.
 func Placed(err error, p Project, env *resource.Environment) error {
-	var fault *StateRefError
-	if errors.As(err, &fault) {
-		return fault.asFault(p, env)
+	var problem *StateRefError
+	if errors.As(err, &problem) {
+		return problem.inDocument(p, env)
 	}
 	return err
 }

@@ -16,28 +16,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Removing an environment's document from the source destroys nothing, and leaves nobody who would look after what is deployed.
-// So whoever asks for such an environment is told what is still there, how the document comes back, and how to end it.
+// Removing an Environment document destroys nothing and leaves its Units unmanaged. The errors in this file list those Units and
+// explain how to restore or delete them.
 
-// Missing says more about an environment that has no document: that a sparse checkout left it out, or that it was removed while
-// Units of it are deployed. Other errors stay as they are.
+// Missing explains an error about a missing Environment: it is not checked out, or was removed while its Units are deployed.
 func (r *Repository) Missing(ctx context.Context, name string, err error) error {
 	var missing *missingEnvironmentError
 	if !errors.As(err, &missing) {
 		return err
 	}
-	if fault := r.notCheckedOut(ctx, missing); fault != nil {
-		return fault
+	if problem := r.notCheckedOut(ctx, missing); problem != nil {
+		return problem
 	}
-	if fault, _ := r.removed(ctx, name, missing); fault != nil {
-		return fault
+	if problem, _ := r.removed(ctx, name, missing); problem != nil {
+		return problem
 	}
 	return err
 }
 
-// Abandoned are the faults, as Missing tells them, of environments that nobody asked for: they have Units on a desired branch with
-// the Project's name for one, and the source had their document once. Offline there are none.
-func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
+// Abandoned returns the errors of removed environments that still have Units on a default desired branch. Offline it finds none.
+func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 	p, err := LoadProject(r.Work)
 	if err != nil || r.Offline {
 		return nil
@@ -60,21 +58,21 @@ func (r *Repository) Abandoned(ctx context.Context) (faults []error) {
 		if _, _, err := Load(r.Work, p, name); !errors.As(err, &missing) {
 			continue
 		}
-		if fault, had := r.removed(ctx, name, missing); fault != nil && had {
-			faults = append(faults, fault)
+		if problem, had := r.removed(ctx, name, missing); problem != nil && had {
+			errs = append(errs, problem)
 		}
-		if len(faults) == listed {
+		if len(errs) == maxListed {
 			break
 		}
 	}
-	return faults
+	return errs
 }
 
-// removed is the fault of an environment that has Units and no document, nil when nothing is known to be deployed. had tells that the
-// document is in the clone's history or in a commit that a Unit is pinned to.
+// removed returns the error for an environment with Units but no document, or nil. had reports whether the document was found in the
+// clone's history or in a pinned commit.
 //
-//nolint:revive // the fault is the answer
-func (r *Repository) removed(ctx context.Context, name string, missing *missingEnvironmentError) (fault error, had bool) {
+//nolint:revive // the error is the result
+func (r *Repository) removed(ctx context.Context, name string, missing *missingEnvironmentError) (problem error, had bool) {
 	p, err := LoadProject(r.Work)
 	if err != nil {
 		return nil, false
@@ -107,18 +105,17 @@ func (r *Repository) removed(ctx context.Context, name string, missing *missingE
 	}
 	fix := "restore it to manage or delete them"
 	if restore != "" {
-		fix = fmt.Sprintf("to keep managing them, restore it: %s; to destroy their resources, restore it and run this before removing it again: %s", restore, ending(name, last, state))
+		fix = fmt.Sprintf("to keep managing them, restore it: %s; to destroy their resources, restore it and run this before removing it again: %s", restore, deleteCommands(name, last, state))
 	}
-	return &document.Error{File: cmp.Or(file, missing.fault.File), Fix: fix, Message: fmt.Sprintf(
+	return &document.Error{File: cmp.Or(file, missing.problem.File), Fix: fix, Message: fmt.Sprintf(
 		"environment %q has no document any more, but its Units are still deployed: %s (%s)", name,
-		wording.Some(state.Names(), listed), refs.Desired)}, restore != ""
+		wording.Some(state.Names(), maxListed), refs.Desired)}, restore != ""
 }
 
-// maxPins is how many source commits are looked at for a document.
+// maxPins limits the source commits that are searched for a document.
 const maxPins = 3
 
-// restoreFromPin is the command that takes the document from a commit that a Unit is pinned to, and the file; "" when none of them
-// has it. A shallow clone has no history to look for it.
+// restoreFromPin returns the command that restores the document from a pinned commit, or "". A shallow clone has no history to search.
 func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, files []string) (command, file string) {
 	seen := map[string]bool{}
 	for _, name := range state.Names() {
@@ -142,8 +139,8 @@ func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, 
 	return "", ""
 }
 
-// ending are the commands that delete all that an environment has.
-func ending(name string, env *resource.Environment, state *observed.State) string {
+// deleteCommands returns the commands that delete all Stacks and Units of an environment.
+func deleteCommands(name string, env *resource.Environment, state *observed.State) string {
 	var stacks, units []string
 	seen := map[string]bool{}
 	for _, unit := range state.Names() {
@@ -172,7 +169,7 @@ func ending(name string, env *resource.Environment, state *observed.State) strin
 	}
 	converge := "gitopsctr converge --environment " + name + " --authored=false --yes"
 	if env.ChangeGate == resource.PullRequestGate {
-		return strings.Join(steps, " && ") + ", merge what that proposes, run " + converge
+		return strings.Join(steps, " && ") + ", merge the pull request, run " + converge
 	}
 	return strings.Join(append(steps, converge), " && ")
 }

@@ -1,6 +1,5 @@
-// Package environment is one environment at one moment: what the checkout configures of it (Scope), the heads of its two
-// branches and the Units as both together tell of them (View). It refuses branches that are something else, and it is the
-// only room that moves a View on to newer heads. What is to be done about the Units, it does not know.
+// Package environment reads an environment: its configuration (Scope) and a consistent snapshot of its branches (View), including its
+// producers and consumers in other environments. It refuses branches that have another use, and decides no work.
 package environment
 
 import (
@@ -18,19 +17,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// A Repository is where environments are configured, and where their branches are: the checkout and its remote.
+// A Repository is a checkout and its remote.
 type Repository struct {
 	Store *gitstate.Store
-	// Work are the files of the worktree, with the live configuration.
+	// Work is the worktree.
 	Work *authored.Tree
 	// Remote is the remote's name in the clone.
 	Remote string
-	// Offline takes the branches as the clone last saw them.
+	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
 
-	// LostPin is told of a source commit that a desired tree names and nobody has any more, see [pins.Keeper].
+	// LostPin is called for a pinned source commit that no longer exists; see [pins.Keeper].
 	LostPin func(pins.Pin)
 	// OnRead, if set, receives the state of each environment that is read, before anything is reported about it.
 	OnRead func(*observed.State)
@@ -48,8 +47,7 @@ type Repository struct {
 	}
 }
 
-// Open reads the configuration from the live worktree, as the chapters say for deployment refs, or from the commit that the
-// Target names, and resolves the refs.
+// Open reads the configuration from the worktree or from Target.Revision, and resolves the refs.
 func (r *Repository) Open(ctx context.Context, t Target) (*Scope, error) {
 	tree, err := r.configured(ctx, t)
 	if err != nil {
@@ -76,7 +74,7 @@ func (r *Repository) Open(ctx context.Context, t Target) (*Scope, error) {
 	return s, s.Placed(r.CheckScope(ctx, tree, s))
 }
 
-// configured is the tree that configuration is read from.
+// configured returns the tree that holds the configuration.
 func (r *Repository) configured(ctx context.Context, t Target) (*authored.Tree, error) {
 	if t.Revision == "" {
 		return r.Work, nil
@@ -92,7 +90,7 @@ func (r *Repository) configured(ctx context.Context, t Target) (*authored.Tree, 
 	return authored.Follow(snapshot).Of(r.Work.Home()), nil
 }
 
-// OpenLeases returns the environment's lease store, nil when the Project has leases off (chapter D, 6.1).
+// OpenLeases returns the environment's lease store, or nil if leases are disabled.
 func (r *Repository) OpenLeases(p Project, environment string, refs resource.Refs) (*lease.Store, error) {
 	ref, err := p.LeaseRef(environment)
 	if err != nil || ref == "" {
@@ -101,7 +99,7 @@ func (r *Repository) OpenLeases(p Project, environment string, refs resource.Ref
 	return lease.New(r.Store, ref, refs, r.LeaseOwner)
 }
 
-// Heads reads the present heads of branches; offline, those that the clone last saw.
+// Heads fetches the heads of branches. Offline it reads the remote-tracking refs.
 func (r *Repository) Heads(ctx context.Context, refs ...string) (map[string]*gitstate.Snapshot, error) {
 	if len(refs) == 0 {
 		return nil, nil
@@ -122,7 +120,7 @@ func (r *Repository) Heads(ctx context.Context, refs ...string) (map[string]*git
 	return out, nil
 }
 
-// SourceRepositories are the other repositories that a source commit of the environment at hand may be from, the likeliest first.
+// SourceRepositories returns the external repositories that may hold a source commit, the likeliest first.
 func (r *Repository) SourceRepositories(revision string) []string {
 	state := r.seen.Load()
 	if state == nil {
@@ -147,7 +145,7 @@ func (r *Repository) SourceRepositories(revision string) []string {
 	return slices.Concat(slices.Compact(exact), slices.Compact(others))
 }
 
-// LoadDesired reads a desired tree; of one that is like the last one only what differs.
+// LoadDesired reads a desired tree. It decodes only the changes since the last call, because it is called for each Unit.
 func (r *Repository) LoadDesired(s *Scope, tree *gitstate.Snapshot) (*observed.State, error) {
 	r.loaded.mu.Lock()
 	defer r.loaded.mu.Unlock()
@@ -168,19 +166,18 @@ func (r *Repository) LoadDesired(s *Scope, tree *gitstate.Snapshot) (*observed.S
 	return r.loaded.state, nil
 }
 
-// A NotFetchedError tells that --offline was asked about a branch that the clone has not: whether it exists, and what it
-// holds, only the remote knows.
+// A NotFetchedError reports that --offline needs a branch that the clone does not have.
 type NotFetchedError struct{ Ref, Remote string }
 
 func (e *NotFetchedError) Error() string {
-	return fmt.Sprintf("%s is not fetched: this clone has no copy of it, and --offline asks no remote; run %s, or leave out --offline", e.Ref, e.fetch())
+	return fmt.Sprintf("%s is not fetched: this clone has no copy of it, and --offline does not contact the remote; run %s, or leave out --offline", e.Ref, e.fetch())
 }
 
 func (e *NotFetchedError) fetch() string {
 	return fmt.Sprintf("git fetch %s +refs/heads/%s:refs/remotes/%s/%s", e.Remote, e.Ref, e.Remote, e.Ref)
 }
 
-// NotFetched is the error about a branch that is not known, nil when that is the remote's own word.
+// NotFetched returns a *NotFetchedError if a branch is missing offline.
 func (r *Repository) NotFetched(ref string, head *gitstate.Snapshot) error {
 	if !r.Offline || head != nil && head.Revision() != "" {
 		return nil
@@ -188,7 +185,7 @@ func (r *Repository) NotFetched(ref string, head *gitstate.Snapshot) error {
 	return &NotFetchedError{Ref: ref, Remote: r.Remote}
 }
 
-// A MissingRefError tells that a branch does not exist on the remote.
+// A MissingRefError reports that a branch does not exist on the remote.
 type MissingRefError struct{ Ref string }
 
 func (e *MissingRefError) Error() string {

@@ -22,20 +22,20 @@ type Target struct {
 	Revision string
 }
 
-// Scope is everything that an operation on one environment starts from.
+// A Scope is the resolved configuration of one environment.
 type Scope struct {
 	Target
-	// Tree is what Project and Configuration were read from; nil is the worktree.
+	// Tree holds Project and Configuration; nil means the worktree.
 	Tree          *authored.Tree
 	Project       Project
 	Configuration *resource.Environment
 	Refs          resource.Refs
 	Leases        *lease.Store // nil when the Project has leases off
-	// Reserved are deployment refs beside the environment's own that a candidate must not take.
+	// Reserved are further refs that a candidate must not use.
 	Reserved []resource.RefRole
 }
 
-// LeaseRef is the lease branch, "" without leases.
+// LeaseRef returns the lease branch, or "" without leases.
 func (s *Scope) LeaseRef() string {
 	if s.Leases == nil {
 		return ""
@@ -43,8 +43,7 @@ func (s *Scope) LeaseRef() string {
 	return s.Leases.Ref()
 }
 
-// LeasePins are the branches that must not move while the desired one is published: a Unit that somebody takes keeps its
-// document.
+// LeasePins returns the branches that must not move during a publication, so that a newly leased Unit keeps its document.
 func (s *Scope) LeasePins() []string {
 	if s.Leases == nil {
 		return nil
@@ -52,8 +51,7 @@ func (s *Scope) LeasePins() []string {
 	return []string{s.Leases.Ref()}
 }
 
-// RequireLiveDesired refuses to delete on another desired ref than the configured one (chapter D, 7.3): what a teardown
-// removes is shared by all refs.
+// RequireLiveDesired refuses deletions on an overridden desired ref, because all refs share the live infrastructure.
 func (s *Scope) RequireLiveDesired() error {
 	live, err := s.Project.Refs(s.Configuration, resource.RefOverrides{})
 	if err != nil {
@@ -65,7 +63,7 @@ func (s *Scope) RequireLiveDesired() error {
 	return nil
 }
 
-// Gated tells whether a change gate protects the desired branch.
+// Gated reports whether a change gate protects the desired branch.
 func (s *Scope) Gated() bool { return s.Configuration.ChangeGate == resource.PullRequestGate }
 
 // ProposalRef resolves the candidate ref and refuses one that is a deployment ref of the environment.
@@ -104,30 +102,30 @@ func (s *Scope) CheckGate(operation string) error {
 	return err
 }
 
-// An UnknownUnitError tells that a Unit was asked for that there is not.
+// An UnknownUnitError reports a Unit that does not exist.
 type UnknownUnitError struct {
 	Environment, Unit, Ref string
-	// Known are the Units that there are.
+	// Known are the existing Units.
 	Known []string
 }
 
 func (e *UnknownUnitError) Error() string {
 	return fmt.Sprintf("environment %s has no Unit %q on %s; %sit has %s", e.Environment, e.Unit, e.Ref,
-		DidYouMean(e.Unit, e.Known), cmp.Or(wording.Some(e.Known, listed), "none"))
+		DidYouMean(e.Unit, e.Known), cmp.Or(wording.Some(e.Known, maxListed), "none"))
 }
 
-// UnknownUnit is the error that the environment has no such Unit; known are those that it has.
+// UnknownUnit returns an *UnknownUnitError.
 func (s *Scope) UnknownUnit(name string, known []string) error {
 	return &UnknownUnitError{Environment: s.Environment, Unit: name, Ref: s.Refs.Desired, Known: known}
 }
 
-// NoDesired is the error that the environment has no desired branch yet.
+// NoDesired returns the error for a missing desired branch.
 func (s *Scope) NoDesired() error {
 	return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored)",
 		s.Environment, s.Refs.Desired, s.Environment)
 }
 
-// UnknownPartition tells that nothing belongs to a partition. Its name may be misspelt.
+// UnknownPartition returns the error for a partition without Units.
 func (s *Scope) UnknownPartition(name string, state *observed.State) error {
 	var known []string
 	for _, unit := range state.Names() {
@@ -138,5 +136,5 @@ func (s *Scope) UnknownPartition(name string, state *observed.State) error {
 	slices.Sort(known)
 	known = slices.Compact(known)
 	return fmt.Errorf("environment %s has no Unit in partition %q on %s; %sits partitions: %s", s.Environment, name,
-		s.Refs.Desired, DidYouMean(name, known), cmp.Or(wording.Some(known, listed), "none"))
+		s.Refs.Desired, DidYouMean(name, known), cmp.Or(wording.Some(known, maxListed), "none"))
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// UnitAt is a desired Unit at a commit of its branch, the one that a Receipt is about for example, in whichever format it was; nil
-// when it cannot be read.
+// UnitAt returns a Unit at a commit of the desired branch, or nil if it cannot be read.
 func (r *Repository) UnitAt(ctx context.Context, revision, name string) *resource.Unit {
 	if revision == "" {
 		return nil

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A View is one environment as it was at one moment: what is configured, the two branches, and the Units as both together
-// tell of them. It moves on when the run publishes, and when a publication shows that somebody else was faster.
+// A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It is refreshed after a
+// publication or a lost race.
 type View struct {
 	*Scope
 	Desired, Observed *gitstate.Snapshot
@@ -30,7 +30,7 @@ type View struct {
 	pinned bool
 }
 
-// Read reads the heads of the environment's branches, as one consistent view, and refuses branches that are something else.
+// Read fetches a consistent view of an environment, and refuses branches that have another use.
 func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 	var refs []string
 	for _, own := range s.stateRefs() {
@@ -111,7 +111,7 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 	return v.Desired.Revision() == orEmpty(desired).Revision() && v.HoldRevision == orEmpty(hold).Revision()
 }
 
-// ReadAt is the view of the environment at two commits; nil is a branch that is not there.
+// ReadAt returns the view at two commits. A missing branch is nil.
 func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r,
 		freshness: r.Freshness()}
@@ -125,8 +125,7 @@ func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
 	return head
 }
 
-// Refresh moves the view on to the present heads, and refuses a desired branch that is gone. published is the desired head where
-// the caller has just published it or was shown it by a publication, nil to ask for it.
+// Refresh moves the view to the current heads. published is the desired head if the caller knows it, or else nil.
 func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error {
 	refs := []string{v.Refs.Observed, v.HoldRef()}
 	if published == nil {
@@ -152,13 +151,13 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	return cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
 }
 
-// SetDesired puts the view on a desired commit that this run has published, or was asked to work on.
+// SetDesired moves the view to a desired commit.
 func (v *View) SetDesired(desired *gitstate.Snapshot) error {
 	v.Desired = desired
 	return v.load()
 }
 
-// load joins the two heads into the state of the Units. Of a later head only what differs is read.
+// load updates State from the two heads.
 func (v *View) load() error {
 	d := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}
 	o := observed.Plane{Ref: v.Refs.Observed, Revision: v.Observed.Revision(), Tree: v.Observed}
@@ -180,7 +179,7 @@ func (v *View) load() error {
 	return nil
 }
 
-// RequireDesired is an error when the environment has no desired state yet.
+// RequireDesired returns an error if the desired branch does not exist.
 func (v *View) RequireDesired() error {
 	if v.Desired.Revision() == "" {
 		return v.NoDesired()
@@ -188,7 +187,7 @@ func (v *View) RequireDesired() error {
 	return nil
 }
 
-// Without is the present state as it will be when the named Units are gone.
+// Without returns the state after the deletion of the named Units.
 func (v *View) Without(gone []string) (*observed.State, error) {
 	paths := map[string]bool{}
 	for _, name := range gone {
@@ -199,7 +198,7 @@ func (v *View) Without(gone []string) (*observed.State, error) {
 	return observed.Next(v.State, d, v.State.Observed)
 }
 
-// treeWithout is a tree in which some files are not there.
+// treeWithout hides some files of a tree.
 type treeWithout struct {
 	observed.Tree
 	paths map[string]bool

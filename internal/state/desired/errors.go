@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Placed puts faults of a Unit's spec where the spec is written: for a Unit of a Stack, in the Unit template that it was made of.
+// Placed moves the errors of a Stack's Unit to their position in the StackTemplate.
 func (d *Declaration) Placed(err error) error {
 	if err == nil || d.Unit == nil || d.Unit.At == "" {
 		return err
@@ -18,9 +18,9 @@ func (d *Declaration) Placed(err error) error {
 	return Below(d.Unit.At, err)
 }
 
-// Below moves faults of a document to the place that it is made of, a JSON Pointer; those that are there already stay.
+// Below prefixes the pointers of document errors with at, unless they have that prefix.
 func Below(at string, err error) error {
-	switch e := err.(type) { //nolint:errorlint // what wraps a fault has words of its own about it
+	switch e := err.(type) { //nolint:errorlint // a wrapping error keeps its own message
 	case *document.Error:
 		if e == nil || strings.HasPrefix(e.Pointer, at) {
 			return e
@@ -30,10 +30,10 @@ func Below(at string, err error) error {
 		return &moved
 	case document.Errors:
 		out := make(document.Errors, len(e))
-		for i, fault := range e {
-			moved := *fault
-			if !strings.HasPrefix(fault.Pointer, at) {
-				moved.Pointer = at + fault.Pointer
+		for i, problem := range e {
+			moved := *problem
+			if !strings.HasPrefix(problem.Pointer, at) {
+				moved.Pointer = at + problem.Pointer
 			}
 			out[i] = &moved
 		}
@@ -48,10 +48,8 @@ func Below(at string, err error) error {
 	return err
 }
 
-// typeFault explains that resolved values do not fit the contract of the Unit's desired document. A value that came
-// through a reference is wrong at two ends, and the error names both: the place of the reference in the authored document,
-// and the place in the other document that the value was read from.
-func (in *unitInput) typeFault(err error) error {
+// typeError reports resolved values of the wrong type. It names both the reference and the origin of the value.
+func (in *unitInput) typeError(err error) error {
 	var all document.Errors
 	if !errors.As(err, &all) {
 		return in.locate(err)
@@ -71,15 +69,14 @@ func (in *unitInput) typeFault(err error) error {
 	return out
 }
 
-// refuse tells whether the spec has values, read through references, that no desired document can hold since they look like
-// references themselves (chapter B, 5.2). Written, the document could not be read, or would count as one that is not resolved yet, for
-// ever (chapter D, 2.1). Only this Unit fails for it: the value is another Unit's doing.
+// refuse records resolved values that look like references, and reports whether there are any. A desired document with such a value
+// would be unreadable or wait forever (docs/spec/b-apply-references.md, section 5.2).
 func (in *unitInput) refuse(spec *document.Node) bool {
 	if !resource.HasReferences(spec) {
 		return false
 	}
 	references := in.references()
-	var faults document.Errors
+	var errs document.Errors
 	var walk func(pointer string, n *document.Node)
 	walk = func(pointer string, n *document.Node) {
 		if n == nil {
@@ -97,26 +94,26 @@ func (in *unitInput) refuse(spec *document.Node) bool {
 			}
 			r, below := covering(references, at)
 			if r == nil {
-				continue // authored: the decoder has told of it
+				continue // the decoder reports authored keys
 			}
 			if in.refusedBy == "" {
 				in.refusedBy = refusedReason(r)
 			}
 			line, column := in.doc.position(at)
-			faults = append(faults, &document.Error{File: in.doc.File, Line: line, Column: column, Pointer: at,
+			errs = append(errs, &document.Error{File: in.doc.File, Line: line, Column: column, Pointer: at,
 				Message: fmt.Sprintf("a desired document cannot hold the key %q: the value is %s", f.Key,
 					in.origin(r, below)), Fix: "rename the key there, or read another value"})
 		}
 	}
 	walk("/spec", spec)
-	if len(faults) == 0 {
+	if len(errs) == 0 {
 		return false
 	}
-	in.refused = faults
+	in.refused = errs
 	return true
 }
 
-// refusedReason is what is stored for a Unit that reads such a value.
+// refusedReason returns the reason to store for a refused value.
 func refusedReason(r *expression.Reference) string {
 	if r.Unit == "" {
 		return "value cannot be stored"
@@ -124,7 +121,7 @@ func refusedReason(r *expression.Reference) string {
 	return "value cannot be stored: " + r.Unit
 }
 
-// references are the outer references of the Unit, in document order.
+// references returns the Unit's references outside fallbacks, in document order.
 func (in *unitInput) references() []*expression.Reference {
 	var all []*expression.Reference
 	for _, template := range in.doc.Unit.Templates() {
@@ -136,7 +133,7 @@ func (in *unitInput) references() []*expression.Reference {
 	return all
 }
 
-// covering finds the reference that the value at pointer came through, and the rest of the pointer inside of that value.
+// covering returns the reference that supplied the value at pointer, and the remaining pointer within that value.
 func covering(references []*expression.Reference, pointer string) (r *expression.Reference, below string) {
 	for _, r := range references {
 		if below, ok := strings.CutPrefix(pointer, "/spec"+r.At); ok && (below == "" || below[0] == '/') {
@@ -146,7 +143,7 @@ func covering(references []*expression.Reference, pointer string) (r *expression
 	return nil, ""
 }
 
-// origin says where the value at a reference came from.
+// origin describes the source of a resolved value.
 func (in *unitInput) origin(r *expression.Reference, below string) string {
 	for _, fallback := range in.fallbacks {
 		if fallback.At == r.At {

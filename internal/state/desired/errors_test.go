@@ -87,8 +87,8 @@ func TestValuesThatLookLikeReferences(t *testing.T) {
 			d, _ := c.Decision("app")
 			want := `app.yaml:8:7: /spec/terraform/variables/host/a/0/` + key + `: a desired document cannot hold the key "` + key + `": ` +
 				`the value is /outputs/host/a/0/` + key + ` of the Receipt of Unit net; rename the key there, or read another value`
-			if d.Fault == nil || d.Fault.Error() != want || d.Disposition != Omitted || d.Reason != "value cannot be stored: net" {
-				t.Errorf("want %s, got %v, %s, %s", want, d.Fault, d.Disposition, d.Reason)
+			if d.Err == nil || d.Err.Error() != want || d.Disposition != Omitted || d.Reason != "value cannot be stored: net" {
+				t.Errorf("want %s, got %v, %s, %s", want, d.Err, d.Disposition, d.Reason)
 			}
 			if c.Unit("web") == nil || c.Unit("app") != nil {
 				t.Errorf("want web alone, got %v", after(c, nil))
@@ -97,8 +97,8 @@ func TestValuesThatLookLikeReferences(t *testing.T) {
 			// A document from before stays, and the stored reason gives way when the Unit only waits again.
 			s.desired, s.observed = after(c, s.desired), nil
 			waiting, _ := s.build(t).Decision("app")
-			if waiting.Fault != nil || waiting.Reason != "receipt does not exist: net" {
-				t.Errorf("want a wait, got %v, %s", waiting.Fault, waiting.Reason)
+			if waiting.Err != nil || waiting.Reason != "receipt does not exist: net" {
+				t.Errorf("want a wait, got %v, %s", waiting.Err, waiting.Reason)
 			}
 		})
 	}
@@ -114,7 +114,7 @@ func TestAFaultIsReportedOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("want an error")
 	}
-	want := `net.yaml:6:30: /spec/terraform/variables/a: fromEnvironment /nope cannot be resolved: JSON Pointer "/nope": at "nope": no such key; known there: name`
+	want := `net.yaml:6:30: /spec/terraform/variables/a: fromEnvironment /nope cannot be resolved: JSON Pointer "/nope": at "nope": no such key; available keys: name`
 	if diff := cmp.Diff(want, err.Error()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
