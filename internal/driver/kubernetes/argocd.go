@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
 // observeEvery is how often an Application is read. Argo CD itself looks at the ref every two or three minutes.
@@ -54,19 +56,18 @@ type application struct {
 
 // observer finds the way to the Unit's Application.
 func (d *Driver) observer(u driver.Unit) (*observer, error) {
-	spec := u.Spec.Path("delivery", "observer")
-	seconds, _ := spec.Get("timeoutSeconds").Int64()
-	o := &observer{name: spec.Get("application").Str(), namespace: spec.Get("applicationNamespace").Str(),
-		timeout: time.Duration(seconds) * time.Second, every: d.options.ObserveEvery}
-	if o.every == 0 {
-		o.every = observeEvery
+	spec := config.Decode(u.Spec).Delivery.Observer
+	if spec == nil {
+		return nil, driver.ErrUnsupported
 	}
-	if spec.Get("access").Str() == "api" {
-		read, err := d.withEnv(u.Env).overAPI(spec.Get("argocdContext").Str(), o.name, o.namespace)
+	o := &observer{name: spec.Application, namespace: spec.ApplicationNamespace,
+		timeout: time.Duration(spec.TimeoutSeconds) * time.Second, every: d.options.ObserveEvery}
+	if spec.Access == "api" {
+		read, err := d.withEnv(u.Env).overAPI(spec.ArgoCDContext, o.name, o.namespace)
 		o.read = read
 		return o, err
 	}
-	c, err := d.withEnv(u.Env).clusters.Connect(spec.Get("kubeContext").Str(), "/delivery/observer/kubeContext")
+	c, err := d.withEnv(u.Env).clusters.Connect(spec.KubeContext, "/delivery/observer/kubeContext")
 	if err != nil {
 		return nil, err
 	}
@@ -115,12 +116,7 @@ func (a *application) state() string {
 	if a == nil {
 		return "it does not exist"
 	}
-	or := func(text string) string {
-		if text == "" {
-			return "not known yet"
-		}
-		return text
-	}
+	or := func(text string) string { return cmp.Or(text, "not known yet") }
 	text := fmt.Sprintf("sync %s, health %s, at revision %s", or(a.Status.Sync.Status), or(a.Status.Health.Status),
 		or(a.Status.Sync.Revision))
 	if a.Status.Health.Message != "" {
@@ -170,18 +166,13 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	if err != nil {
 		return driver.Result{}, err
 	}
-	revision := u.DesiredRevision
-	if old := u.Previous.Path("observed", "desiredRevision").Str(); old != "" { // the same evidence as before, when it is about the same
-		if same, err := sameManifests(ctx, u, old); err == nil && same {
-			revision = old
+	observed := &config.Observed{Application: o.name, DesiredRevision: u.DesiredRevision, SyncStatus: "Synced", HealthStatus: "Healthy"}
+	if last := document.As[config.Result](u.Previous).Observed; last != nil { // the same manifests keep the same result
+		if same, err := sameManifests(ctx, u, last.DesiredRevision); err == nil && same {
+			observed.DesiredRevision = last.DesiredRevision
 		}
 	}
-	text := document.NewString
-	return driver.Result{Result: document.NewMap(document.NewField("observed", document.NewMap(
-		document.NewField("application", text(o.name)),
-		document.NewField("desiredRevision", text(revision)),
-		document.NewField("syncStatus", text("Synced")),
-		document.NewField("healthStatus", text("Healthy")))))}, nil
+	return driver.Result{Result: document.From(config.Result{Observed: observed})}, nil
 }
 
 // until reads the Application until done says so, and logs changes of its state.
@@ -222,8 +213,8 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, done fun
 	}
 }
 
-// look compares the Application with the Unit, once.
-func (d *Driver) look(ctx context.Context, u driver.Unit) (driver.Drift, error) {
+// verifyApplication compares the Application with the Unit, once.
+func (d *Driver) verifyApplication(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	o, err := d.observer(u)
 	if err != nil {
 		return driver.Drift{}, err
@@ -241,8 +232,8 @@ func (d *Driver) look(ctx context.Context, u driver.Unit) (driver.Drift, error) 
 		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.namespace + "/" + o.name, Action: "update"}}}}, nil
 }
 
-// absent waits until the Application is gone: people or another controller delete it, never we.
-func (d *Driver) absent(ctx context.Context, u driver.Unit) (*document.Node, error) {
+// awaitDeletion waits until an operator or another controller has deleted the Application.
+func (d *Driver) awaitDeletion(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	o, err := d.observer(u)
 	if err != nil {
 		return nil, err

@@ -9,10 +9,9 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"runtime/metrics"
 	"strings"
 	"time"
-
-	"runtime/metrics"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/delivery"
 )
 
@@ -20,80 +21,51 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if external(u) {
 		return d.observe(ctx, u)
 	}
-	run, err := d.delivery(u)
-	if err != nil {
-		return driver.Result{}, err
-	}
-	result, err := run.Reconcile(ctx)
-	if err != nil {
-		return result, err
-	}
-	payload := u.Spec.Get("materialization")
-	result.Result = document.NewMap(document.NewField("applied", document.NewMap(
-		document.NewField("manifestDigest", payload.Get("digest")),
-		document.NewField("inventory", payload.Path("metadata", "inventory")))))
-	return result, nil
+	return deliver(ctx, d, u, (*delivery.Delivery).Reconcile)
 }
 
 // Plan previews Reconcile. For a payload that is already published for Argo CD, it reports the Application's state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	switch {
 	case external(u) && u.Published == nil:
-		drift, err := d.look(ctx, u)
+		drift, err := d.verifyApplication(ctx, u)
 		return driver.Plan{Changes: drift.Changes, Text: drift.Text}, err
 	case external(u):
 		return d.Compare(ctx, u)
 	}
-	run, err := d.delivery(u)
-	if err != nil {
-		return driver.Plan{}, err
-	}
-	return run.Plan(ctx)
+	return deliver(ctx, d, u, (*delivery.Delivery).Plan)
 }
 
 // Compare implements driver.Materializer.
 func (d *Driver) Compare(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	run, err := d.delivery(u)
-	if err != nil {
-		return driver.Plan{}, err
-	}
-	return run.PlanOffline(ctx)
+	return deliver(ctx, d, u, (*delivery.Delivery).PlanOffline)
 }
 
 // Verify compares the cluster with the manifests.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	if external(u) {
-		return d.look(ctx, u)
+		return d.verifyApplication(ctx, u)
 	}
-	run, err := d.delivery(u)
-	if err != nil {
-		return driver.Drift{}, err
-	}
-	return run.Verify(ctx)
+	return deliver(ctx, d, u, (*delivery.Delivery).Verify)
 }
 
-// Destroys reports whether the deletion policy allows Destroy.
-func (d *Driver) Destroys(spec *document.Node) bool {
-	how := spec.Get("delivery")
-	if how.Get("mode").Str() == "external" {
-		return !how.Get("observer").IsNull()
+// destroys reports whether the deletion policy allows Destroy.
+func (d *Driver) destroys(spec config.Spec) bool {
+	if spec.External() {
+		return spec.Delivery.Observer != nil
 	}
-	return resource.DeletionPolicy(how.Get("deletionPolicy").Str()).Or(d.options.DeleteObjects) != resource.DeleteManually
+	return spec.Delivery.DeletionPolicy.Or(d.options.DeleteObjects) != resource.DeleteManually
 }
 
 // Destroy follows the Unit's deletion policy. A Unit that Argo CD delivers is torn down when its Application is gone.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	switch {
-	case !d.Destroys(u.Spec):
+	case !d.destroys(config.Decode(u.Spec)):
 		return nil, driver.ErrUnsupported
 	case external(u):
-		return d.absent(ctx, u)
+		return d.awaitDeletion(ctx, u)
 	}
-	run, err := d.delivery(u)
-	if err != nil {
-		return nil, err
-	}
-	deleted, err := run.Teardown(ctx)
+	deleted, err := deliver(ctx, d, u, (*delivery.Delivery).Teardown)
 	if err != nil {
 		return nil, err
 	}
@@ -102,15 +74,16 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 
 // PlanTeardown previews Destroy.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	run, err := d.delivery(u)
+	return deliver(ctx, d, u, (*delivery.Delivery).PlanTeardown)
+}
+
+// deliver runs one operation on the Unit's payload.
+func deliver[T any](ctx context.Context, d *Driver, u driver.Unit, operation func(*delivery.Delivery, context.Context) (T, error)) (none T, _ error) {
+	run, err := delivery.New(u, delivery.Options{Clusters: d.withEnv(u.Env).clusters, DeleteByDefault: d.options.DeleteObjects})
 	if err != nil {
-		return driver.Plan{}, err
+		return none, err
 	}
-	return run.PlanTeardown(ctx)
+	return operation(run, ctx)
 }
 
-func (d *Driver) delivery(u driver.Unit) (*delivery.Delivery, error) {
-	return delivery.New(u, delivery.Options{Clusters: d.withEnv(u.Env).clusters, DeleteByDefault: d.options.DeleteObjects})
-}
-
-func external(u driver.Unit) bool { return u.Spec.Path("delivery", "mode").Str() == "external" }
+func external(u driver.Unit) bool { return config.Decode(u.Spec).External() }

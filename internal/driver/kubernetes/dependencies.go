@@ -63,9 +63,6 @@ func (d *Driver) fetchCharts(ctx context.Context, r driver.Rendering, op string,
 			if err != nil {
 				return nil, err
 			}
-			if d.charts.known == nil {
-				d.charts.known = map[chart.Dependency][]byte{}
-			}
 			d.charts.known[w] = archive
 		}
 		c := fetchedChart{w, archive}

@@ -5,6 +5,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -49,11 +51,9 @@ var _ driver.Materializer = (*Driver)(nil)
 
 // New returns the driver.
 func New(o Options) *Driver {
-	if o.RenderTimeout == 0 {
-		o.RenderTimeout = 5 * time.Minute
-	}
+	o.RenderTimeout, o.ObserveEvery = cmp.Or(o.RenderTimeout, 5*time.Minute), cmp.Or(o.ObserveEvery, observeEvery)
 	quiet()
-	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask},
+	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask}, charts: charts{known: map[chart.Dependency][]byte{}},
 		registry: registry.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
 }
 
@@ -72,3 +72,8 @@ var quiet = sync.OnceFunc(func() { klog.SetLogger(logr.Discard()) })
 
 // Kind returns "KubernetesManifests".
 func (*Driver) Kind() string { return Kind }
+
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true}
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -14,11 +15,11 @@ import (
 var defaultPaths = []string{"**/*.yaml", "**/*.yml"}
 
 // copyManifests copies the files that materialize.paths selects.
-func copyManifests(r driver.Rendering) (map[string][]byte, error) {
-	if _, _, err := sourceDir(r, "the manifests"); err != nil {
+func copyManifests(r driver.Rendering, spec config.Spec) (map[string][]byte, error) {
+	at := spec.Source.Path
+	if _, _, err := sourceDir(r, at, "the manifests"); err != nil {
 		return nil, err
 	}
-	at := r.Spec.Path("source", "path").Str()
 	root, err := os.OpenRoot(r.SourceDir)
 	if err != nil {
 		return nil, err
@@ -32,17 +33,14 @@ func copyManifests(r driver.Rendering) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	patterns, given := defaultPaths, r.Spec.Path("materialize", "paths")
-	if !given.IsNull() && len(given.Items()) > 0 {
-		patterns = nil
-		for _, p := range given.Items() {
-			patterns = append(patterns, p.Str())
-		}
+	patterns := spec.Materialize.Paths
+	if len(patterns) == 0 {
+		patterns = defaultPaths
 	}
 	files, size := map[string][]byte{}, 0
 	for i, pattern := range patterns {
 		pointer := ""
-		if !given.IsNull() && len(given.Items()) > 0 {
+		if len(spec.Materialize.Paths) > 0 {
 			pointer = fmt.Sprintf("/materialize/paths/%d", i)
 		}
 		matches, err := selectFiles(index, at, pattern, pointer)

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
@@ -32,15 +33,15 @@ type rendered struct {
 
 // Materialize renders the Unit's payload.
 func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.Payload, err error) {
-	how := r.Spec.Get("materialize")
+	spec := config.Decode(r.Spec)
 	var out rendered
-	switch how.Get("type").Str() {
-	case "helm":
-		out, err = d.renderChart(ctx, r)
-	case "kustomize":
-		out, err = d.renderKustomization(ctx, r)
+	switch {
+	case spec.Helm():
+		out, err = d.renderChart(ctx, r, spec)
+	case spec.Kustomize():
+		out, err = d.renderKustomization(ctx, r, spec)
 	default:
-		out.files, err = copyManifests(r)
+		out.files, err = copyManifests(r, spec)
 	}
 	if err != nil {
 		return driver.Payload{}, err
@@ -49,36 +50,29 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 	if err != nil {
 		return driver.Payload{}, err
 	}
-	allowed := how.Get("allowSecrets")
-	if err := objects.Check(allowed != nil && allowed.Bool); err != nil {
+	if err := objects.Check(spec.Materialize.AllowSecrets); err != nil {
 		return driver.Payload{}, err
 	}
-	version := document.NewNull()
+	metadata := config.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
 	if out.version != "" {
-		version = document.NewString(out.version)
+		metadata.Version = &out.version
 	}
-	return driver.Payload{Files: out.files, MediaType: mediaType, Warnings: out.warnings, Metadata: document.NewMap(
-		document.NewField("renderer", document.NewString(how.Get("type").Str())),
-		document.NewField("inventory", objects.Inventory()),
-		document.NewField("version", version),
-		document.NewField("releaseName", document.NewNull()),
-		document.NewField("namespace", document.NewNull()))}, nil
+	return driver.Payload{Files: out.files, MediaType: mediaType, Warnings: out.warnings, Metadata: document.From(metadata)}, nil
 }
 
 // renderChart renders the chart at source.path. The version lists the fetched dependencies with their digests.
-func (d *Driver) renderChart(ctx context.Context, r driver.Rendering) (rendered, error) {
-	how := r.Spec.Get("materialize")
-	root, dir, err := sourceDir(r, "the chart")
+func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec config.Spec) (rendered, error) {
+	how := spec.Materialize
+	root, dir, err := sourceDir(r, spec.Source.Path, "the chart")
 	if err != nil {
 		return rendered{}, err
 	}
-	request := &chart.Request{Root: root, Dir: dir, Release: how.Get("releaseName").Str(), Namespace: how.Get("namespace").Str(),
-		ValuesFiles: stringsOf(how.Get("valuesFiles")), KubeVersion: how.Get("kubeVersion").Str(), APIVersions: stringsOf(how.Get("apiVersions")),
-		Charts: map[chart.Dependency][]byte{}}
-	if values := how.Get("values"); !values.IsNull() {
-		request.Values = document.EncodeYAML(values)
+	request := &chart.Request{Root: root, Dir: dir, Release: how.ReleaseName, Namespace: how.Namespace,
+		ValuesFiles: how.ValuesFiles, KubeVersion: how.KubeVersion, APIVersions: how.APIVersions, Charts: map[chart.Dependency][]byte{}}
+	if how.Values != nil {
+		request.Values = document.EncodeYAML(how.Values)
 	}
-	op := "render the chart " + r.Spec.Path("source", "path").Str()
+	op := "render the chart " + spec.Source.Path
 	out := rendered{version: chart.Version + "+sdk"}
 	response, err := d.runChild(ctx, r, op, renderRequest{Chart: request})
 	if err == nil && len(response.Missing) > 0 {
@@ -104,13 +98,13 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering) (rendered,
 	return out, err
 }
 
-func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering) (rendered, error) {
-	root, dir, err := sourceDir(r, "the kustomization")
+func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, spec config.Spec) (rendered, error) {
+	root, dir, err := sourceDir(r, spec.Source.Path, "the kustomization")
 	if err != nil {
 		return rendered{}, err
 	}
-	op := "build the kustomization " + r.Spec.Path("source", "path").Str()
-	request := &kustomize.Request{Root: root, Dir: dir, Overrides: document.CanonicalJSON(r.Spec.Get("materialize"))}
+	op := "build the kustomization " + spec.Source.Path
+	request := &kustomize.Request{Root: root, Dir: dir, Overrides: document.CanonicalJSON(document.From(spec.Materialize))}
 	response, err := d.runChild(ctx, r, op, renderRequest{Kustomize: request})
 	if err != nil {
 		return rendered{}, err
@@ -140,11 +134,10 @@ func tooLarge(op string) error {
 }
 
 // sourceDir returns the directories of the repository and of source.path, with symbolic links resolved.
-func sourceDir(r driver.Rendering, what string) (root, dir string, err error) {
+func sourceDir(r driver.Rendering, at, what string) (root, dir string, err error) {
 	if root, err = filepath.EvalSymlinks(r.SourceDir); err != nil {
 		return "", "", err
 	}
-	at := r.Spec.Path("source", "path").Str()
 	dir = filepath.Join(root, filepath.FromSlash(at))
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return "", "", &driver.Error{Op: "render " + what, Pointer: "/source/path", Detail: at + " is not a directory",
@@ -152,14 +145,4 @@ func sourceDir(r driver.Rendering, what string) (root, dir string, err error) {
 	}
 	dir, err = filepath.EvalSymlinks(dir)
 	return root, dir, err
-}
-
-func stringsOf(list *document.Node) (values []string) {
-	if list.IsNull() {
-		return nil
-	}
-	for _, item := range list.Items() {
-		values = append(values, item.Str())
-	}
-	return values
 }

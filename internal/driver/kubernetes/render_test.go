@@ -329,7 +329,7 @@ func TestCheck(t *testing.T) {
 		spec, err := document.Decode("spec.yaml", []byte(tc.spec))
 		check(t, err)
 		got := ""
-		if fault := (*driver.Error)(nil); errors.As(New(Options{}).Check(spec), &fault) {
+		if fault := (*driver.Error)(nil); errors.As(New(Options{}).Analyze(driver.Subject{Spec: spec}).Invalid, &fault) {
 			got = fault.Pointer
 		}
 		if got != tc.want {

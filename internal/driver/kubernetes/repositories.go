@@ -178,8 +178,7 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 	defer client.CloseIdleConnections()
 	answer, err := client.Do(request)
 	if err != nil {
-		var failed *url.Error
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*url.Error](err); ok {
 			err = failed.Err // without the address, which may hold a password
 		}
 		return nil, &driver.Error{Op: op, Detail: at.Host + " cannot be reached: " + err.Error(),

@@ -4,6 +4,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
@@ -99,6 +101,33 @@ func (c *Cluster) Apply(ctx context.Context, body *unstructured.Unstructured, o 
 		return nil, err
 	}
 	return resource.Apply(ctx, body.GetName(), body, o)
+}
+
+// ValidateNew checks a manifest as if the object did not exist. The server validates before it looks for the name.
+func (c *Cluster) ValidateNew(ctx context.Context, o manifest.Object) error {
+	resource, err := c.Resource(o.ID)
+	if err != nil {
+		return err
+	}
+	_, err = resource.Create(ctx, o.Body(), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldValidation: metav1.FieldValidationStrict})
+	if apierrors.IsAlreadyExists(err) {
+		return nil
+	}
+	return err
+}
+
+// DryRunReplace previews an update of the whole object. It uses a patch, which needs no further permission.
+func (c *Cluster) DryRunReplace(ctx context.Context, o *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	o.SetResourceVersion("")
+	patch, err := json.Marshal([]map[string]any{{"op": "replace", "path": "", "value": o}})
+	if err != nil {
+		return nil, err
+	}
+	resource, err := c.Resource(manifest.IDOf(o))
+	if err != nil {
+		return nil, err
+	}
+	return resource.Patch(ctx, o.GetName(), types.JSONPatchType, patch, metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}})
 }
 
 // Delete deletes exactly this object, and not a later one of the same name.

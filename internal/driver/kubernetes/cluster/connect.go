@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -48,16 +49,10 @@ func (c *Connector) Connect(context, pointer string) (*Cluster, error) {
 	if err != nil {
 		return nil, Error("connect to the cluster "+context, err)
 	}
-	found, err := discovery.NewDiscoveryClientForConfigAndClient(config, client)
-	if err != nil {
-		return nil, Error("connect to the cluster "+context, err)
-	}
-	objects, err := dynamic.NewForConfigAndClient(config, client)
-	if err != nil {
-		return nil, Error("connect to the cluster "+context, err)
-	}
-	metadataOnly, err := metadata.NewForConfigAndClient(config, client)
-	if err != nil {
+	found, discoveryErr := discovery.NewDiscoveryClientForConfigAndClient(config, client)
+	objects, dynamicErr := dynamic.NewForConfigAndClient(config, client)
+	metadataOnly, metadataErr := metadata.NewForConfigAndClient(config, client)
+	if err := cmp.Or(discoveryErr, dynamicErr, metadataErr); err != nil {
 		return nil, Error("connect to the cluster "+context, err)
 	}
 	known := memory.NewMemCacheClient(found)

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -135,10 +136,7 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 			return l.token(ctx, env)
 		}
 	}
-	install := p.config.InstallHint
-	if install == "" {
-		install = "install the program that the kubeconfig names, or let a kubeconfig be written that has a token"
-	}
+	install := cmp.Or(p.config.InstallHint, "install the program that the kubeconfig names, or use a kubeconfig with a token")
 	answer := driver.Answer{Most: 1 << 20}
 	command := driver.Command{
 		Name: "log in to the cluster " + p.context + " with " + p.config.Command, Path: p.config.Command, Args: p.config.Args,

@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,9 +13,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
+
+// An applier writes objects to the cluster.
+type applier struct {
+	cluster *cluster.Cluster
+	spec    *config.Spec
+	manager string
+	waiter  *waiter
+	out     *transcript
+
+	mu      sync.Mutex
+	applied map[manifest.Key]*unstructured.Unstructured // the latest known state of the declared objects and hooks
+}
 
 // A stage is a group of objects that must exist before the next group is applied. Deletion uses the reverse order.
 type stage int
@@ -39,56 +53,17 @@ func stageOf(id manifest.ID) stage {
 	return ordinary
 }
 
-// release executes the changeSet of a Reconcile.
-func (d *Delivery) release(ctx context.Context, set *changeSet) error {
-	if err := d.begin(ctx, "apply the manifests", set); err != nil {
-		return err
-	}
-	// Hooks and cascading deletions can remove objects that were up to date during planning.
-	stale := len(set.preHooks) > 0 ||
-		slices.ContainsFunc(set.writes, func(w *write) bool { return w.Cascades() && w.live != nil && terminating(w.live) })
-	var beforeHooks, afterHooks []*write
-	for _, w := range set.writes {
-		switch {
-		case !w.needed && (!stale || w.Before == nil):
-		case w.IsNamespace() || w.object.FromCRDDirectory():
-			beforeHooks = append(beforeHooks, w)
-		default:
-			afterHooks = append(afterHooks, w)
-		}
-	}
-	if err := d.applyAll(ctx, beforeHooks); err != nil {
-		return err
-	}
-	if err := d.runHooks(ctx, set.preHooks); err != nil {
-		return err
-	}
-	if err := d.applyAll(ctx, afterHooks); err != nil {
-		return err
-	}
-	if err := d.awaitConditions(ctx, set, false); err != nil {
-		return err
-	}
-	if err := d.removeAll(ctx, set.removals); err != nil {
-		return err
-	}
-	if err := d.runHooks(ctx, set.postHooks); err != nil {
-		return err
-	}
-	return d.awaitConditions(ctx, set, true)
-}
-
-func (d *Delivery) applyAll(ctx context.Context, writes []*write) error {
+func (a *applier) applyAll(ctx context.Context, writes []*write) error {
 	for s := range stages {
 		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != s })
-		if err := cluster.Each(ctx, batch, func(w *write) error { return d.write(ctx, w) }); err != nil {
+		if err := cluster.Each(ctx, batch, func(w *write) error { return a.write(ctx, w) }); err != nil {
 			return err
 		}
 		if s != definitions {
 			continue
 		}
 		for _, w := range batch {
-			if err := d.awaitServed(ctx, w.object); err != nil {
+			if err := a.waiter.awaitServed(ctx, w.object); err != nil {
 				return err
 			}
 		}
@@ -102,16 +77,16 @@ const terminationGrace = 30 * time.Second
 // schemaReload covers the moment in which the server still validates against the previous version of a CRD.
 var schemaReload = retry.Policy{Attempts: 7, Delay: 100 * time.Millisecond, MaxDelay: 2 * time.Second}
 
-func (d *Delivery) write(ctx context.Context, w *write) (err error) {
+func (a *applier) write(ctx context.Context, w *write) (err error) {
 	switch {
 	case w.Action == diff.Replace:
-		if err = d.cluster.Delete(ctx, w.live, replacePropagation(w)); err == nil {
-			err = d.awaitGone(ctx, w.live, d.settings.timeout)
+		if err = a.cluster.Delete(ctx, w.live, replacePropagation(w)); err == nil {
+			err = a.waiter.awaitGone(ctx, w.live, a.waiter.timeout)
 		}
 	case w.live != nil && terminating(w.live):
-		err = d.awaitGone(ctx, w.live, min(d.settings.timeout, terminationGrace))
+		err = a.waiter.awaitGone(ctx, w.live, min(a.waiter.timeout, terminationGrace))
 	case w.takeover.needed():
-		if err = d.takeOver(ctx, w.ID, w.takeover); err != nil {
+		if err = a.takeOver(ctx, w.ID, w.takeover); err != nil {
 			err = cluster.Error("take over the fields of "+w.String(), err)
 		}
 	}
@@ -119,15 +94,15 @@ func (d *Delivery) write(ctx context.Context, w *write) (err error) {
 		return err
 	}
 	err = schemaReload.Do(ctx, func() error {
-		_, err := d.apply(ctx, w.object)
+		_, err := a.apply(ctx, w.object)
 		if w.redefined && (cluster.IsInvalid(err) || apierrors.IsNotFound(err)) {
 			return retry.Transient(err)
 		}
 		return err
 	})
 	if err == nil && w.Action != diff.None {
-		d.log("applied %s", w.ID)
-		d.unit.Changed(w.Resource())
+		a.out.log("applied %s", w.ID)
+		a.out.changed(w.Resource())
 	}
 	return err
 }
@@ -141,18 +116,18 @@ func replacePropagation(w *write) metav1.DeletionPropagation {
 }
 
 // apply sends one manifest and remembers the result.
-func (d *Delivery) apply(ctx context.Context, o manifest.Object) (*unstructured.Unstructured, error) {
+func (a *applier) apply(ctx context.Context, o manifest.Object) (*unstructured.Unstructured, error) {
 	planned := o.Key()
-	o.ID = d.cluster.Place(o.ID, "") // the scope of a new type was unknown during planning
-	live, err := d.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: d.manager, Force: d.settings.force})
+	o.ID = a.cluster.Place(o.ID, "") // the scope of a new type was unknown during planning
+	live, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: a.spec.Delivery.ForceConflicts})
 	if err != nil {
-		return nil, d.applyError(o.ID, err)
+		return nil, applyError(a.spec, o.ID, err)
 	}
 	if terminating(live) {
 		return nil, &driver.Error{Op: "apply " + o.String(), Detail: describe(live), Fix: "run again once it is gone"}
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.applied[planned] = live
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.applied[planned] = live
 	return live, nil
 }

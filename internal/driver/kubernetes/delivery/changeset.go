@@ -2,17 +2,15 @@ package delivery
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // A changeSet is everything that a release or teardown will do.
@@ -55,11 +53,11 @@ func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error
 	}
 	announced := driver.Change{Step: step, Planned: diff.Count(changes)}
 	for _, m := range set.markers {
-		announced.Inventory = append(announced.Inventory, d.attemptEntry(string(m)))
+		announced.Inventory = append(announced.Inventory, d.history.attemptEntry(string(m)))
 	}
-	for _, o := range d.tracked() {
+	for _, o := range d.payload.tracked() {
 		if own, known := d.history.owned[o.Key()]; !known || own.inherited {
-			announced.Inventory = append(announced.Inventory, d.attemptEntry(o.Encode()))
+			announced.Inventory = append(announced.Inventory, d.history.attemptEntry(o.Encode()))
 		}
 	}
 	return d.unit.BeginChange(ctx, announced)
@@ -80,110 +78,113 @@ func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, erro
 		return nil, err
 	}
 	if d.history.elsewhere {
-		d.warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
-			"and the objects in the previous cluster stay", d.settings.context)
+		d.out.warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
+			"and the objects in the previous cluster stay", d.spec.Delivery.KubeContext)
 	}
-	for _, o := range slices.Concat(d.objects, d.hooks) {
-		d.declared[o.Key()] = o.ID
+	for _, o := range d.payload.all() {
+		d.payload.declared[o.Key()] = o.ID
 	}
-	live, err := d.cluster.GetAll(ctx, slices.Collect(maps.Values(d.declared)))
+	live, err := d.cluster.GetAll(ctx, slices.Collect(maps.Values(d.payload.declared)))
 	if err != nil {
 		return nil, err
 	}
-	d.applied = live
+	d.applier.applied = live
 	set := &changeSet{}
-	for _, o := range d.objects {
+	for _, o := range d.payload.objects {
 		set.writes = append(set.writes, &write{object: o, live: live[o.Key()]})
 	}
-	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.preview(ctx, w, p) }); err != nil {
+	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.previewer.preview(ctx, w, p) }); err != nil {
 		return nil, err
 	}
 	if p != forVerify {
 		d.planReleaseHooks(set)
 	}
-	if err := d.judgeDryRuns(ctx, set, p); err != nil || p == forVerify {
+	if err := d.previewer.judgeDryRuns(ctx, set, p); err != nil || p == forVerify {
 		return set, err
 	}
-	if set.removals, err = d.planRemovals(ctx, p == forApply); err != nil {
-		return nil, err
-	}
-	return set, nil
+	set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, p == forApply)
+	return set, err
 }
 
-// A rejectedError lists the manifests that the server refuses.
-type rejectedError struct{ error }
-
-func (e *rejectedError) Unwrap() error { return e.error }
-
-// judgeDryRuns decides which failed dry runs predict a failed apply. The others may only lack an earlier part of the change.
-func (d *Delivery) judgeDryRuns(ctx context.Context, set *changeSet, p purpose) error {
-	redefined := map[schema.GroupKind]bool{}
+// release executes the changeSet of a Reconcile.
+func (d *Delivery) release(ctx context.Context, set *changeSet) error {
+	if err := d.begin(ctx, "apply the manifests", set); err != nil {
+		return err
+	}
+	// Hooks and cascading deletions can remove objects that were up to date during planning.
+	stale := len(set.preHooks) > 0 ||
+		slices.ContainsFunc(set.writes, func(w *write) bool { return w.Cascades() && w.live != nil && terminating(w.live) })
+	var beforeHooks, afterHooks []*write
 	for _, w := range set.writes {
-		if w.IsCRD() && w.Action != diff.None {
-			redefined[manifest.DefinedKind(w.object.Content)] = true
+		switch {
+		case !w.needed && (!stale || w.Before == nil):
+		case w.IsNamespace() || w.object.FromCRDDirectory():
+			beforeHooks = append(beforeHooks, w)
+		default:
+			afterHooks = append(afterHooks, w)
 		}
 	}
-	var rejections []error
-	for _, w := range set.writes {
-		w.redefined = redefined[w.Key().GroupKind]
-		switch {
-		case w.conflict != nil && p == forApply:
-			rejections = append(rejections, w.conflict)
-		case w.conflict != nil:
-			d.warn("%v", w.conflict)
+	if err := d.applier.applyAll(ctx, beforeHooks); err != nil {
+		return err
+	}
+	if err := d.hookRunner.runHooks(ctx, set.preHooks); err != nil {
+		return err
+	}
+	if err := d.applier.applyAll(ctx, afterHooks); err != nil {
+		return err
+	}
+	if err := d.awaitConditions(ctx, set, false); err != nil {
+		return err
+	}
+	if err := d.pruner.removeAll(ctx, set.removals); err != nil {
+		return err
+	}
+	if err := d.hookRunner.runHooks(ctx, set.postHooks); err != nil {
+		return err
+	}
+	return d.awaitConditions(ctx, set, true)
+}
+
+// awaitConditions handles the entries of delivery.wait that name post hooks, or all others.
+func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHooks bool) error {
+	for i, w := range d.spec.Delivery.Wait {
+		c, pointer := condition(w), fmt.Sprintf("/delivery/wait/%d", i)
+		id, err := c.lookup(d.cluster, pointer)
+		if err != nil {
+			return err
 		}
-		if w.dryRunErr == nil {
+		known := d.applier.applied[id.Key()]
+		_, declared := d.payload.declared[id.Key()]
+		finished := declared && known == nil && id.IsJob() // it ran in an earlier release and was deleted, or is a hook of another phase
+		if finished || postHooks != slices.ContainsFunc(set.postHooks, func(h hookRun) bool { return h.Key() == id.Key() }) {
 			continue
 		}
-		failure := d.applyError(w.ID, w.dryRunErr)
-		missing := cluster.IsMissingPrerequisite(w.dryRunErr)
-		switch {
-		case w.redefined || missing && p == forVerify || p == forPlan && d.prerequisiteComes(ctx, w):
-			w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
-		case p == forVerify:
-			rejections = append(rejections, failure)
-		case len(set.preHooks) > 0 && (p == forApply || meta.IsNoMatchError(w.dryRunErr) && missing),
-			missing && d.peers.unpredictable(),
-			!missing && !cluster.IsInvalid(w.dryRunErr):
-			w.Notes = append(w.Notes, "not checked")
-			d.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
-		default:
-			rejections = append(rejections, failure)
+		err = d.waiter.await(ctx, goal{id: id, name: c.String(), known: known, reached: c.met, failed: failed, pointer: pointer,
+			timeout: time.Duration(c.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
+		if err != nil {
+			return err
 		}
-	}
-	if p == forPlan {
-		rejections = append(rejections, d.validateHooks(ctx, set, redefined)...)
-	}
-	if err := cluster.Join(rejections); err != nil {
-		return &rejectedError{err}
+		d.out.log("%s is %s", c.Resource, c.Condition)
 	}
 	return nil
 }
 
-// prerequisiteComes reports whether a Unit declares the missing Namespace, or another Unit changes the object's CRD.
-func (d *Delivery) prerequisiteComes(ctx context.Context, w *write) bool {
-	if cluster.IsNamespaceMissing(w.dryRunErr) {
-		key := namespaceID(w.Namespace).Key()
-		_, own := d.declared[key]
-		return own || len(d.peers.declaring(ctx, key)) > 0
+// inventory returns the record of a successful release.
+func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
+	inventory := &driver.Inventory{Location: string(d.history.identity), Digest: d.spec.Materialization.Digest}
+	for _, o := range d.payload.tracked() {
+		entry := driver.InventoryEntry{ID: o.Encode()}
+		if live := d.applier.applied[o.Key()]; live != nil {
+			entry.UID = string(live.GetUID())
+		}
+		inventory.Entries = append(inventory.Entries, entry)
 	}
-	for _, p := range d.peers.all {
-		crd, found := p.definition(w.Key().GroupKind)
-		if !found || !d.peers.locate(ctx, p).here {
-			continue
-		}
-		before, err := d.cluster.Get(ctx, crd.ID)
-		if err != nil {
-			continue
-		}
-		after, err := d.cluster.Apply(ctx, crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
-		if err == nil && diff.Between(crd.ID, before, after).Action != diff.None {
-			return true
+	for _, r := range set.removals {
+		if r.verdict.deferred {
+			inventory.Entries = append(inventory.Entries,
+				driver.InventoryEntry{ID: r.Encode(), UID: string(r.Before.GetUID()), Deferred: true, Heirs: r.verdict.heirs})
 		}
 	}
-	return false
-}
-
-func namespaceID(name string) manifest.ID {
-	return manifest.ID{APIVersion: "v1", Kind: "Namespace", Name: name}
+	slices.SortFunc(inventory.Entries, func(a, b driver.InventoryEntry) int { return strings.Compare(a.ID, b.ID) })
+	return inventory
 }

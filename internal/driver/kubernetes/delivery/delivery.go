@@ -12,38 +12,38 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
-// A Delivery is one operation on one Unit.
+// A Delivery is one operation on one Unit. It orders the steps, and its parts do the work.
 type Delivery struct {
-	unit     driver.Unit
-	options  Options
-	settings settings
-	manager  string
-	// objects and hooks get their final namespaces in connect.
-	objects, hooks manifest.Objects
+	unit    driver.Unit
+	spec    *config.Spec
+	options Options
+	out     *transcript
+	payload *payload
+	peers   *peers
+	pruner  *pruner
 
-	cluster  *cluster.Cluster
-	identity cluster.Identity
-	history  history
-	peers    *peers
-	// declared are the objects that this Unit still needs. It is empty in a teardown.
-	declared map[manifest.Key]manifest.ID
-
-	mu       sync.Mutex
-	warnings []string
-	// applied holds the latest known state of the declared objects and hooks.
-	applied map[manifest.Key]*unstructured.Unstructured
+	// These are set by connect.
+	cluster    *cluster.Cluster
+	history    *history
+	previewer  *previewer
+	applier    *applier
+	waiter     *waiter
+	hookRunner *hookRunner
 }
 
 // Options are the settings that all Units of a run share.
@@ -60,25 +60,29 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 		return nil, err
 	}
 	o.Clusters.Mask.Add(all.SecretValues()...)
-	d := &Delivery{unit: u, options: o, settings: parseSettings(u.Spec), manager: fieldManager(u.Environment, u.QualifiedName),
-		declared: map[manifest.Key]manifest.ID{}, applied: map[manifest.Key]*unstructured.Unstructured{}}
-	d.settings.force = d.settings.force || u.Reapply
-	d.objects, d.hooks = d.settings.split(all)
+	spec := config.Decode(u.Spec)
+	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Reapply
+	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
+		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
+		peers:   &peers{unit: u, spec: &spec, options: o, manager: fieldManager(u.Environment, u.QualifiedName)}}
+	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, payload: d.payload, peers: d.peers, out: d.out}
+	d.payload.objects, d.payload.hooks = split(&spec, all)
 	return d, nil
 }
 
-// Reconcile runs the hooks, applies the objects, waits and prunes. Result.Result is left to the caller.
+// Reconcile runs the hooks, applies the objects, waits and prunes.
 func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 	set, err := d.planRelease(ctx, forApply)
 	if err == nil {
 		err = d.release(ctx, set)
 	}
 	if err != nil {
-		return driver.Result{Warnings: d.warnings}, err
+		return driver.Result{Warnings: d.out.warnings}, err
 	}
+	applied := &config.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
 	done := diff.Plan(set.changes())
-	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.warnings, Inventory: d.inventory(set),
-		Deferred: deferredWork(set.removals)}, nil
+	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.out.warnings, Inventory: d.inventory(set),
+		Deferred: deferredWork(set.removals), Result: document.From(config.Result{Applied: applied})}, nil
 }
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.
@@ -91,7 +95,7 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	case d.unit.Published == nil || ctx.Err() != nil || errors.As(err, new(*rejectedError)):
 		return driver.Plan{}, err
 	}
-	d.warn("the cluster was not asked, so this is the difference between the manifests only: %v", err)
+	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", err)
 	return d.PlanOffline(ctx)
 }
 
@@ -107,27 +111,37 @@ func (d *Delivery) Verify(ctx context.Context) (driver.Drift, error) {
 
 // connect identifies the cluster, assigns namespaces and loads the ownership records.
 func (d *Delivery) connect(ctx context.Context) (err error) {
-	if d.cluster, err = d.options.Clusters.Connect(d.settings.context, "/delivery/kubeContext"); err != nil {
+	if d.cluster, err = d.options.Clusters.Connect(d.spec.Delivery.KubeContext, "/delivery/kubeContext"); err != nil {
 		return err
 	}
-	if d.identity, err = d.cluster.Identify(ctx); err == nil {
+	identity, err := d.cluster.Identify(ctx)
+	if err == nil {
 		err = d.cluster.Discover()
 	}
 	if err != nil {
-		return cluster.Error("connect to the cluster "+d.settings.context, err)
+		return cluster.Error("connect to the cluster "+d.spec.Delivery.KubeContext, err)
 	}
 	d.place()
-	if err := d.loadPeers(ctx); err != nil {
+	c, manager := d.cluster, d.peers.manager
+	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
+	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
+	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, payload: d.payload, history: d.history, peers: d.peers, out: d.out}
+	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, waiter: d.waiter, out: d.out,
+		applied: map[manifest.Key]*unstructured.Unstructured{}}
+	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
+	d.pruner.cluster, d.pruner.waiter = c, d.waiter
+	d.peers.cluster, d.peers.identity = c, identity
+	if err := d.peers.load(ctx); err != nil {
 		return err
 	}
-	return d.loadHistory(ctx)
+	return d.history.load(ctx, d.unit, d.peers)
 }
 
 // place assigns the default namespace to the objects that need one.
 func (d *Delivery) place() {
-	namespace := cmp.Or(d.settings.namespace, d.cluster.Namespace)
+	namespace := cmp.Or(d.spec.Delivery.Namespace, d.cluster.Namespace)
 	var defaulted []string
-	for _, objects := range []manifest.Objects{d.objects, d.hooks} {
+	for _, objects := range []manifest.Objects{d.payload.objects, d.payload.hooks} {
 		for i, o := range objects {
 			objects[i].ID = d.cluster.Place(o.ID, namespace)
 			if o.Namespace == "" && objects[i].Namespace != "" {
@@ -135,10 +149,10 @@ func (d *Delivery) place() {
 			}
 		}
 	}
-	if s := d.settings; len(defaulted) > 0 && s.helm && s.namespace == "" && s.releaseNamespace != namespace {
-		d.warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
+	if s := d.spec; len(defaulted) > 0 && s.Helm() && s.Delivery.Namespace == "" && s.Materialize.Namespace != namespace {
+		d.out.warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
 			"set delivery.namespace to %[2]s to keep them there, or to %[1]s to create them there instead",
-			s.releaseNamespace, namespace, abridge(defaulted))
+			s.Materialize.Namespace, namespace, abridge(defaulted))
 	}
 }
 
@@ -146,25 +160,33 @@ func (d *Delivery) place() {
 func (d *Delivery) report(changes []diff.Change) driver.Plan {
 	plan := diff.Plan(changes)
 	if plan.Text != "" {
-		d.log("%s", strings.TrimSuffix(plan.Text, "\n"))
+		d.out.log("%s", strings.TrimSuffix(plan.Text, "\n"))
 	}
-	plan.Warnings = d.warnings
+	plan.Warnings = d.out.warnings
 	return plan
 }
 
-func (d *Delivery) log(format string, args ...any) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	_, _ = fmt.Fprintf(d.unit.Log, format+"\n", args...) // a full transcript must not stop the delivery
+// A transcript reports progress and collects warnings. It is safe for concurrent use.
+type transcript struct {
+	output   io.Writer
+	changed  func(driver.ResourceChange)
+	mu       sync.Mutex
+	warnings []string
+}
+
+func (t *transcript) log(format string, args ...any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	_, _ = fmt.Fprintf(t.output, format+"\n", args...) // a full transcript must not stop the delivery
 }
 
 // warn adds a warning to the result and to the transcript.
-func (d *Delivery) warn(format string, args ...any) {
+func (t *transcript) warn(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	d.log("WARN    %s", text)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.warnings = append(d.warnings, text)
+	t.log("WARN    %s", text)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.warnings = append(t.warnings, text)
 }
 
 // abridge joins the first names of a list and counts the rest.

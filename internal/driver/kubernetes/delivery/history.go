@@ -3,18 +3,20 @@ package delivery
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
-// history is what earlier runs of the Unit did in this cluster.
+// A history holds the objects and progress of the Unit's earlier runs in one cluster.
 type history struct {
-	owned map[manifest.Key]record
+	cluster  *cluster.Cluster
+	identity cluster.Identity
+	owned    map[manifest.Key]record
 	// digest is that of the last payload that was delivered here in full, or "".
 	digest string
 	// elsewhere is set if the last delivery went to another cluster.
@@ -43,131 +45,86 @@ const (
 )
 
 // attemptEntry ties an encoded ID or a marker to this cluster.
-func (d *Delivery) attemptEntry(value string) string { return string(d.identity) + " " + value }
+func (h *history) attemptEntry(value string) string { return string(h.identity) + " " + value }
 
-// loadHistory merges the last successful run, the attempts since then and the deletions that other Units deferred.
-func (d *Delivery) loadHistory(ctx context.Context) error {
-	d.history = history{owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
-	if err := d.loadLastDelivery(ctx); err != nil {
+// load merges the last successful run, the attempts since then and the deletions that other Units deferred.
+func (h *history) load(ctx context.Context, u driver.Unit, ps *peers) error {
+	if err := h.loadLastDelivery(ctx, u, ps); err != nil {
 		return err
 	}
-	attempted, err := d.unit.AttemptedInventory(ctx)
-	if err != nil {
-		return err
-	}
+	attempted, err := u.AttemptedInventory(ctx)
 	for _, entry := range attempted {
 		switch location, value, _ := strings.Cut(entry, " "); {
-		case !d.identity.Same(cluster.Identity(location)):
+		case !h.identity.Same(cluster.Identity(location)):
 		case !strings.Contains(value, "|"):
-			d.history.markers[marker(value)] = true
+			h.markers[marker(value)] = true
 		default:
-			id, err := manifest.DecodeID(value)
-			if err != nil {
-				return err
-			}
-			d.remember(record{id: id})
+			err = cmp.Or(err, h.rememberStored(value, record{}))
 		}
 	}
-	for _, inventory := range d.peers.ownership.Inherited {
-		if !d.identity.Same(cluster.Identity(inventory.Location)) {
-			continue
-		}
+	for _, inventory := range ps.ownership.Inherited {
 		for _, entry := range inventory.Entries {
-			id, err := manifest.DecodeID(entry.ID)
-			if err != nil {
-				return err
+			if h.identity.Same(cluster.Identity(inventory.Location)) {
+				err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, deferred: true, inherited: true}))
 			}
-			d.remember(record{id: id, uid: entry.UID, deferred: true, inherited: true})
 		}
-	}
-	return nil
-}
-
-func (d *Delivery) loadLastDelivery(ctx context.Context) error {
-	receipt := d.unit.Previous.Get("applied")
-	if receipt.IsNull() {
-		return nil
-	}
-	digest := receipt.Get("manifestDigest").Str()
-	inventory := d.peers.ownership.Inventory
-	if inventory == nil || inventory.Digest != digest { // an older release wrote the Receipt
-		return d.loadReceipt(ctx, receipt)
-	}
-	if d.history.elsewhere = !d.identity.Same(cluster.Identity(inventory.Location)); d.history.elsewhere {
-		return nil
-	}
-	d.history.digest = digest
-	for _, entry := range inventory.Entries {
-		id, err := manifest.DecodeID(entry.ID)
-		if err != nil {
-			return err
-		}
-		d.remember(record{id: id, uid: entry.UID, delivered: !entry.Deferred, deferred: entry.Deferred})
-	}
-	return nil
-}
-
-// loadReceipt uses the inventory of a Receipt, which names neither the cluster nor the default namespace.
-func (d *Delivery) loadReceipt(ctx context.Context, receipt *document.Node) error {
-	previous := d.previousSettings(ctx)
-	at := d.peers.locateContext(ctx, cmp.Or(previous.context, d.settings.context))
-	if d.history.elsewhere = !at.here || at.namespace == ""; d.history.elsewhere {
-		return nil
-	}
-	d.history.digest = receipt.Get("manifestDigest").Str()
-	ids, err := manifest.ReadInventory(receipt.Get("inventory"))
-	for _, id := range ids {
-		id.Namespace = cmp.Or(id.Namespace, previous.namespace, at.namespace)
-		d.remember(record{id: id, delivered: true})
 	}
 	return err
 }
 
-// previousSettings returns the settings of the last successful run. They are empty if that document is not available.
-func (d *Delivery) previousSettings(ctx context.Context) settings {
-	if d.unit.PreviousSpec == nil {
-		return settings{}
+func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, ps *peers) (err error) {
+	receipt, inventory := document.As[config.Result](u.Previous).Applied, ps.ownership.Inventory
+	if receipt == nil {
+		return nil
 	}
-	return parseSettings(d.unit.PreviousSpec(ctx))
+	if inventory == nil || inventory.Digest != receipt.ManifestDigest { // an older release wrote the Receipt
+		return h.loadReceipt(ctx, receipt, previousDelivery(ctx, u), ps)
+	}
+	if h.elsewhere = !h.identity.Same(cluster.Identity(inventory.Location)); h.elsewhere {
+		return nil
+	}
+	h.digest = receipt.ManifestDigest
+	for _, entry := range inventory.Entries {
+		err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, delivered: !entry.Deferred, deferred: entry.Deferred}))
+	}
+	return err
+}
+
+// loadReceipt uses the inventory of a Receipt, which names neither the cluster nor the default namespace.
+func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, previous config.Delivery, ps *peers) error {
+	at := ps.locateContext(ctx, cmp.Or(previous.KubeContext, ps.spec.Delivery.KubeContext))
+	if h.elsewhere = !at.here || at.namespace == ""; h.elsewhere {
+		return nil
+	}
+	h.digest = receipt.ManifestDigest
+	for _, id := range receipt.Inventory {
+		id.Namespace = cmp.Or(id.Namespace, previous.Namespace, at.namespace)
+		h.remember(record{id: id, delivered: true})
+	}
+	return manifest.CheckInventory(receipt.Inventory)
+}
+
+// previousDelivery returns the settings of the last successful run. They are empty if that document is not available.
+func previousDelivery(ctx context.Context, u driver.Unit) config.Delivery {
+	if u.PreviousSpec == nil {
+		return config.Delivery{}
+	}
+	return config.Decode(u.PreviousSpec(ctx)).Delivery
+}
+
+func (h *history) rememberStored(encodedID string, r record) (err error) {
+	if r.id, err = manifest.DecodeID(encodedID); err == nil {
+		h.remember(r)
+	}
+	return err
 }
 
 // remember adds a record. An earlier record of the same object wins, but gains a missing UID.
-func (d *Delivery) remember(r record) {
-	r.id = d.cluster.Place(r.id, "")
-	if first, known := d.history.owned[r.id.Key()]; known {
+func (h *history) remember(r record) {
+	r.id = h.cluster.Place(r.id, "")
+	if first, known := h.owned[r.id.Key()]; known {
 		first.uid = cmp.Or(first.uid, r.uid)
 		r = first
 	}
-	d.history.owned[r.id.Key()] = r
-}
-
-// tracked returns the declared objects that the Unit may delete later.
-func (d *Delivery) tracked() manifest.Objects {
-	return slices.DeleteFunc(slices.Concat(d.objects, d.hooks), d.outlivesRelease)
-}
-
-// outlivesRelease reports whether an object holds data that helm uninstall leaves in place.
-func (d *Delivery) outlivesRelease(o manifest.Object) bool {
-	return d.settings.helm && (o.FromCRDDirectory() ||
-		(o.IsVolume() || o.Cascades()) && o.IsHook())
-}
-
-// inventory returns the record of a successful release.
-func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
-	inventory := &driver.Inventory{Location: string(d.identity), Digest: d.settings.digest}
-	for _, o := range d.tracked() {
-		entry := driver.InventoryEntry{ID: o.Encode()}
-		if live := d.applied[o.Key()]; live != nil {
-			entry.UID = string(live.GetUID())
-		}
-		inventory.Entries = append(inventory.Entries, entry)
-	}
-	for _, r := range set.removals {
-		if r.verdict.deferred {
-			inventory.Entries = append(inventory.Entries,
-				driver.InventoryEntry{ID: r.Encode(), UID: string(r.Before.GetUID()), Deferred: true, Heirs: r.verdict.heirs})
-		}
-	}
-	slices.SortFunc(inventory.Entries, func(a, b driver.InventoryEntry) int { return strings.Compare(a.ID, b.ID) })
-	return inventory
+	h.owned[r.id.Key()] = r
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
@@ -25,8 +24,8 @@ type hookRun struct {
 
 // planReleaseHooks adds the install, upgrade or rollback hooks, unless this payload is already completely deployed.
 func (d *Delivery) planReleaseHooks(set *changeSet) {
-	samePayload := d.history.digest == d.settings.digest && len(d.unit.Unknown) == 0
-	if len(d.hooks) == 0 || samePayload && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
+	samePayload := d.history.digest == d.spec.Materialization.Digest && len(d.unit.Unknown) == 0
+	if len(d.payload.hooks) == 0 || samePayload && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
 		return
 	}
 	pre, post := manifest.PreInstall, manifest.PostInstall
@@ -47,18 +46,18 @@ func (d *Delivery) continuesRelease(w *write) bool {
 	if w.live == nil || w.Cascades() || manifest.Protection(w.live) != "" { // these survive an uninstallation
 		return false
 	}
-	return w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.settings.releaseName ||
+	return w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.spec.Materialize.ReleaseName ||
 		slices.ContainsFunc(w.takeover.managers, d.peers.retired) ||
-		!d.history.markers[hooksStarted] && slices.Contains(appliers(w.live), d.manager)
+		!d.history.markers[hooksStarted] && slices.Contains(appliers(w.live), d.peers.manager)
 }
 
 func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 	var runs []hookRun
-	for _, o := range d.hooks.In(phase) {
+	for _, o := range d.payload.hooks.In(phase) {
 		change := diff.Between(o.ID, nil, o.Body())
 		change.Notes = []string{string(phase) + " hook"}
 		// Recreating a hook is routine and counts as destructive only where data is lost.
-		if o.IsVolume() && d.applied[o.Key()] != nil && o.HasPolicy(manifest.BeforeCreation) {
+		if o.IsVolume() && d.applier.applied[o.Key()] != nil && o.HasPolicy(manifest.BeforeCreation) {
 			change.Action = diff.Replace
 		}
 		runs = append(runs, hookRun{Change: change, object: o, phase: phase})
@@ -66,89 +65,88 @@ func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 	return runs
 }
 
-// validateHooks returns the errors of the hooks that the server rejects as invalid.
-func (d *Delivery) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool) (rejections []error) {
-	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
-		if err := d.validateNew(ctx, h.object); cluster.IsInvalid(err) && !redefined[h.Key().GroupKind] {
-			rejections = append(rejections, d.applyError(h.ID, err))
-		}
-	}
-	return rejections
+// A hookRunner executes Helm hooks and their delete policies.
+type hookRunner struct {
+	cluster *cluster.Cluster
+	applier *applier
+	waiter  *waiter
+	peers   *peers
+	out     *transcript
 }
 
 // runHooks runs the hooks of one phase in order. As in Helm, successful hooks are deleted only at the end of the phase,
 // because a later Job may need an earlier ServiceAccount.
-func (d *Delivery) runHooks(ctx context.Context, hooks []hookRun) (err error) {
+func (r *hookRunner) runHooks(ctx context.Context, hooks []hookRun) (err error) {
 	if len(hooks) == 0 {
 		return nil
 	}
 	for i, h := range hooks {
-		if err = d.runHook(ctx, h); ctx.Err() != nil {
+		if err = r.runHook(ctx, h); ctx.Err() != nil {
 			return cmp.Or(err, context.Cause(ctx))
 		}
 		if err != nil {
-			err = errors.Join(err, d.deleteHook(ctx, h.object, manifest.OnFailure))
+			err = errors.Join(err, r.deleteHook(ctx, h.object, manifest.OnFailure))
 			hooks = hooks[:i]
 			break
 		}
 	}
 	for _, h := range slices.Backward(hooks) {
-		err = errors.Join(err, d.deleteHook(ctx, h.object, manifest.OnSuccess))
+		err = errors.Join(err, r.deleteHook(ctx, h.object, manifest.OnSuccess))
 	}
 	if err != nil {
 		return err
 	}
-	if err := d.cluster.Discover(); err != nil { // hooks may install CRDs
+	if err := r.cluster.Discover(); err != nil { // hooks may install CRDs
 		return cluster.Error("list the types of the cluster", err)
 	}
 	return nil
 }
 
-func (d *Delivery) runHook(ctx context.Context, h hookRun) error {
-	if err := d.deleteHook(ctx, h.object, manifest.BeforeCreation); err != nil {
+func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
+	if err := r.deleteHook(ctx, h.object, manifest.BeforeCreation); err != nil {
 		return err
 	}
-	d.log("running the %s hook %s", h.phase, h.ID)
-	live, err := d.apply(ctx, h.object)
+	r.out.log("running the %s hook %s", h.phase, h.ID)
+	live, err := r.applier.apply(ctx, h.object)
 	if err != nil {
 		return err
 	}
-	d.unit.Changed(h.Resource())
+	r.out.changed(h.Resource())
 	switch {
 	case h.IsCRD():
-		return d.awaitServed(ctx, h.object)
+		return r.waiter.awaitServed(ctx, h.object)
 	case !runsToCompletion(h.ID):
 		return nil
 	}
-	return d.await(ctx, goal{
+	return r.waiter.await(ctx, goal{
 		id: h.ID, name: fmt.Sprintf("the %s hook %s", h.phase, h.ID), known: live, reached: succeeded, failed: failed,
-		timeout: d.settings.timeout,
+		timeout: r.waiter.timeout,
 		fix:     fmt.Sprintf("see kubectl logs --namespace %s %s/%s; delivery.timeoutSeconds sets the time limit", h.Namespace, strings.ToLower(h.Kind), h.Name),
 	})
 }
 
 // deleteHook deletes a hook's object if it has the policy, and waits until it is gone.
-func (d *Delivery) deleteHook(ctx context.Context, hook manifest.Object, policy manifest.DeletePolicy) error {
+func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, policy manifest.DeletePolicy) error {
 	if !hook.HasPolicy(policy) || hook.Cascades() {
 		return nil
 	}
-	live, err := d.cluster.Get(ctx, hook.ID)
+	live, err := r.cluster.Get(ctx, hook.ID)
 	if err != nil || live == nil {
 		return err
 	}
 	// A Job or Pod can only run again if it is deleted.
-	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(d.peers.declaring(ctx, hook.Key())) > 0) {
+	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(r.peers.declaring(ctx, hook.Key())) > 0) {
 		return nil
 	}
-	switch err := d.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
+	switch err := r.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
 	case cluster.IsDenied(err):
-		d.warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
+		r.out.warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
 			"grant the delete permission", hook.ID, policy)
 		return nil
 	case err != nil:
 		return err
 	}
-	return d.awaitGone(ctx, live, d.settings.timeout)
+	return r.waiter.awaitGone(ctx, live, r.waiter.timeout)
 }
 
 func runsToCompletion(id manifest.ID) bool { return id.IsJob() || id.Is("", "Pod") }

@@ -11,20 +11,20 @@ import (
 
 // PlanOffline compares the payload with the published one, without contacting a cluster.
 func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
-	if previous := d.previousSettings(ctx); previous.context != "" && !d.settings.external {
-		if previous.namespace != d.settings.namespace {
-			d.warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
+	if previous := previousDelivery(ctx, d.unit); previous.KubeContext != "" && !d.spec.External() {
+		if previous.Namespace != d.spec.Delivery.Namespace {
+			d.out.warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
 		}
-		if previous.context != d.settings.context {
-			d.warn("delivery.kubeContext changes, so all objects may be created in another cluster")
+		if previous.KubeContext != d.spec.Delivery.KubeContext {
+			d.out.warn("delivery.kubeContext changes, so all objects may be created in another cluster")
 		}
 	}
 	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)
 }
 
 func (d *Delivery) compareManifests(ctx context.Context, before, after map[string][]byte) (driver.Plan, error) {
-	d.cluster = nil
-	if err := d.loadPeers(ctx); err != nil {
+	d.peers.cluster = nil
+	if err := d.peers.load(ctx); err != nil {
 		return driver.Plan{}, err
 	}
 	old, err := d.deployable(before)
@@ -36,17 +36,17 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		return driver.Plan{}, err
 	}
 	for _, o := range next {
-		d.declared[o.Key()] = o.ID
+		d.payload.declared[o.Key()] = o.ID
 	}
 	changes := diff.Manifests(old, next)
 	for i, c := range changes {
 		switch {
-		case d.settings.external: // the other controller's rules apply
-		case c.Action == diff.Update && d.settings.recreate:
+		case d.spec.External(): // the other controller's rules apply
+		case c.Action == diff.Update && d.spec.Delivery.Recreate:
 			changes[i].Notes = []string{"replaced instead if a changed field is immutable"}
 		case c.Action == diff.Destroy:
-			v := d.judgeDeclarations(ctx, c.ID, c.Before, d.settings.prune)
-			if slices.ContainsFunc(old, func(o manifest.Object) bool { return o.ID == c.ID && d.outlivesRelease(o) }) {
+			v := d.pruner.judgeDeclarations(ctx, c.ID, c.Before, d.spec.Delivery.Prune)
+			if slices.ContainsFunc(old, func(o manifest.Object) bool { return o.ID == c.ID && d.payload.outlivesRelease(o) }) {
 				v = keep("Helm does not delete it either")
 			}
 			r := removal{Change: c}
@@ -58,8 +58,8 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 }
 
 // deployable returns the objects and hooks that a release of a payload creates.
-func (d *Delivery) deployable(payload map[string][]byte) (manifest.Objects, error) {
-	all, err := manifest.Read(payload)
-	regular, hooks := d.settings.split(all)
+func (d *Delivery) deployable(files map[string][]byte) (manifest.Objects, error) {
+	all, err := manifest.Read(files)
+	regular, hooks := split(d.spec, all)
 	return append(regular, hooks.In(manifest.PreInstall, manifest.PostInstall, manifest.PreUpgrade, manifest.PostUpgrade)...), err
 }

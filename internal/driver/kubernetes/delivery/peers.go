@@ -10,19 +10,28 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // peers answers questions about the other Units of the environment. When in doubt it assumes that a Unit uses this cluster
 // and any namespace, which can only prevent deletions.
 type peers struct {
-	delivery  *Delivery
+	// unit, spec and manager describe the Unit that asks. cluster is nil in an offline plan.
+	unit     driver.Unit
+	spec     *config.Spec
+	manager  string
+	options  Options
+	cluster  *cluster.Cluster
+	identity cluster.Identity
+
 	ownership driver.Ownership
 	all       []*peer
 
@@ -32,8 +41,8 @@ type peers struct {
 
 type peer struct {
 	driver.Peer
-	settings settings
-	manager  string
+	spec    config.Spec
+	manager string
 	// purging is set if the Unit is marked for deletion and will delete its objects.
 	purging bool
 	ids     []manifest.ID
@@ -46,18 +55,19 @@ type location struct {
 	namespace string
 }
 
-// loadPeers reads the current desired state.
-func (d *Delivery) loadPeers(ctx context.Context) (err error) {
-	ps := &peers{delivery: d, locations: map[string]location{}}
-	if d.unit.Ownership != nil {
-		if ps.ownership, err = d.unit.Ownership(ctx); err != nil {
+// load reads the current desired state.
+func (ps *peers) load(ctx context.Context) (err error) {
+	ps.all, ps.locations = nil, map[string]location{}
+	if ps.unit.Ownership != nil {
+		if ps.ownership, err = ps.unit.Ownership(ctx); err != nil {
 			return err
 		}
 	}
 	for _, unit := range ps.ownership.Peers {
-		p := &peer{Peer: unit, settings: parseSettings(unit.Spec), manager: fieldManager(d.unit.Environment, unit.Name)}
-		p.purging = p.Deleting && !p.settings.external && p.settings.deletion.Or(d.options.DeleteByDefault) == resource.DeleteResources
-		if p.ids, err = manifest.ReadInventory(unit.Spec.Path("materialization", "metadata", "inventory")); err != nil {
+		p := &peer{Peer: unit, spec: config.Decode(unit.Spec), manager: fieldManager(ps.unit.Environment, unit.Name)}
+		p.purging = p.Deleting && !p.spec.External() && p.spec.Delivery.DeletionPolicy.Or(ps.options.DeleteByDefault) == resource.DeleteResources
+		p.ids = p.spec.Materialization.Metadata.Inventory
+		if err := manifest.CheckInventory(p.ids); err != nil {
 			return fmt.Errorf("Unit %s: %w", unit.Name, err)
 		}
 		p.objects = sync.OnceValues(func() (manifest.Objects, error) {
@@ -69,7 +79,6 @@ func (d *Delivery) loadPeers(ctx context.Context) (err error) {
 		})
 		ps.all = append(ps.all, p)
 	}
-	d.peers = ps
 	return nil
 }
 
@@ -95,7 +104,7 @@ func (ps *peers) mayBeIn(ctx context.Context, p *peer, id manifest.ID, namespace
 
 // inside returns the Units that need objects in a Namespace or of a CRD.
 func (ps *peers) inside(ctx context.Context, container *unstructured.Unstructured) []*peer {
-	isCRD, kind, c := manifest.IDOf(container).IsCRD(), manifest.DefinedKind(container), ps.delivery.cluster
+	isCRD, kind, c := manifest.IDOf(container).IsCRD(), manifest.DefinedKind(container), ps.cluster
 	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
 		return p.purging && !p.hasDeleteHooks() || !slices.ContainsFunc(p.ids, func(id manifest.ID) bool {
 			if isCRD {
@@ -112,7 +121,7 @@ func (ps *peers) inside(ctx context.Context, container *unstructured.Unstructure
 // unrendered returns the waiting Units to which an object may have moved. Only Units of the same Stack, or direct Units
 // among themselves, count: one stuck preview must not stop the pruning of all others.
 func (ps *peers) unrendered(ctx context.Context) []*peer {
-	stack := path.Dir(ps.delivery.unit.QualifiedName)
+	stack := path.Dir(ps.unit.QualifiedName)
 	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
 		return !p.Waiting || p.Deleting || path.Dir(p.Name) != stack || !ps.locate(ctx, p).here
 	})
@@ -134,7 +143,7 @@ func (ps *peers) retired(manager string) bool {
 	if p := ps.byManager(manager); p != nil {
 		return p.Deleting
 	}
-	name, ours := strings.CutPrefix(manager, fieldManager(ps.delivery.unit.Environment, ""))
+	name, ours := strings.CutPrefix(manager, fieldManager(ps.unit.Environment, ""))
 	return ours && ps.ownership.Deleted != nil && ps.ownership.Deleted(name)
 }
 
@@ -146,15 +155,15 @@ func (ps *peers) byManager(manager string) *peer {
 }
 
 func (ps *peers) locate(ctx context.Context, p *peer) location {
-	d, at := ps.delivery, location{here: true}
-	if p.settings.kubeconfig == d.settings.kubeconfig {
-		at = ps.locateContext(ctx, p.settings.context)
+	at := location{here: true}
+	if p.spec.Kubeconfig() == ps.spec.Kubeconfig() {
+		at = ps.locateContext(ctx, p.spec.Delivery.KubeContext)
 	}
 	// Without access to the Unit's context, its last delivery shows which cluster it uses.
-	if at.namespace == "" && p.Location != "" && !p.settings.external && d.cluster != nil {
-		at.here = d.identity.Same(cluster.Identity(p.Location))
+	if at.namespace == "" && p.Location != "" && !p.spec.External() && ps.cluster != nil {
+		at.here = ps.identity.Same(cluster.Identity(p.Location))
 	}
-	at.namespace = cmp.Or(p.settings.namespace, at.namespace)
+	at.namespace = cmp.Or(p.spec.Delivery.Namespace, at.namespace)
 	return at
 }
 
@@ -162,14 +171,13 @@ func (ps *peers) locate(ctx context.Context, p *peer) location {
 const identifyTimeout = 15 * time.Second
 
 func (ps *peers) locateContext(ctx context.Context, name string) location {
-	d := ps.delivery
 	switch {
 	case name == "":
 		return location{here: true}
-	case d.cluster == nil: // an offline plan rather shows a deletion too many
-		return location{here: name == d.settings.context}
-	case name == d.settings.context:
-		return location{here: true, namespace: d.cluster.Namespace}
+	case ps.cluster == nil: // an offline plan rather shows a deletion too many
+		return location{here: name == ps.spec.Delivery.KubeContext}
+	case name == ps.spec.Delivery.KubeContext:
+		return location{here: true, namespace: ps.cluster.Namespace}
 	}
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -177,11 +185,11 @@ func (ps *peers) locateContext(ctx context.Context, name string) location {
 		return at
 	}
 	at := location{here: true}
-	if other, err := d.options.Clusters.Connect(name, ""); err == nil {
+	if other, err := ps.options.Clusters.Connect(name, ""); err == nil {
 		ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 		defer cancel()
 		if identity, err := other.Identify(ctx); err == nil {
-			at = location{here: identity.Same(d.identity), namespace: other.Namespace}
+			at = location{here: identity.Same(ps.identity), namespace: other.Namespace}
 		}
 	}
 	ps.locations[name] = at
@@ -191,7 +199,7 @@ func (ps *peers) locateContext(ctx context.Context, name string) location {
 // hasDeleteHooks reports whether the Unit's teardown may still need its Namespace and CRDs.
 func (p *peer) hasDeleteHooks() bool {
 	objects, err := p.objects()
-	_, hooks := p.settings.split(objects)
+	_, hooks := split(&p.spec, objects)
 	return err != nil || len(hooks.In(manifest.PreDelete, manifest.PostDelete)) > 0
 }
 
@@ -215,4 +223,18 @@ func namesOf(units []*peer) []string {
 		names[i] = p.Name
 	}
 	return names
+}
+
+// foreignUnit returns the field manager of a Unit that may want an object although no peer declares it: a Unit of another
+// environment or repository, or one that orphaned the object.
+func (ps *peers) foreignUnit(o metav1.Object, except ...string) string {
+	for _, manager := range appliers(o) {
+		if manager == ps.manager || !strings.HasPrefix(manager, managerPrefix) || slices.Contains(except, manager) {
+			continue
+		}
+		if p := ps.byManager(manager); p == nil || !p.purging && !p.spec.Delivery.Prune {
+			return manager
+		}
+	}
+	return ""
 }

@@ -6,17 +6,30 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 var dryRun = []string{metav1.DryRunAll}
+
+// A previewer predicts the effect of writes by dry runs.
+type previewer struct {
+	cluster *cluster.Cluster
+	spec    *config.Spec
+	manager string
+	payload *payload
+	history *history
+	peers   *peers
+	out     *transcript
+}
 
 // A write is the planned apply of one object.
 type write struct {
@@ -33,21 +46,21 @@ type write struct {
 }
 
 // preview fills in a write from a dry run. It returns an error only if the cluster is inaccessible.
-func (d *Delivery) preview(ctx context.Context, w *write, p purpose) error {
+func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
 	o, body := w.object, w.object.Body()
 	absent := w.live == nil || terminating(w.live)
-	if absent && manifest.SelfDeleting(body) && d.history.digest == d.settings.digest && d.history.owned[o.Key()].delivered {
+	if absent && manifest.SelfDeleting(body) && v.history.digest == v.spec.Materialization.Digest && v.history.owned[o.Key()].delivered {
 		w.ID = o.ID // the Job of this payload has already run
 		return nil
 	}
 	w.Change, w.needed = diff.Between(o.ID, nil, body), true
 	switch {
 	case !absent:
-		w.dryRunErr = d.previewUpdate(ctx, w)
+		w.dryRunErr = v.previewUpdate(ctx, w)
 	case w.live != nil:
 		w.Notes = append(w.Notes, "the live object is terminating")
 	case p == forPlan: // an apply gets the same answer from the real request
-		_, w.dryRunErr = d.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: d.manager, DryRun: dryRun})
+		_, w.dryRunErr = v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, DryRun: dryRun})
 	}
 	if cluster.IsInaccessible(w.dryRunErr) {
 		return cluster.Error("compare "+o.String(), w.dryRunErr)
@@ -55,25 +68,25 @@ func (d *Delivery) preview(ctx context.Context, w *write, p purpose) error {
 	return nil
 }
 
-func (d *Delivery) previewUpdate(ctx context.Context, w *write) error {
-	w.takeover = d.planTakeover(ctx, w.object, w.live)
-	after, conflicts, err := d.dryRunUpdate(ctx, w)
+func (v *previewer) previewUpdate(ctx context.Context, w *write) error {
+	w.takeover = v.planTakeover(ctx, w.object, w.live)
+	after, conflicts, err := v.dryRunUpdate(ctx, w)
 	if err != nil {
 		w.Action, w.Before = diff.Update, w.live
-		if cluster.IsImmutable(err) && d.settings.recreate {
-			return d.previewReplace(ctx, w, err)
+		if cluster.IsImmutable(err) && v.spec.Delivery.Recreate {
+			return v.previewReplace(ctx, w, err)
 		}
 		return err
 	}
 	w.Change = diff.Between(w.ID, w.live, after)
-	w.needed = w.Action != diff.None || w.takeover.needed() || !appliedFields(w.live, d.manager).Equals(appliedFields(after, d.manager))
+	w.needed = w.Action != diff.None || w.takeover.needed() || !appliedFields(w.live, v.manager).Equals(appliedFields(after, v.manager))
 	if len(w.takeover.managers) > 0 {
 		w.Action = cmp.Or(w.Action, diff.Import)
 		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.managers, ", "))
 	}
 	switch {
 	case len(conflicts) == 0:
-	case d.settings.force:
+	case v.spec.Delivery.ForceConflicts:
 		w.Notes = append(w.Notes, "forced: "+describeConflicts(conflicts))
 	default:
 		w.conflict = conflictError(w.ID, conflicts)
@@ -82,36 +95,36 @@ func (d *Delivery) previewUpdate(ctx context.Context, w *write) error {
 }
 
 // dryRunUpdate returns the result of a forced apply, and the conflicts that remain after the takeover.
-func (d *Delivery) dryRunUpdate(ctx context.Context, w *write) (*unstructured.Unstructured, []cluster.Conflict, error) {
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write) (*unstructured.Unstructured, []cluster.Conflict, error) {
 	body := w.takeover.dryRunBody(w.object)
-	options := metav1.ApplyOptions{FieldManager: d.manager, DryRun: dryRun}
-	after, err := d.cluster.Apply(ctx, body, options)
+	options := metav1.ApplyOptions{FieldManager: v.manager, DryRun: dryRun}
+	after, err := v.cluster.Apply(ctx, body, options)
 	conflicts := cluster.Conflicts(err)
 	if len(conflicts) > 0 {
 		options.Force = true
-		after, err = d.cluster.Apply(ctx, body, options)
+		after, err = v.cluster.Apply(ctx, body, options)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	if after.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
-		if live, err := d.cluster.Get(ctx, w.ID); err == nil && live != nil {
+		if live, err := v.cluster.Get(ctx, w.ID); err == nil && live != nil {
 			w.live = live
 		}
 	}
 	if w.takeover.needed() {
-		after, err = d.previewTakeover(ctx, w, after)
+		after, err = v.previewTakeover(ctx, w, after)
 	}
 	return after, slices.DeleteFunc(conflicts, w.takeover.resolves), err
 }
 
 // previewReplace plans to delete and create an object, provided that this is safe and its replacement is valid.
-func (d *Delivery) previewReplace(ctx context.Context, w *write, immutable error) error {
+func (v *previewer) previewReplace(ctx context.Context, w *write, immutable error) error {
 	if w.Cascades() || w.IsVolume() || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" ||
-		len(d.peers.declaring(ctx, w.Key())) > 0 || d.foreignUnit(w.live, w.takeover.managers...) != "" {
+		len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.managers...) != "" {
 		return immutable
 	}
-	if err := d.validateNew(ctx, w.object); err != nil {
+	if err := v.cluster.ValidateNew(ctx, w.object); err != nil {
 		return err
 	}
 	w.Action, w.takeover = diff.Replace, takeover{}
@@ -119,28 +132,15 @@ func (d *Delivery) previewReplace(ctx context.Context, w *write, immutable error
 	return nil
 }
 
-// validateNew checks a manifest as if the object did not exist. The server validates before it looks for the name.
-func (d *Delivery) validateNew(ctx context.Context, o manifest.Object) error {
-	resource, err := d.cluster.Resource(o.ID)
-	if err != nil {
-		return err
-	}
-	_, err = resource.Create(ctx, o.Body(), metav1.CreateOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
-	if apierrors.IsAlreadyExists(err) {
-		return nil
-	}
-	return err
-}
-
 // applyError explains a failed apply or dry run.
-func (d *Delivery) applyError(id manifest.ID, err error) error {
+func applyError(spec *config.Spec, id manifest.ID, err error) error {
 	if conflicts := cluster.Conflicts(err); len(conflicts) > 0 {
 		return conflictError(id, conflicts)
 	}
 	e := cluster.Error("apply "+id.String(), err)
 	switch {
 	case !cluster.IsImmutable(err):
-	case d.settings.recreate || id.Cascades() || id.IsVolume():
+	case spec.Delivery.Recreate || id.Cascades() || id.IsVolume():
 		e.Fix = "revert the change or delete the object yourself; volumes, Namespaces, CRDs, and protected or shared objects are never recreated"
 	default:
 		e.Fix = "revert the change, or set delivery.recreate to true to delete and create the object"
@@ -163,3 +163,87 @@ func describeConflicts(conflicts []cluster.Conflict) string {
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }
+
+// A rejectedError lists the manifests that the server refuses.
+type rejectedError struct{ error }
+
+func (e *rejectedError) Unwrap() error { return e.error }
+
+// judgeDryRuns decides which failed dry runs predict a failed apply. The others may only lack an earlier part of the change.
+func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, p purpose) error {
+	redefined := map[schema.GroupKind]bool{}
+	for _, w := range set.writes {
+		if w.IsCRD() && w.Action != diff.None {
+			redefined[manifest.DefinedKind(w.object.Content)] = true
+		}
+	}
+	var rejections []error
+	for _, w := range set.writes {
+		w.redefined = redefined[w.Key().GroupKind]
+		switch {
+		case w.conflict != nil && p == forApply:
+			rejections = append(rejections, w.conflict)
+		case w.conflict != nil:
+			v.out.warn("%v", w.conflict)
+		}
+		if w.dryRunErr == nil {
+			continue
+		}
+		failure := applyError(v.spec, w.ID, w.dryRunErr)
+		missing := cluster.IsMissingPrerequisite(w.dryRunErr)
+		switch {
+		case w.redefined || missing && p == forVerify || p == forPlan && v.prerequisiteComes(ctx, w):
+			w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
+		case p == forVerify:
+			rejections = append(rejections, failure)
+		case len(set.preHooks) > 0 && (p == forApply || meta.IsNoMatchError(w.dryRunErr) && missing),
+			missing && v.peers.unpredictable(),
+			!missing && !cluster.IsInvalid(w.dryRunErr):
+			w.Notes = append(w.Notes, "not checked")
+			v.out.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
+		default:
+			rejections = append(rejections, failure)
+		}
+	}
+	if p == forPlan {
+		rejections = append(rejections, v.validateHooks(ctx, set, redefined)...)
+	}
+	if err := cluster.Join(rejections); err != nil {
+		return &rejectedError{err}
+	}
+	return nil
+}
+
+// prerequisiteComes reports whether a Unit declares the missing Namespace, or another Unit changes the object's CRD.
+func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
+	if cluster.IsNamespaceMissing(w.dryRunErr) {
+		key := manifest.ID{APIVersion: "v1", Kind: "Namespace", Name: w.Namespace}.Key()
+		_, own := v.payload.declared[key]
+		return own || len(v.peers.declaring(ctx, key)) > 0
+	}
+	for _, p := range v.peers.all {
+		crd, found := p.definition(w.Key().GroupKind)
+		if !found || !v.peers.locate(ctx, p).here {
+			continue
+		}
+		before, err := v.cluster.Get(ctx, crd.ID)
+		if err != nil {
+			continue
+		}
+		after, err := v.cluster.Apply(ctx, crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
+		if err == nil && diff.Between(crd.ID, before, after).Action != diff.None {
+			return true
+		}
+	}
+	return false
+}
+
+// validateHooks returns the errors of the hooks that the server rejects as invalid.
+func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool) (rejections []error) {
+	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
+		if err := v.cluster.ValidateNew(ctx, h.object); cluster.IsInvalid(err) && !redefined[h.Key().GroupKind] {
+			rejections = append(rejections, applyError(v.spec, h.ID, err))
+		}
+	}
+	return rejections
+}

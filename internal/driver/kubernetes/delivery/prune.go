@@ -11,9 +11,21 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
+
+// A pruner decides which undeclared objects to delete, and deletes them. cluster and waiter are nil in an offline plan.
+type pruner struct {
+	cluster *cluster.Cluster
+	spec    *config.Spec
+	manager string
+	payload *payload
+	peers   *peers
+	waiter  *waiter
+	out     *transcript
+}
 
 // A removal is the planned fate of a live object that the Unit owns and no longer declares.
 type removal struct {
@@ -61,16 +73,16 @@ func deferredWork(removals []*removal) string {
 
 // planRemovals judges every owned object that is not declared, in deletion order. With postpone, deferred deletions stay deferred
 // while Units wait, so that repeated runs record no attempt.
-func (d *Delivery) planRemovals(ctx context.Context, postpone bool) ([]*removal, error) {
-	protections := d.manifestProtections()
+func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]record, postpone bool) ([]*removal, error) {
+	protections := pr.payload.manifestProtections()
 	var removals []*removal
-	for key, own := range d.history.owned {
-		if _, declared := d.declared[key]; !declared {
+	for key, own := range owned {
+		if _, declared := pr.payload.declared[key]; !declared {
 			removals = append(removals, &removal{Change: diff.Change{ID: own.id}, record: own, protection: protections[key]})
 		}
 	}
 	err := cluster.Each(ctx, removals, func(r *removal) (err error) {
-		if r.Before, err = d.cluster.Get(ctx, r.ID); r.record.inherited && cluster.IsDenied(err) {
+		if r.Before, err = pr.cluster.Get(ctx, r.ID); r.record.inherited && cluster.IsDenied(err) {
 			return nil // it stays in the inventory of the Unit that created it
 		}
 		return err
@@ -81,40 +93,27 @@ func (d *Delivery) planRemovals(ctx context.Context, postpone bool) ([]*removal,
 	removals = slices.DeleteFunc(removals, func(r *removal) bool { return r.Before == nil })
 	slices.SortFunc(removals, func(a, b *removal) int { return cmp.Or(cmp.Compare(stageOf(b.ID), stageOf(a.ID)), a.Compare(b.ID)) })
 	for _, r := range removals {
-		v, err := d.judge(ctx, r, removals)
+		v, err := pr.judge(ctx, r, removals)
 		if err != nil {
 			return nil, err
 		}
 		if r.decide(v); postpone && r.record.deferred {
-			r.postpone(d.peers.unrendered(ctx))
+			r.postpone(pr.peers.unrendered(ctx))
 		}
 	}
 	return removals, nil
 }
 
-// manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.
-func (d *Delivery) manifestProtections() map[manifest.Key]string {
-	reasons := map[manifest.Key]string{}
-	for _, o := range slices.Concat(d.objects, d.hooks) {
-		if protection := manifest.Protection(o.Content); protection != "" {
-			reasons[o.Key()] = "it is protected by " + protection
-		} else if d.outlivesRelease(o) {
-			reasons[o.Key()] = "Helm does not delete it either"
-		}
-	}
-	return reasons
-}
-
 // removeAll executes removals stage by stage. Hooks and waits may have taken minutes, so it reads the desired state again.
-func (d *Delivery) removeAll(ctx context.Context, removals []*removal) error {
+func (pr *pruner) removeAll(ctx context.Context, removals []*removal) error {
 	if slices.ContainsFunc(removals, deletes) {
-		if err := d.loadPeers(ctx); err != nil {
+		if err := pr.peers.load(ctx); err != nil {
 			return err
 		}
 	}
 	for s := stages - 1; s >= 0; s-- {
 		batch := slices.DeleteFunc(slices.Clone(removals), func(r *removal) bool { return stageOf(r.ID) != s })
-		if err := cluster.Each(ctx, batch, func(r *removal) error { return d.remove(ctx, r, removals) }); err != nil {
+		if err := cluster.Each(ctx, batch, func(r *removal) error { return pr.remove(ctx, r, removals) }); err != nil {
 			return err
 		}
 	}
@@ -123,25 +122,25 @@ func (d *Delivery) removeAll(ctx context.Context, removals []*removal) error {
 
 func deletes(r *removal) bool { return r.verdict.action == diff.Destroy }
 
-func (d *Delivery) remove(ctx context.Context, r *removal, others []*removal) error {
+func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) error {
 	if deletes(r) {
-		live, err := d.cluster.Get(ctx, r.ID)
+		live, err := pr.cluster.Get(ctx, r.ID)
 		if err != nil || live == nil || terminating(live) {
 			return err
 		}
 		r.Before = live
-		v, err := d.judge(ctx, r, others)
+		v, err := pr.judge(ctx, r, others)
 		if err != nil {
 			return err
 		}
 		r.decide(v)
-		if len(d.declared) > 0 { // a teardown has no later run, and was postponed as a whole instead
-			r.postpone(d.peers.unrendered(ctx))
+		if len(pr.payload.declared) > 0 { // a teardown has no later run, and was postponed as a whole instead
+			r.postpone(pr.peers.unrendered(ctx))
 		}
 	}
 	switch {
 	case deletes(r):
-		err := d.cluster.Delete(ctx, r.Before, metav1.DeletePropagationBackground)
+		err := pr.cluster.Delete(ctx, r.Before, metav1.DeletePropagationBackground)
 		if r.record.inherited && cluster.IsDenied(err) {
 			r.decide(keep("the Unit that created it must delete it"))
 			return nil
@@ -149,27 +148,27 @@ func (d *Delivery) remove(ctx context.Context, r *removal, others []*removal) er
 		if err != nil {
 			return err
 		}
-		d.log("deleted %s", r.ID)
-		d.unit.Changed(r.Resource())
+		pr.out.log("deleted %s", r.ID)
+		pr.out.changed(r.Resource())
 	case r.Action == diff.Move:
-		d.log("%s stays, since %s", r.ID, r.verdict.reason)
+		pr.out.log("%s stays, since %s", r.ID, r.verdict.reason)
 	case r.Action == diff.Forget:
-		d.warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
+		pr.out.warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
 	}
-	if r.verdict.shared && d.settings.prune {
-		return d.dropFields(ctx, r.ID)
+	if r.verdict.shared && pr.spec.Delivery.Prune {
+		return pr.dropFields(ctx, r.ID)
 	}
 	return nil
 }
 
 // dropFields gives up the Unit's fields of a shared object. The last applier must not do so, since that would empty it.
-func (d *Delivery) dropFields(ctx context.Context, id manifest.ID) error {
+func (pr *pruner) dropFields(ctx context.Context, id manifest.ID) error {
 	return concurrentWrites.Do(ctx, func() error {
-		live, err := d.cluster.Get(ctx, id)
+		live, err := pr.cluster.Get(ctx, id)
 		if err != nil || live == nil {
 			return err
 		}
-		if all := appliers(live); len(all) < 2 || !slices.Contains(all, d.manager) {
+		if all := appliers(live); len(all) < 2 || !slices.Contains(all, pr.manager) {
 			return nil
 		}
 		bare := &unstructured.Unstructured{}
@@ -178,7 +177,7 @@ func (d *Delivery) dropFields(ctx context.Context, id manifest.ID) error {
 		bare.SetName(live.GetName())
 		bare.SetUID(live.GetUID())
 		bare.SetResourceVersion(live.GetResourceVersion())
-		_, err = d.cluster.Apply(ctx, bare, metav1.ApplyOptions{FieldManager: d.manager})
+		_, err = pr.cluster.Apply(ctx, bare, metav1.ApplyOptions{FieldManager: pr.manager})
 		switch {
 		case err == nil, cluster.IsInvalid(err): // the fields stay if the object is not valid without them
 			return nil
@@ -186,5 +185,17 @@ func (d *Delivery) dropFields(ctx context.Context, id manifest.ID) error {
 			return retry.Transient(cluster.Error("give up the fields of "+id.String(), err))
 		}
 		return cluster.Error("give up the fields of "+id.String(), err)
+	})
+}
+
+func (pr *pruner) removeAndWait(ctx context.Context, removals []*removal) error {
+	if err := pr.removeAll(ctx, removals); err != nil {
+		return err
+	}
+	return cluster.Each(ctx, removals, func(r *removal) error {
+		if !deletes(r) {
+			return nil
+		}
+		return pr.waiter.awaitGone(ctx, r.Before, pr.waiter.timeout)
 	})
 }

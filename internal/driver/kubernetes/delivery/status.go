@@ -1,36 +1,34 @@
 package delivery
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // A condition is one entry of delivery.wait.
-type condition struct {
-	resource, namespace string // resource is TYPE/NAME
-	name, value         string
-	timeout             time.Duration
-	pointer             string
+type condition config.Wait
+
+func (c condition) String() string {
+	return c.Resource + " in " + c.Namespace + " to be " + c.Condition
 }
 
-func (c condition) String() string { return c.resource + " in " + c.namespace + " to be " + c.name }
-
 // lookup returns the object that the condition is about.
-func (c condition) lookup(in *cluster.Cluster) (manifest.ID, error) {
-	typeName, name, _ := strings.Cut(c.resource, "/")
+func (c condition) lookup(in *cluster.Cluster, pointer string) (manifest.ID, error) {
+	typeName, name, _ := strings.Cut(c.Resource, "/")
 	if typeName == "" || name == "" {
-		return manifest.ID{}, &driver.Error{Op: "wait for " + c.String(), Pointer: c.pointer + "/resource",
-			Detail: fmt.Sprintf("%q is not TYPE/NAME", c.resource), Fix: "write for example deployment/web"}
+		return manifest.ID{}, &driver.Error{Op: "wait for " + c.String(), Pointer: pointer + "/resource",
+			Detail: fmt.Sprintf("%q is not TYPE/NAME", c.Resource), Fix: "write for example deployment/web"}
 	}
-	id, err := in.Lookup(typeName, c.namespace, name)
+	id, err := in.Lookup(typeName, c.Namespace, name)
 	if err != nil {
 		return id, cluster.Error("wait for "+c.String(), err)
 	}
@@ -39,7 +37,7 @@ func (c condition) lookup(in *cluster.Cluster) (manifest.ID, error) {
 
 // names reports whether the condition is about a Job or Pod. Unlike lookup it needs no cluster.
 func (c condition) names(id manifest.ID) bool {
-	typeName, name, _ := strings.Cut(strings.ToLower(c.resource), "/")
+	typeName, name, _ := strings.Cut(strings.ToLower(c.Resource), "/")
 	typeName, _, _ = strings.Cut(typeName, ".")
 	return name == id.Name && runsToCompletion(id) && strings.HasPrefix(strings.ToLower(id.Kind)+"s", typeName)
 }
@@ -49,13 +47,15 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 	if live == nil || terminating(live) && !manifest.SelfDeleting(live) {
 		return false
 	}
-	id, has := manifest.IDOf(live), conditionMet(live, c.name, c.value)
-	switch current := strings.EqualFold(c.name, "Current"); {
+	name, value, _ := strings.Cut(c.Condition, "=")
+	value = cmp.Or(value, "True")
+	id, has := manifest.IDOf(live), conditionMet(live, name, value)
+	switch current := strings.EqualFold(name, "Current"); {
 	case current && id.IsJob(): // kstatus is satisfied as soon as a Job starts
 		return succeeded(live)
 	case current:
 		return has || hasStatus(live, status.CurrentStatus)
-	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(c.value, "True"):
+	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(value, "True"):
 		paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
 		return has && (paused || hasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
 	}

@@ -35,21 +35,21 @@ var adoptable = []string{"kubectl-client-side-apply", "kubectl", "helm"}
 
 const rollingUpdate = "RollingUpdate"
 
-func (d *Delivery) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) (t takeover) {
+func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) (t takeover) {
 	var tools []string
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
 	for _, entry := range managers(live) {
 		switch name := entry.Manager; {
 		case slices.Contains(adoptable, name):
 			tools = append(tools, name)
-		case name != d.manager && d.peers.gaveUp(ctx, name, o.Key()):
+		case name != v.manager && v.peers.gaveUp(ctx, name, o.Key()):
 			t.managers = append(t.managers, name)
 			fallthrough
-		case name == d.manager:
+		case name == v.manager:
 			delivered = delivered.Union(fieldsOf(entry))
 		}
 	}
-	own := d.history.owned[o.Key()]
+	own := v.history.owned[o.Key()]
 	first := !own.delivered && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
 	if first {
 		t.managers = append(t.managers, tools...)
@@ -65,7 +65,7 @@ func (d *Delivery) planTakeover(ctx context.Context, o manifest.Object, live *un
 		})
 	}
 	if !first && own.uid == "" && len(tools) > 0 { // releases that stored no UIDs delivered without a takeover
-		d.redundantFields(ctx, live, delivered, t.managers).Iterate(func(p fieldpath.Path) { t.fields = append(t.fields, p.Copy()) })
+		v.redundantFields(ctx, live, delivered, t.managers).Iterate(func(p fieldpath.Path) { t.fields = append(t.fields, p.Copy()) })
 	}
 	if !o.Is("apps", "Deployment", "StatefulSet") {
 		return t
@@ -86,13 +86,13 @@ func (d *Delivery) planTakeover(ctx context.Context, o manifest.Object, live *un
 
 // redundantFields returns the fields of kubectl and Helm that can pass to the Unit without changing the object: those that
 // were delivered too, and defaults. The rest, such as replicas that the manifest omits, must stay.
-func (d *Delivery) redundantFields(ctx context.Context, live *unstructured.Unstructured, delivered *fieldpath.Set, predecessors []string) *fieldpath.Set {
+func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unstructured, delivered *fieldpath.Set, predecessors []string) *fieldpath.Set {
 	theirs := appliedFields(live, adoptable...)
-	others := fieldsOfOthers(live, slices.Concat(adoptable, predecessors, []string{d.manager}))
+	others := fieldsOfOthers(live, slices.Concat(adoptable, predecessors, []string{v.manager}))
 	stripped := live.DeepCopy()
 	removeFields(stripped.Object, theirs, delivered.Union(others))
 	// A manager loses the fields that an update changes, so it keeps those that the server restores as defaults.
-	if defaulted, err := d.dryRunReplace(ctx, stripped); err == nil {
+	if defaulted, err := v.cluster.DryRunReplace(ctx, stripped); err == nil {
 		return appliedFields(defaulted, adoptable...).Difference(others)
 	}
 	return theirs.Intersection(delivered).Difference(others) // the object is not valid without their fields
@@ -116,52 +116,31 @@ func (t takeover) setStrategy(o *unstructured.Unstructured, name string) {
 	}
 }
 
-// A patchOperation is one step of a JSON Patch.
-type patchOperation[T any] struct {
-	Op    string `json:"op"`
-	Path  string `json:"path"`
-	Value T      `json:"value"`
-}
-
 // previewTakeover completes the dry run of an apply, which cannot include the takeover. It removes the fields that the real
 // apply will remove, and lets the server restore their defaults in a second dry run.
-func (d *Delivery) previewTakeover(ctx context.Context, w *write, after *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (v *previewer) previewTakeover(ctx context.Context, w *write, after *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	taken := fieldpath.NewSet(w.takeover.fields...)
 	removeFields(after.Object, taken.Union(appliedFields(after, w.takeover.managers...)),
-		appliedFields(after, d.manager).Union(fieldsOfOthers(after, w.takeover.managers).Difference(taken)))
+		appliedFields(after, v.manager).Union(fieldsOfOthers(after, w.takeover.managers).Difference(taken)))
 	w.takeover.setStrategy(after, manifest.String(w.object.Content, "spec", w.takeover.strategy, "type"))
-	return d.dryRunReplace(ctx, after)
-}
-
-// dryRunReplace previews an update of the whole object. It uses a patch, which needs no further permission.
-func (d *Delivery) dryRunReplace(ctx context.Context, o *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	o.SetResourceVersion("")
-	patch, err := json.Marshal([]patchOperation[*unstructured.Unstructured]{{Op: "replace", Value: o}})
-	if err != nil {
-		return nil, err
-	}
-	resource, err := d.cluster.Resource(manifest.IDOf(o))
-	if err != nil {
-		return nil, err
-	}
-	return resource.Patch(ctx, o.GetName(), types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
+	return v.cluster.DryRunReplace(ctx, after)
 }
 
 // concurrentWrites retries a read-modify-write that lost against a controller or another Unit.
 var concurrentWrites = retry.Policy{Attempts: 10, Delay: 10 * time.Millisecond, MaxDelay: time.Second, Jitter: 0.5}
 
 // takeOver rewrites the object's managed fields and nothing else.
-func (d *Delivery) takeOver(ctx context.Context, id manifest.ID, t takeover) error {
-	resource, err := d.cluster.Resource(id)
+func (a *applier) takeOver(ctx context.Context, id manifest.ID, t takeover) error {
+	resource, err := a.cluster.Resource(id)
 	if err != nil {
 		return err
 	}
 	return concurrentWrites.Do(ctx, func() error {
-		live, err := d.cluster.Get(ctx, id)
+		live, err := a.cluster.Get(ctx, id)
 		if err != nil || live == nil {
 			return err
 		}
-		entries, err := t.transfer(live, d.manager)
+		entries, err := t.transfer(live, a.manager)
 		if err != nil {
 			return err
 		}

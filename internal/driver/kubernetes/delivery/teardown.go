@@ -17,9 +17,9 @@ import (
 
 // Teardown follows the Unit's deletion policy and returns the number of deleted objects.
 func (d *Delivery) Teardown(ctx context.Context) (deleted int, err error) {
-	switch d.settings.deletion.Or(d.options.DeleteByDefault) {
+	switch d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) {
 	case resource.OrphanResources:
-		d.log("the objects stay, since delivery.deletionPolicy is orphan")
+		d.out.log("the objects stay, since delivery.deletionPolicy is orphan")
 		return 0, nil
 	case resource.DeleteManually:
 		return 0, driver.ErrUnsupported
@@ -40,16 +40,16 @@ func (d *Delivery) Teardown(ctx context.Context) (deleted int, err error) {
 // PlanTeardown previews Teardown. Without a deletion policy it shows the deletions, because the job that runs the teardown
 // may enable them although the job that plans does not.
 func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
-	if policy := d.settings.deletion.Or(true); policy != resource.DeleteResources {
-		changes := diff.Manifests(d.objects, nil)
+	if policy := d.spec.Delivery.DeletionPolicy.Or(true); policy != resource.DeleteResources {
+		changes := diff.Manifests(d.payload.objects, nil)
 		for i := range changes {
 			changes[i].Action, changes[i].Notes = diff.Forget, []string{"it stays, since delivery.deletionPolicy is " + string(policy)}
 		}
 		return d.propose(ctx, changes)
 	}
-	if !d.settings.external {
-		if d.settings.deletion.Or(d.options.DeleteByDefault) != resource.DeleteResources {
-			d.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
+	if !d.spec.External() {
+		if d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) != resource.DeleteResources {
+			d.out.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
 		}
 		set, err := d.planTeardown(ctx)
 		if err == nil {
@@ -58,9 +58,9 @@ func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
 		if ctx.Err() != nil || errors.As(err, new(*rejectedError)) {
 			return driver.Plan{}, err
 		}
-		d.warn("the cluster was not asked, so this lists the manifests only: %v", err)
+		d.out.warn("the cluster was not asked, so this lists the manifests only: %v", err)
 	}
-	d.settings.prune = true
+	d.spec.Delivery.Prune = true
 	return d.compareManifests(ctx, d.unit.Payload, nil)
 }
 
@@ -71,23 +71,23 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	}
 	if d.history.elsewhere {
 		return nil, &rejectedError{&driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
-			Detail: "context " + d.settings.context + " points at a different cluster than the last delivery",
+			Detail: "context " + d.spec.Delivery.KubeContext + " points at a different cluster than the last delivery",
 			Fix:    "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
 	}
 	deployed := d.history.digest != "" || d.history.markers[hooksStarted]
-	for _, o := range slices.Concat(d.objects, d.hooks) { // older releases kept no record of failed runs
-		d.remember(record{id: o.ID})
+	for _, o := range d.payload.all() { // older releases kept no record of failed runs
+		d.history.remember(record{id: o.ID})
 	}
-	d.settings.prune = true
-	removals, err := d.planRemovals(ctx, false)
+	d.spec.Delivery.Prune = true
+	removals, err := d.pruner.planRemovals(ctx, d.history.owned, false)
 	if err != nil {
 		return nil, err
 	}
 	set := &changeSet{removals: removals}
 	// A renamed Unit continues the release, so it is not uninstalled.
 	continued := slices.ContainsFunc(d.peers.all, func(p *peer) bool {
-		return !p.Deleting && p.settings.releaseName == d.settings.releaseName &&
-			p.settings.releaseNamespace == d.settings.releaseNamespace && d.settings.helm && d.peers.locate(ctx, p).here
+		return !p.Deleting && p.spec.Materialize.ReleaseName == d.spec.Materialize.ReleaseName &&
+			p.spec.Materialize.Namespace == d.spec.Materialize.Namespace && d.spec.Helm() && d.peers.locate(ctx, p).here
 	})
 	if !deployed || continued {
 		return set, nil
@@ -102,10 +102,10 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 // runnable drops the hooks whose Namespace is gone, as it is when a teardown was interrupted at its end.
 func (d *Delivery) runnable(ctx context.Context, hooks []hookRun) []hookRun {
 	return slices.DeleteFunc(hooks, func(h hookRun) bool {
-		err := d.validateNew(ctx, h.object)
+		err := d.cluster.ValidateNew(ctx, h.object)
 		gone := cluster.IsNamespaceMissing(err) || apierrors.HasStatusCause(err, "NamespaceTerminating")
 		if gone {
-			d.warn("the %s hook %s is skipped, since its Namespace is deleted", h.phase, h.ID)
+			d.out.warn("the %s hook %s is skipped, since its Namespace is deleted", h.phase, h.ID)
 		}
 		return gone
 	})
@@ -117,11 +117,11 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 	if err := d.begin(ctx, step, set); err != nil {
 		return err
 	}
-	if err := d.runHooks(ctx, set.preHooks); err != nil {
+	if err := d.hookRunner.runHooks(ctx, set.preHooks); err != nil {
 		return err
 	}
 	if len(set.preHooks) > 0 { // they cannot be repeated once the objects that they use are gone
-		done := driver.Change{Step: step, Planned: diff.Count(set.changes()), Inventory: []string{d.attemptEntry(string(preDeleteDone))}}
+		done := driver.Change{Step: step, Planned: diff.Count(set.changes()), Inventory: []string{d.history.attemptEntry(string(preDeleteDone))}}
 		if err := d.unit.BeginChange(ctx, done); err != nil {
 			return err
 		}
@@ -132,38 +132,26 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 	for _, r := range set.removals {
 		group := r.Key().Group
 		switch {
-		case r.Cascades() || slices.ContainsFunc(d.hooks, func(h manifest.Object) bool { return h.Key() == r.Key() }):
+		case r.Cascades() || slices.ContainsFunc(d.payload.hooks, func(h manifest.Object) bool { return h.Key() == r.Key() }):
 			last = append(last, r)
-		case slices.ContainsFunc(d.objects, func(o manifest.Object) bool { return o.IsCRD() && manifest.DefinedKind(o.Content).Group == group }):
+		case slices.ContainsFunc(d.payload.objects, func(o manifest.Object) bool { return o.IsCRD() && manifest.DefinedKind(o.Content).Group == group }):
 			custom = append(custom, r)
 		default:
 			regular = append(regular, r)
 		}
 	}
 	for _, batch := range [][]*removal{custom, regular} {
-		if err := d.removeAndWait(ctx, batch); err != nil {
+		if err := d.pruner.removeAndWait(ctx, batch); err != nil {
 			return err
 		}
 	}
-	if err := d.runHooks(ctx, set.postHooks); err != nil {
+	if err := d.hookRunner.runHooks(ctx, set.postHooks); err != nil {
 		return err
 	}
 	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
-		if !d.outlivesRelease(h.object) && !slices.ContainsFunc(last, func(r *removal) bool { return r.Key() == h.Key() }) {
-			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applied[h.Key()]}, verdict: verdict{action: diff.Destroy}})
+		if !d.payload.outlivesRelease(h.object) && !slices.ContainsFunc(last, func(r *removal) bool { return r.Key() == h.Key() }) {
+			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applier.applied[h.Key()]}, verdict: verdict{action: diff.Destroy}})
 		}
 	}
-	return d.removeAndWait(ctx, last)
-}
-
-func (d *Delivery) removeAndWait(ctx context.Context, removals []*removal) error {
-	if err := d.removeAll(ctx, removals); err != nil {
-		return err
-	}
-	return cluster.Each(ctx, removals, func(r *removal) error {
-		if !deletes(r) {
-			return nil
-		}
-		return d.awaitGone(ctx, r.Before, d.settings.timeout)
-	})
+	return d.pruner.removeAndWait(ctx, last)
 }

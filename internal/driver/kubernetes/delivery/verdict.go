@@ -41,8 +41,8 @@ func (v verdict) deferTo(heirs []*peer) verdict {
 var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-node-lease"}
 
 // judgeDeclarations applies the rules that need no cluster. The object is a live one or a manifest.
-func (d *Delivery) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
-	if owners := d.peers.declaring(ctx, id.Key()); len(owners) > 0 {
+func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
+	if owners := pr.peers.declaring(ctx, id.Key()); len(owners) > 0 {
 		v := verdict{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
 		v.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(appliers(object), p.manager) })
 		if v.shared || !prune {
@@ -60,47 +60,47 @@ func (d *Delivery) judgeDeclarations(ctx context.Context, id manifest.ID, object
 	case !id.Cascades():
 		return verdict{action: diff.Destroy}
 	}
-	for key := range d.declared {
+	for key := range pr.payload.declared {
 		if contains(object, key) {
 			return keep("deleting it would delete objects that this Unit declares").deferTo(nil)
 		}
 	}
-	if users := d.peers.inside(ctx, object); len(users) > 0 {
+	if users := pr.peers.inside(ctx, object); len(users) > 0 {
 		return keep("deleting it would delete objects that Unit %s declares", abridge(namesOf(users))).deferTo(users)
 	}
 	return verdict{action: diff.Destroy, reason: "also deletes all of its objects"}
 }
 
 // judge decides about a live object. others are all removals of the run, of which the non-cascading ones are already judged.
-func (d *Delivery) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
+func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
 	live := r.Before
-	applied := slices.Contains(appliers(live), d.manager)
+	applied := slices.Contains(appliers(live), pr.manager)
 	// Without a matching UID the name alone proves nothing. An apply of a bare manifest leaves no field manager at all.
 	if r.record.uid != string(live.GetUID()) && !applied && (r.record.uid != "" || len(managers(live)) > 0) {
 		return keep("this Unit did not create the live object"), nil
 	}
 	// An heir that does not prune completes only deletions that cannot affect its own objects.
-	prune := d.settings.prune || r.record.inherited && !applied && !r.Cascades()
-	v := d.judgeDeclarations(ctx, r.ID, live, prune)
+	prune := pr.spec.Delivery.Prune || r.record.inherited && !applied && !r.Cascades()
+	v := pr.judgeDeclarations(ctx, r.ID, live, prune)
 	if v.action != diff.Destroy {
 		return v, nil
 	}
 	if r.protection != "" {
 		return keep("%s", r.protection), nil
 	}
-	if other := cmp.Or(d.foreignUnit(live), d.otherDeployer(live)); other != "" {
+	if other := cmp.Or(pr.peers.foreignUnit(live), pr.otherDeployer(live)); other != "" {
 		v = keep("%s applied it too", other)
 		v.shared = true
 		return v, nil
 	}
 	if r.Cascades() && !terminating(live) {
-		return d.judgeContents(ctx, live, others)
+		return pr.judgeContents(ctx, live, others)
 	}
 	return v, nil
 }
 
 // judgeContents keeps a Namespace or CRD if any of its objects must stay, and otherwise lists them.
-func (d *Delivery) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
+func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
 	listed := map[manifest.Key]bool{}
 	for _, r := range removals {
 		if r.Cascades() || !contains(container, r.Key()) {
@@ -111,14 +111,14 @@ func (d *Delivery) judgeContents(ctx context.Context, container *unstructured.Un
 		}
 		listed[r.Key()] = true
 	}
-	contents, err := d.cluster.Contents(ctx, container)
+	contents, err := pr.cluster.Contents(ctx, container)
 	if err != nil {
 		return verdict{}, err
 	}
 	var volumes, rest []string
 	for _, id := range slices.SortedFunc(maps.Keys(contents.Objects), manifest.ID.Compare) {
 		o := contents.Objects[id]
-		switch protection, unit := manifest.Protection(o), d.foreignUnit(o); {
+		switch protection, unit := manifest.Protection(o), pr.peers.foreignUnit(o); {
 		case listed[id.Key()] || terminating(o):
 		case protection != "":
 			return keep("deleting it would delete %s, which is protected by %s", id, protection).deferTo(nil), nil
@@ -137,25 +137,11 @@ func (d *Delivery) judgeContents(ctx context.Context, container *unstructured.Un
 	return v, nil
 }
 
-// foreignUnit returns the field manager of a Unit that may want an object although no peer declares it: a Unit of another
-// environment or repository, or one that orphaned the object.
-func (d *Delivery) foreignUnit(o metav1.Object, except ...string) string {
-	for _, manager := range appliers(o) {
-		if manager == d.manager || !strings.HasPrefix(manager, managerPrefix) || slices.Contains(except, manager) {
-			continue
-		}
-		if p := d.peers.byManager(manager); p == nil || !p.purging && !p.settings.prune {
-			return manager
-		}
-	}
-	return ""
-}
-
 // otherDeployer returns another tool that applies the object. A controller that only adds fields does not count.
-func (d *Delivery) otherDeployer(o metav1.Object) string {
+func (pr *pruner) otherDeployer(o metav1.Object) string {
 	all := appliers(o)
 	for _, manager := range all {
-		if !strings.HasPrefix(manager, managerPrefix) && (!slices.Contains(all, d.manager) || shareFields(o, manager, d.manager)) {
+		if !strings.HasPrefix(manager, managerPrefix) && (!slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager)) {
 			return manager
 		}
 	}

@@ -32,6 +32,13 @@ const (
 	settleTime = 3 * time.Second
 )
 
+// A waiter polls objects until they reach a state.
+type waiter struct {
+	cluster *cluster.Cluster
+	timeout time.Duration // of each hook, deletion and CRD
+	out     *transcript
+}
+
 // A goal is a state of one object to wait for.
 type goal struct {
 	id   manifest.ID
@@ -45,12 +52,12 @@ type goal struct {
 }
 
 // await polls until the goal is reached, and logs the object's state when it changes.
-func (d *Delivery) await(ctx context.Context, g goal) error {
+func (w *waiter) await(ctx context.Context, g goal) error {
 	var state string
 	var logged time.Time
 	start := time.Now()
 	err := polling.Do(ctx, func() error {
-		live, err := d.observe(ctx, g)
+		live, err := w.observe(ctx, g)
 		if err != nil || g.reached(live) {
 			return err
 		}
@@ -58,11 +65,11 @@ func (d *Delivery) await(ctx context.Context, g goal) error {
 		state = describe(live)
 		switch {
 		case live == nil && g.known != nil && runsToCompletion(g.id):
-			return d.deletedWhileRunning(ctx, g, &state)
+			return w.deletedWhileRunning(ctx, g, &state)
 		case g.failed != nil && g.failed(live) && (runsToCompletion(g.id) || time.Since(start) > settleTime):
 			return errFailed
 		case state != previous || time.Since(logged) > progressEvery:
-			d.log("waiting for %s: %s", g.name, state)
+			w.out.log("waiting for %s: %s", g.name, state)
 			logged = time.Now()
 		}
 		g.known = cmp.Or(live, g.known)
@@ -83,9 +90,9 @@ func (d *Delivery) await(ctx context.Context, g goal) error {
 	return err
 }
 
-func (d *Delivery) observe(ctx context.Context, g goal) (live *unstructured.Unstructured, err error) {
+func (w *waiter) observe(ctx context.Context, g goal) (live *unstructured.Unstructured, err error) {
 	err = outage.Do(ctx, func() error {
-		if live, err = d.cluster.Get(ctx, g.id); cluster.IsDenied(err) {
+		if live, err = w.cluster.Get(ctx, g.id); cluster.IsDenied(err) {
 			return err
 		}
 		return retry.Transient(err)
@@ -95,8 +102,8 @@ func (d *Delivery) observe(ctx context.Context, g goal) (live *unstructured.Unst
 
 // deletedWhileRunning judges a Job or Pod that disappeared between two polls. A TTL deletes failed Jobs too, so the final
 // state decides if the server still has it.
-func (d *Delivery) deletedWhileRunning(ctx context.Context, g goal, state *string) error {
-	final := d.cluster.FinalState(ctx, g.known)
+func (w *waiter) deletedWhileRunning(ctx context.Context, g goal, state *string) error {
+	final := w.cluster.FinalState(ctx, g.known)
 	switch {
 	case final != nil:
 		final.SetDeletionTimestamp(nil)
@@ -105,58 +112,31 @@ func (d *Delivery) deletedWhileRunning(ctx context.Context, g goal, state *strin
 		}
 		*state = "it was deleted in this state: " + describe(final)
 	case manifest.SelfDeleting(g.known) && ctx.Err() == nil:
-		d.warn("%s deleted itself and counts as complete; reading its result needs the permission to watch Jobs", g.id)
+		w.out.warn("%s deleted itself and counts as complete; reading its result needs the permission to watch Jobs", g.id)
 		return nil
 	}
 	return errFailed
 }
 
-// awaitConditions handles the entries of delivery.wait that name post hooks, or all others.
-func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHooks bool) error {
-	for _, c := range d.settings.waits {
-		id, err := c.lookup(d.cluster)
-		if err == nil && postHooks == slices.ContainsFunc(set.postHooks, func(h hookRun) bool { return h.Key() == id.Key() }) {
-			err = d.awaitCondition(ctx, c, id)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (d *Delivery) awaitCondition(ctx context.Context, c condition, id manifest.ID) error {
-	known := d.applied[id.Key()]
-	if _, declared := d.declared[id.Key()]; declared && known == nil && id.IsJob() {
-		return nil // it ran in an earlier release and was deleted, or is a hook of another phase
-	}
-	err := d.await(ctx, goal{id: id, name: c.String(), known: known, reached: c.met, failed: failed, timeout: c.timeout, pointer: c.pointer,
-		fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
-	if err == nil {
-		d.log("%s is %s", c.resource, c.name)
-	}
-	return err
-}
-
 // awaitGone waits until a deleted object no longer exists.
-func (d *Delivery) awaitGone(ctx context.Context, deleted *unstructured.Unstructured, timeout time.Duration) error {
+func (w *waiter) awaitGone(ctx context.Context, deleted *unstructured.Unstructured, timeout time.Duration) error {
 	id := manifest.IDOf(deleted)
-	return d.await(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
+	return w.await(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
 		reached: func(live *unstructured.Unstructured) bool { return live == nil || live.GetUID() != deleted.GetUID() },
 		fix:     "check the controllers of its finalizers, and run again once it is gone"})
 }
 
 // awaitServed waits until all versions of a CustomResourceDefinition can be used.
-func (d *Delivery) awaitServed(ctx context.Context, crd manifest.Object) error {
+func (w *waiter) awaitServed(ctx context.Context, crd manifest.Object) error {
 	kind := manifest.DefinedKind(crd.Content)
 	served := func() bool {
 		return !slices.ContainsFunc(manifest.ServedVersions(crd.Content), func(version string) bool {
-			_, err := d.cluster.Resource(manifest.ID{APIVersion: kind.Group + "/" + version, Kind: kind.Kind})
+			_, err := w.cluster.Resource(manifest.ID{APIVersion: kind.Group + "/" + version, Kind: kind.Kind})
 			return err != nil
 		})
 	}
-	return d.await(ctx, goal{id: crd.ID, name: crd.String() + " to be served", timeout: d.settings.timeout, failed: failed,
+	return w.await(ctx, goal{id: crd.ID, name: crd.String() + " to be served", timeout: w.timeout, failed: failed,
 		reached: func(live *unstructured.Unstructured) bool {
-			return conditionMet(live, "Established", "True") && (served() || d.cluster.Discover() == nil && served())
+			return conditionMet(live, "Established", "True") && (served() || w.cluster.Discover() == nil && served())
 		}})
 }

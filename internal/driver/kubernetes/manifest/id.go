@@ -12,7 +12,12 @@ import (
 )
 
 // An ID names an object. Namespace is "" if the manifest has none.
-type ID struct{ APIVersion, Kind, Namespace, Name string }
+type ID struct {
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace"`
+	Name       string `json:"name"`
+}
 
 // A Key is equal for all API versions of one object.
 type Key struct {

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -44,34 +43,21 @@ func (o Objects) Check(allowSecrets bool) error {
 }
 
 // Inventory returns the sorted list of objects that desired documents and Receipts contain.
-func (o Objects) Inventory() *document.Node {
-	sorted := slices.SortedFunc(slices.Values(o), func(a, b Object) int { return a.Compare(b.ID) })
-	items := make([]*document.Node, len(sorted))
-	for i, id := range sorted {
-		items[i] = document.NewMap(
-			document.NewField("apiVersion", document.NewString(id.APIVersion)),
-			document.NewField("kind", document.NewString(id.Kind)),
-			document.NewField("namespace", document.NewString(id.Namespace)),
-			document.NewField("name", document.NewString(id.Name)))
+func (o Objects) Inventory() (ids []ID) {
+	for _, object := range o {
+		ids = append(ids, object.ID)
 	}
-	return document.NewList(items...)
+	slices.SortFunc(ids, ID.Compare)
+	return ids
 }
 
-// ReadInventory is the inverse of [Objects.Inventory]. A null list is empty.
-func ReadInventory(list *document.Node) ([]ID, error) {
-	if list.IsNull() {
-		return nil, nil
+// CheckInventory refuses a stored inventory with incomplete entries.
+func CheckInventory(ids []ID) error {
+	if slices.ContainsFunc(ids, func(id ID) bool { return id.APIVersion == "" || id.Kind == "" || id.Name == "" }) {
+		return &driver.Error{Op: "read the inventory", Detail: "an object has no apiVersion, kind or name",
+			Fix: "revert manual edits of the desired and observed branches"}
 	}
-	var ids []ID
-	for _, item := range list.Items() {
-		id := ID{item.Get("apiVersion").Str(), item.Get("kind").Str(), item.Get("namespace").Str(), item.Get("name").Str()}
-		if id.APIVersion == "" || id.Kind == "" || id.Name == "" {
-			return nil, &driver.Error{Op: "read the inventory", Detail: "an object has no apiVersion, kind or name",
-				Fix: "revert manual edits of the desired and observed branches"}
-		}
-		ids = append(ids, id)
-	}
-	return ids, nil
+	return nil
 }
 
 // SecretValues returns the values of all Secrets, both plain and base64-encoded.

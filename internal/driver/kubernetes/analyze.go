@@ -1,0 +1,94 @@
+package kubernetes
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// Analyze implements driver.Driver.
+func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
+	spec := config.Decode(s.Spec)
+	return driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec),
+		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
+}
+
+// checkSpec refuses values that the schema accepts: paths that leave the source, empty strings and timeouts that are not positive.
+func checkSpec(authored *document.Node, spec config.Spec) error {
+	for i, pattern := range spec.Materialize.Paths {
+		if err := source.CheckPath(pattern); err != nil {
+			return driver.Invalid(fmt.Sprintf("/materialize/paths/%d", i), err.Error(), "write a pattern below source.path, such as **/*.yaml")
+		}
+	}
+	for i, file := range spec.Materialize.ValuesFiles {
+		if path.IsAbs(file) || !fs.ValidPath(path.Join(spec.Source.Path, file)) {
+			return driver.Invalid(fmt.Sprintf("/materialize/valuesFiles/%d", i), file+" is outside the repository", "write a path relative to source.path")
+		}
+	}
+	// The struct cannot distinguish a zero value from an absent field.
+	sections := []string{"/materialize", "/delivery", "/delivery/observer"}
+	for i := range spec.Delivery.Wait {
+		sections = append(sections, fmt.Sprintf("/delivery/wait/%d", i))
+	}
+	for _, pointer := range sections {
+		section, _ := authored.At(pointer) // nil if absent
+		for _, f := range document.As[document.Table[*document.Node]](section) {
+			if text := document.As[*string](f.Value); text != nil && *text == "" {
+				return driver.Invalid(pointer+"/"+f.Name, "is empty", "give it a value")
+			}
+			if seconds, ok := f.Value.Int64(); ok && seconds <= 0 {
+				return driver.Invalid(pointer+"/"+f.Name, fmt.Sprintf("is %d", seconds), "give it a number of seconds above 0")
+			}
+		}
+	}
+	return nil
+}
+
+// externalInputs returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
+func externalInputs(tree driver.Tree, spec config.Spec) (parts []driver.Part) {
+	references := chart.LocalDependencies
+	if spec.Kustomize() {
+		references = kustomize.References
+	}
+	if tree == nil || !spec.Helm() && !spec.Kustomize() {
+		return nil
+	}
+	root, exists := tree.Real(path.Clean(spec.Source.Path))
+	if !exists {
+		return nil
+	}
+	within := func(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
+	add := func(kind, name string) {
+		covered := slices.ContainsFunc(parts, func(p driver.Part) bool { return within(name, p.Path) })
+		if fs.ValidPath(name) && !within(name, root) && !covered {
+			parts = append(parts, driver.Part{Path: name, Name: kind + " " + name})
+		}
+	}
+	for _, file := range spec.Materialize.ValuesFiles {
+		add("file", path.Join(root, file))
+	}
+	seen := map[string]bool{root: true}
+	for queue := []string{root}; len(queue) > 0; queue = queue[1:] {
+		for _, reference := range references(tree, queue[0]) {
+			name := path.Join(queue[0], reference)
+			if !fs.ValidPath(name) {
+				continue // rendering reports it
+			}
+			add("directory", name)
+			if target, exists := tree.Real(name); exists && !seen[target] {
+				seen[target] = true
+				queue = append(queue, target)
+			}
+		}
+	}
+	return parts
+}

@@ -1,0 +1,140 @@
+// Package config defines the spec and the result of a KubernetesManifests Unit. The fields are documented in
+// docs/fields/kubernetesmanifests.md.
+package config
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A Spec is the spec of a Unit.
+type Spec struct {
+	resource.Settings
+	Source          resource.Source `json:"source"`
+	Materialize     Materialize     `json:"materialize"`
+	Delivery        Delivery        `json:"delivery"`
+	Materialization struct {
+		Digest    string   `json:"digest"`
+		MediaType string   `json:"mediaType"`
+		Metadata  Metadata `json:"metadata"`
+	} `json:"materialization"`
+}
+
+// Decode reads an authored or desired spec.
+func Decode(spec *document.Node) Spec { return document.As[Spec](spec) }
+
+// Helm reports whether the Unit renders a chart.
+func (s Spec) Helm() bool { return s.Materialize.Type == "helm" }
+
+// Kustomize reports whether the Unit builds a kustomization.
+func (s Spec) Kustomize() bool { return s.Materialize.Type == "kustomize" }
+
+// External reports whether another controller delivers the manifests.
+func (s Spec) External() bool { return s.Delivery.Mode == "external" }
+
+// Kubeconfig returns the Unit's own setting of KUBECONFIG, or "".
+func (s Spec) Kubeconfig() string {
+	for _, v := range slices.Concat(s.Env, s.SecretEnv) {
+		if v.Name == "KUBECONFIG" {
+			return v.Value
+		}
+	}
+	return ""
+}
+
+// Materialize holds the settings of all renderers.
+type Materialize struct {
+	Type         string         `json:"type"`
+	AllowSecrets bool           `json:"allowSecrets"`
+	Paths        []string       `json:"paths"`
+	ReleaseName  string         `json:"releaseName"`
+	Namespace    string         `json:"namespace"`
+	Values       *document.Node `json:"values"`
+	ValuesFiles  []string       `json:"valuesFiles"`
+	KubeVersion  string         `json:"kubeVersion"`
+	APIVersions  []string       `json:"apiVersions"`
+	Images       []struct {
+		Name    string `json:"name"`
+		NewName string `json:"newName"`
+		NewTag  string `json:"newTag"`
+		Digest  string `json:"digest"`
+	} `json:"images"`
+	Patches []struct {
+		Patch  *document.Node  `json:"patch"`
+		Target *types.Selector `json:"target"`
+	} `json:"patches"`
+}
+
+// Delivery holds the settings of both delivery modes.
+type Delivery struct {
+	Mode           string                  `json:"mode"`
+	KubeContext    string                  `json:"kubeContext"`
+	Namespace      string                  `json:"namespace"`
+	Prune          bool                    `json:"prune"`
+	ForceConflicts bool                    `json:"forceConflicts"`
+	Recreate       bool                    `json:"recreate"`
+	Wait           []Wait                  `json:"wait"`
+	TimeoutSeconds int                     `json:"timeoutSeconds"`
+	DeletionPolicy resource.DeletionPolicy `json:"deletionPolicy"`
+	Observer       *Observer               `json:"observer"`
+}
+
+// Timeout bounds each hook and each deletion. The default is long because finalizers of load balancers and volumes need minutes.
+func (d Delivery) Timeout() time.Duration {
+	return time.Duration(cmp.Or(d.TimeoutSeconds, 600)) * time.Second
+}
+
+// A Wait is a condition to wait for.
+type Wait struct {
+	Resource       string `json:"resource"`
+	Namespace      string `json:"namespace"`
+	Condition      string `json:"condition"`
+	TimeoutSeconds int    `json:"timeoutSeconds"`
+}
+
+// An Observer names the Argo CD Application that delivers the manifests.
+type Observer struct {
+	Type                 string `json:"type"`
+	Access               string `json:"access"`
+	Application          string `json:"application"`
+	ApplicationNamespace string `json:"applicationNamespace"`
+	ArgoCDContext        string `json:"argocdContext"`
+	KubeContext          string `json:"kubeContext"`
+	TimeoutSeconds       int    `json:"timeoutSeconds"`
+}
+
+// Metadata describes a rendered payload. ReleaseName and Namespace are always null.
+type Metadata struct {
+	Renderer    string        `json:"renderer"`
+	Inventory   []manifest.ID `json:"inventory"`
+	Version     *string       `json:"version"`
+	ReleaseName *string       `json:"releaseName"`
+	Namespace   *string       `json:"namespace"`
+}
+
+// A Result is the result in a Receipt. Exactly one field is set.
+type Result struct {
+	Applied  *Applied  `json:"applied,omitzero"`
+	Observed *Observed `json:"observed,omitzero"`
+}
+
+// Applied is the result of a direct delivery.
+type Applied struct {
+	ManifestDigest string        `json:"manifestDigest"`
+	Inventory      []manifest.ID `json:"inventory"`
+}
+
+// Observed is the result of a delivery by Argo CD.
+type Observed struct {
+	Application     string `json:"application"`
+	DesiredRevision string `json:"desiredRevision"`
+	SyncStatus      string `json:"syncStatus"`
+	HealthStatus    string `json:"healthStatus"`
+}

@@ -1,0 +1,60 @@
+package delivery
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+)
+
+// A payload is the Unit's manifests. Connecting to the cluster assigns their final namespaces.
+type payload struct {
+	spec           *config.Spec
+	objects, hooks manifest.Objects
+	// declared are the objects that the Unit still needs. It is empty in a teardown.
+	declared map[manifest.Key]manifest.ID
+}
+
+func (p *payload) all() manifest.Objects { return slices.Concat(p.objects, p.hooks) }
+
+// tracked returns the declared objects that the Unit may delete later.
+func (p *payload) tracked() manifest.Objects {
+	return slices.DeleteFunc(p.all(), p.outlivesRelease)
+}
+
+// outlivesRelease reports whether an object holds data that helm uninstall leaves in place.
+func (p *payload) outlivesRelease(o manifest.Object) bool {
+	return p.spec.Helm() && (o.FromCRDDirectory() ||
+		(o.IsVolume() || o.Cascades()) && o.IsHook())
+}
+
+// manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.
+func (p *payload) manifestProtections() map[manifest.Key]string {
+	reasons := map[manifest.Key]string{}
+	for _, o := range p.all() {
+		if protection := manifest.Protection(o.Content); protection != "" {
+			reasons[o.Key()] = "it is protected by " + protection
+		} else if p.outlivesRelease(o) {
+			reasons[o.Key()] = "Helm does not delete it either"
+		}
+	}
+	return reasons
+}
+
+// split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too.
+func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Objects) {
+	if !spec.Helm() {
+		return all, nil
+	}
+	regular, hooks, tests := all.SplitHooks()
+	for _, test := range tests {
+		if slices.ContainsFunc(spec.Delivery.Wait, func(w config.Wait) bool { return condition(w).names(test.ID) }) {
+			regular = append(regular, test)
+		}
+	}
+	// An awaited test may need the ServiceAccounts and ConfigMaps among the test hooks.
+	if slices.ContainsFunc(regular, manifest.Object.IsHook) {
+		regular = append(regular, slices.DeleteFunc(tests, func(o manifest.Object) bool { return runsToCompletion(o.ID) })...)
+	}
+	return regular, hooks
+}

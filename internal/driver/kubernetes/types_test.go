@@ -1,0 +1,13 @@
+package kubernetes
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource/resourcetest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+)
+
+func TestTypesMatchTheSchema(t *testing.T) {
+	t.Parallel()
+	resourcetest.CheckTypes[config.Spec, config.Result](t, Kind)
+}
