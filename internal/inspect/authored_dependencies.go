@@ -15,9 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// authoredDependencies reads who needs whom from the authored documents of an environment: its Units, and the Units of its
-// Stacks, for which inline StackTemplates are looked into. A template that lies elsewhere is an error only when one of its
-// Units matters.
+// authoredDependencies reads the dependencies of the authored Units and Stacks. An external template is an error only if the request needs
+// one of its Units.
 func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Graph, error) {
 	p, err := environment.LoadProject(tree)
 	if err != nil {
@@ -63,7 +62,7 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 	return all, unreachable(all, r, elsewhere)
 }
 
-// unreachable returns why a Unit of a Stack that cannot be looked into, and that matters to the request, is missing.
+// unreachable returns an error if the request needs a Unit of a Stack with an external template.
 func unreachable(all *graph.Graph, r DependenciesRequest, elsewhere map[string]error) error {
 	for _, u := range r.Units {
 		if err := elsewhere[resource.StackOf(u)]; err != nil {
@@ -86,7 +85,7 @@ func unreachable(all *graph.Graph, r DependenciesRequest, elsewhere map[string]e
 	return nil
 }
 
-// An externalTemplateError tells that a Stack's template is not in this repository's tree.
+// An externalTemplateError reports that a Stack's template is not in this repository's tree.
 type externalTemplateError struct{ stack, template string }
 
 func (e *externalTemplateError) Error() string {
@@ -137,7 +136,7 @@ func templateProducers(stack string, units, template *document.Node) []string {
 	for _, name := range append(template.Get("dependsOn").Strs(), template.Path("spec", "dependsOn").Strs()...) {
 		out = append(out, within(name))
 	}
-	_ = expression.Walk("", template.Get("spec"), func(r *expression.Reference) error { // a fault is reported where documents are admitted
+	_ = expression.Walk("", template.Get("spec"), func(r *expression.Reference) error { // validation reports errors
 		if r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact {
 			out = append(out, within(r.Unit))
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// candidates answers which changes of an environment are proposed, and whom they wait for.
+// candidates lists the proposed changes of an environment.
 func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 	desired := g.heads[t.refs.Desired]
 	if desired == nil {
@@ -69,7 +69,7 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 
 func shortName(ref string) string { return ref[strings.LastIndexByte(ref, '/')+1:] }
 
-// reviews asks the forge about open candidates, where the answer is shown. A forge that failed once is not asked again; nil is no answer.
+// reviews returns the pull requests of open candidates if the output shows them, or nil. It does not retry a forge that failed.
 func (g *getter) reviews(ctx context.Context, desired string, open []string) (map[string]forge.Review, error) {
 	switch {
 	case len(open) == 0 || g.Output == Name:
@@ -87,11 +87,11 @@ func (g *getter) reviews(ctx context.Context, desired string, open []string) (ma
 	return reviews, nil
 }
 
-// waitsFor says what a candidate waits for. review is its pull request, nil for none; asked tells that the forge has answered.
+// waitsFor describes a candidate's next step. review may be nil; asked reports whether the forge responded.
 func waitsFor(c publish.Candidate, desired string, review *forge.Review, asked bool) string {
 	switch c.Standing {
 	case publish.Outdated:
-		return "somebody who proposes it again: " + desired + " has moved on"
+		return "a new proposal: " + desired + " has moved on"
 	case publish.Merged:
 		return "nobody"
 	}
@@ -106,12 +106,12 @@ func waitsFor(c publish.Candidate, desired string, review *forge.Review, asked b
 	case review != nil && review.Clear():
 		return "the merge into " + desired
 	case review == nil && asked:
-		return "somebody who opens its pull request into " + desired
+		return "a pull request into " + desired
 	}
 	return "a review and the merge into " + desired
 }
 
-// missing words what a pull request waits for before its merge.
+// missing lists the unmet merge requirements of a pull request.
 func missing(review *forge.Review, desired string) []string {
 	var out []string
 	add := func(names []string, before, after string) {
@@ -120,7 +120,7 @@ func missing(review *forge.Review, desired string) []string {
 		}
 	}
 	if review.Draft {
-		out = append(out, "somebody who marks it as ready: its pull request is a draft")
+		out = append(out, "its author: the pull request is a draft")
 	}
 	add(review.Objectors, "the changes that ", " asked for")
 	add(review.Reviewers, "a review by ", "")
@@ -136,7 +136,7 @@ func missing(review *forge.Review, desired string) []string {
 	return out
 }
 
-// reviewNode is a pull request for programs, null for none.
+// reviewNode returns the JSON form of a pull request, or null.
 func reviewNode(review *forge.Review) *document.Node {
 	if review == nil {
 		return document.NewNull()

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// ChangedLine returns a question: the first line that differs between the source files of a Unit at two revisions, as a place in the
-// newer one; "" when there is no telling, or files were only removed. It reads each revision once, and few of them.
+// ChangedLine returns a function that locates the first changed line of a Unit's source between two revisions. The location is "" if it is
+// unknown or files were only removed. Only a few revisions are read, each once.
 func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int) {
 	const most = 5 // each may cost a fetch
 	files := sourceHistory{reader: r, scope: s}

@@ -48,7 +48,7 @@ func (c *collector) faults(err error) {
 	}
 }
 
-// wants tells whether a fault matters to the query: with a name, broken neighbours do not.
+// wants reports whether an error concerns the query. A query by name ignores other documents.
 func (c *collector) wants(fault observed.Fault) bool {
 	if c.Name != "" && fault.Name != c.Name {
 		return fault.Family == "" && c.rows()
@@ -106,7 +106,7 @@ func (c *collector) family(f Family) {
 
 func (c *collector) named(name string) bool { return c.Name == "" || c.Name == name }
 
-// add completes an item of a plane and keeps it, if its labels are those that are asked for.
+// add completes an item and keeps it if its labels match.
 func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label, cells func() []string) {
 	item.Environment, item.Ref, item.Revision = c.environment, plane.Ref, plane.Revision
 	item.Labels = map[string]string{}
@@ -155,7 +155,7 @@ func orDash(s string) string {
 	return s
 }
 
-// shortRevision and shortDigest abbreviate as chapter H, 3.2 says.
+// shortRevision and shortDigest abbreviate IDs (docs/spec/h-inspection.md, section 3.2).
 func shortRevision(s string) string { return orDash(s[:min(12, len(s))]) }
 
 func shortDigest(s string) string {

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A CompareRequest asks how desired Units differ. The zero request compares what is desired with what was applied last, Unit by Unit.
+// A CompareRequest selects two states. By default, each desired Unit is compared with its last deployed version.
 type CompareRequest struct {
 	environment.Target
 	// Units are those to compare, nil for all.
@@ -34,13 +34,13 @@ type Difference struct {
 	Diff string `json:"diff"`
 }
 
-// A side is one of the two states that are compared: the desired documents by name, as people are shown them.
+// A side is one of the compared states: the printed desired documents by name.
 type side struct {
 	name  string
 	files map[string]string
 }
 
-// Compare tells how Units differ, sorted by name.
+// Compare returns the differences, sorted by Unit.
 func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, error) {
 	s, err := r.Environments.Open(ctx, q.Target)
 	if err != nil {
@@ -132,7 +132,7 @@ func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Sco
 
 func whole(n *document.Node) *document.Node { return n }
 
-// portable leaves out what two environments never have in common: identities, and the evidence that references were resolved with.
+// portable removes the fields that always differ between environments: identities and resolved inputs.
 func portable(n *document.Node) *document.Node {
 	m, spec := n.Get("metadata"), n.Get("spec")
 	if m != nil {
@@ -212,16 +212,16 @@ func (r *Reader) appliedSide(ctx context.Context, view *environment.View) (side,
 		if trees[receipt.DesiredRevision] == nil {
 			tree, err := r.Environments.Store.SourceSnapshot(ctx, receipt.DesiredRevision)
 			if err != nil {
-				return out, fmt.Errorf("what was applied of %s: %w", name, err)
+				return out, fmt.Errorf("read the deployed document of %s: %w", name, err)
 			}
 			trees[receipt.DesiredRevision] = tree
 		}
 		data, err := trees[receipt.DesiredRevision].ReadBlob(receipt.UnitBlob)
 		if err != nil {
-			return out, fmt.Errorf("what was applied of %s: %w", name, err)
+			return out, fmt.Errorf("read the deployed document of %s: %w", name, err)
 		}
 		if out.files[name], err = shown(u.Path, data, whole); err != nil {
-			return out, fmt.Errorf("what was applied of %s: %w", name, err)
+			return out, fmt.Errorf("read the deployed document of %s: %w", name, err)
 		}
 	}
 	return out, nil

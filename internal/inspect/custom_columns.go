@@ -9,13 +9,13 @@ import (
 	"k8s.io/client-go/util/jsonpath"
 )
 
-// CustomColumns is a table of what paths select from each document, "NAME:.metadata.name,COMMIT:.spec.source.revision", as kubectl has it.
+// CustomColumns is kubectl's table format, as in "NAME:.metadata.name,COMMIT:.spec.source.revision".
 const CustomColumns Output = "custom-columns"
 
-// noValue stands where a document has nothing, as in kubectl.
+// noValue is printed for a missing value, as in kubectl.
 const noValue = "<none>"
 
-// A customColumn is a heading and what stands below it.
+// A customColumn is a heading and the path of its values.
 type customColumn struct {
 	head string
 	path *jsonpath.JSONPath
@@ -38,8 +38,7 @@ func (q *Query) customColumns() ([]customColumn, error) {
 	return all, nil
 }
 
-// customTable prints a row for each document. Besides the document's own members a path finds its address, provenance and inspection, as
-// a ResourceList has them.
+// customTable prints a row for each document. Paths can also select the address, provenance and inspection of a ResourceList.
 func (q *Query) customTable(list List) ([]byte, error) {
 	columns, err := q.customColumns()
 	if err != nil {
@@ -76,7 +75,7 @@ func (q *Query) customTable(list List) ([]byte, error) {
 	return []byte(b.String()), nil
 }
 
-// cell is what a path selects, several values with commas between.
+// cell returns the selected values, separated by commas.
 func (c customColumn) cell(value any) (string, error) {
 	results, err := c.path.FindResults(value)
 	if err != nil {

@@ -9,19 +9,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 )
 
-// Dependencies are the producers that some Units need, directly or not (chapter H, 7).
+// Dependencies are the producers that some Units need, directly or not (docs/spec/h-inspection.md, section 7).
 type Dependencies struct {
 	Environment string
 	// SourceRevision or DesiredRevision is the commit that was read; both are "" for the working tree.
 	SourceRevision, DesiredRevision string
-	// Targets are sorted; Graph holds them and what they need, Depth edges away at most.
+	// Targets are sorted. Graph holds them and their producers up to Depth.
 	Targets []string
 	Graph   *graph.Graph
 	Depth   int
 }
 
-// Select makes the Dependencies of targets from the graph of all Units. An unknown target, or a producer that no Unit is, is
-// an error.
+// Select returns the Dependencies of targets. Unknown targets and producers are errors.
 func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dependencies, error) {
 	targets = slices.Sorted(slices.Values(targets))
 	d.Targets, d.Depth = slices.Compact(targets), depth
@@ -42,7 +41,7 @@ func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dep
 	return d, nil
 }
 
-// followed are the edges to producers that are no Units, as far as edges are followed.
+// followed returns the edges to unknown producers within the depth limit.
 func followed(all *graph.Graph, targets []string, depth int) []graph.Edge {
 	if depth == 0 {
 		return nil
@@ -90,7 +89,7 @@ func (d Dependencies) branch(b *strings.Builder, paint func(string) string, node
 // List lists the Units, producers first, one on a line.
 func (d Dependencies) List() string { return strings.Join(d.Graph.Order(), "\n") + "\n" }
 
-// JSON is the graph for programs.
+// JSON returns the graph in JSON form.
 func (d Dependencies) JSON() []byte {
 	units := document.NewList()
 	for _, name := range d.Graph.Order() {

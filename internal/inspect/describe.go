@@ -13,15 +13,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Description is all that is known of one Unit.
+// A Description holds the details of one Unit.
 type Description struct {
 	Environment, Unit, Kind string
-	// Template is what a Unit of a Stack is made from, see TemplateOf; "" for any other Unit.
+	// Template is the result of TemplateOf.
 	Template string
 	Status   observed.Status
 	// Producers are the Units that it reads from, Consumers those that read from it, sorted.
 	Producers, Consumers []string
-	// Held says who works on it, "" for nobody.
+	// Held describes the holder of its lease, if any.
 	Held string
 	// LastFailure is the last driver run if it did not succeed.
 	LastFailure *report.Failure
@@ -31,10 +31,10 @@ type Description struct {
 	Events []Event
 }
 
-// lastEvents is how many changes a description tells.
+// lastEvents is the number of changes in a description.
 const lastEvents = 5
 
-// Describe tells all that is known of one Unit.
+// Describe returns the details of one Unit.
 func (r *Reader) Describe(ctx context.Context, t environment.Target, name string) (Description, error) {
 	s, err := r.Environments.Open(ctx, t)
 	if err != nil {
@@ -93,7 +93,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	return d, err
 }
 
-// Text prints the description for people: what matters first, the documents last.
+// Text prints the summary, followed by the documents.
 func (d Description) Text(now time.Time) string {
 	var b strings.Builder
 	line := func(name, value string) {
@@ -151,7 +151,7 @@ func (d Description) Text(now time.Time) string {
 	return b.String()
 }
 
-// Node is the description for programs.
+// Node returns the description in JSON form.
 func (d Description) Node() *document.Node {
 	changes := make([]*document.Node, len(d.Events))
 	for i, e := range d.Events {

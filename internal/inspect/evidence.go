@@ -11,23 +11,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An artifact that is missing or altered makes its producer INVALID: what reads from it waits, the Unit itself is a failure of
-// the run, which goes on with all others, and reconcile --reapply writes the evidence anew (chapter D, 3.1).
+// A missing or altered artifact makes its producer INVALID. The Unit fails the run, its consumers wait, and reconcile --reapply rewrites
+// the evidence (docs/spec/d-reconcile.md, section 3.1).
 
-// invalidEvidence says what is wrong with a Unit's evidence and what to do.
+// invalidEvidence describes the problem and its remedy.
 func invalidEvidence(state *observed.State, status observed.Status) string {
 	return fmt.Sprintf("%s; restore the file, or regenerate it with gitopsctr reconcile --environment %s --unit %s --reapply",
 		status.Reason, cmp.Or(state.Environment, "ENVIRONMENT"), status.Unit)
 }
 
-// An InvalidEvidenceError tells that recorded evidence was changed; the run's results say how, and what to do.
+// An InvalidEvidenceError reports that recorded evidence was changed; the run's results say how, and what to do.
 type InvalidEvidenceError struct{ Units []string }
 
 func (e *InvalidEvidenceError) Error() string {
 	return "the recorded evidence of " + wording.List(e.Units) + " was changed: see INVALID"
 }
 
-// ReportInvalid tells the Units whose evidence was changed.
+// ReportInvalid logs the Units whose evidence was changed.
 func (r *Reader) ReportInvalid(results []report.UnitResult) {
 	for _, result := range results {
 		if result.State == report.Invalid {

@@ -12,12 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// mostOfEach is how many lines of a kind an explanation has, unless it is asked to say everything.
+// mostOfEach limits the lines of each kind in a short explanation.
 const mostOfEach = 5
 
-// An explainer says why ready Units changed: what differs between the document that the Receipt is about and the present
-// one, and which commits and files did it (chapter H, section 6). It is for people: what it cannot read, an old commit that
-// is gone for example, it leaves out.
+// An explainer lists the fields, commits and files that changed since a ready Unit's Receipt (docs/spec/h-inspection.md, section 6). It
+// omits data that it cannot read, such as a missing commit.
 type explainer struct {
 	reader  *Reader
 	scope   *environment.Scope
@@ -42,7 +41,7 @@ func (x *explainer) explain(ctx context.Context, status observed.Status) ([]repo
 	return notes, err
 }
 
-// explainReady says why a ready Unit is to run; nothing of any other.
+// explainReady returns the explanation of a ready Unit, and nothing for other Units.
 func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([]report.Note, error) {
 	if status.Condition != observed.Ready {
 		return nil, nil
@@ -93,7 +92,7 @@ func (x *explainer) lines(word string, texts []string) []report.Note {
 	return notes
 }
 
-// described is a revision as people read it: 12 digits, and the commit's subject when it can be had.
+// described returns a short revision with its commit subject, if available.
 func (x *explainer) described(ctx context.Context, revision string) string {
 	if revision == "" {
 		return "none"

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// causes are the differences between two desired documents of one Unit, in the words and the order of chapter H, 6.
-// filesChanged tells that Git shows other files in the Unit's inputs; beside are the parts outside of them that changed.
+// causes lists the differences between two desired documents of one Unit (docs/spec/h-inspection.md, section 6). filesChanged reports a
+// change in its input files, and beside lists the changed external inputs.
 func causes(prior, current *resource.Unit, filesChanged bool, beside []string) []string {
 	var out []string
 	a, b := prior.Source(), current.Source()

@@ -15,7 +15,7 @@ import (
 // mostCommits bounds how far back an explanation looks for commits.
 const mostCommits = 200
 
-// A sourceHistory tells which files and commits changed the inputs of Units. It reads each revision once.
+// A sourceHistory finds the files and commits that changed the inputs of Units. It reads each revision once.
 type sourceHistory struct {
 	reader   *Reader
 	scope    *environment.Scope
@@ -64,7 +64,7 @@ func compareInputs(old, new map[string]source.File) []string {
 func (h *sourceHistory) commits(ctx context.Context, before, now string, u *resource.Unit) []string {
 	var out []string
 	seen := 0
-	_ = h.reader.Environments.Store.History.Walk(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // what cannot be read is left out
+	_ = h.reader.Environments.Store.History.Walk(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // unreadable commits are omitted
 		seen++
 		if c.Revision() == before || seen > mostCommits {
 			return false, nil
@@ -82,12 +82,12 @@ func (h *sourceHistory) commits(ctx context.Context, before, now string, u *reso
 	return out
 }
 
-// inputs are the files that the Unit's source selects at a revision, by path; nil when there is no telling.
+// inputs returns the Unit's input files at a revision by path, or nil if they are unknown.
 func (h *sourceHistory) inputs(ctx context.Context, revision string, u *resource.Unit) map[string]source.File {
 	index, ok := h.indexes[revision]
 	if !ok {
 		if snapshot, err := h.reader.Environments.Store.SourceSnapshot(ctx, revision); err == nil {
-			index, _ = h.reader.Inputs(snapshot, h.scope) // nil: no telling
+			index, _ = h.reader.Inputs(snapshot, h.scope) // nil means unknown
 		}
 		if h.indexes == nil {
 			h.indexes = map[string]*source.Index{}

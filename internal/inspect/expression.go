@@ -12,13 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The outputs that print what an expression selects from the JSON form, as kubectl has them.
+// The outputs that evaluate an expression on the JSON form, as in kubectl.
 const (
 	JSONPath   Output = "jsonpath"
 	GoTemplate Output = "go-template"
 )
 
-// ParseOutput reads what stands behind -o: the name of an output, with "=" and an expression for those that take one.
+// ParseOutput parses the value of -o: NAME or NAME=EXPRESSION.
 func (q *Query) ParseOutput(text string) error {
 	name, expression, given := strings.Cut(text, "=")
 	q.Output, q.Expression = Output(name), expression
@@ -60,7 +60,7 @@ func (q *Query) template() (*template.Template, error) {
 	return t, nil
 }
 
-// evaluate prints what the expression selects from a document.
+// evaluate prints the expression's result for a document.
 func (q *Query) evaluate(n *document.Node) ([]byte, error) {
 	var b bytes.Buffer
 	if q.Output == JSONPath {

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Family is a sort of documents: those of an environment's planes, and Environment documents.
+// A Family is a type of resource that get can list.
 type Family = observed.Family
 
 // EnvironmentFamily are the authored Environments of the working tree.
@@ -22,7 +22,7 @@ var families = []Family{
 	observed.PromotionFamily, observed.ReceiptFamily, observed.ArtifactFamily, CandidateFamily,
 }
 
-// Selectors lists what can be asked for, in the plural.
+// Selectors lists the plural names of the families.
 func Selectors() []string {
 	out := []string{"all"}
 	for _, f := range families {
@@ -31,7 +31,7 @@ func Selectors() []string {
 	return out
 }
 
-// An UnknownSelectorError tells that there is no family of the name.
+// An UnknownSelectorError reports that there is no family of the name.
 type UnknownSelectorError struct{ Selector string }
 
 func (e *UnknownSelectorError) Error() string {
@@ -39,7 +39,7 @@ func (e *UnknownSelectorError) Error() string {
 		suggest(strings.ToLower(e.Selector), Selectors()), strings.Join(Selectors(), ", "))
 }
 
-// CheckSelector returns an *UnknownSelectorError for what is no selector.
+// CheckSelector returns an *UnknownSelectorError for an unknown name.
 func CheckSelector(selector string) error {
 	_, err := selected(selector)
 	return err
@@ -89,7 +89,7 @@ func columns(f Family, wide bool) []string {
 	return nil
 }
 
-// readsDesired and readsObserved tell which planes a family's documents and rows need (chapter H, 2.1 and 2.3).
+// readsDesired and readsObserved report which branches a family needs (docs/spec/h-inspection.md, section 2.1 and 2.3).
 func readsDesired(f Family, rows bool) bool { return f != EnvironmentFamily || rows }
 
 func readsObserved(f Family, rows bool) bool {
@@ -102,7 +102,7 @@ func readsObserved(f Family, rows bool) bool {
 	return false
 }
 
-// takesObserved tells whether an override of the observed plane means anything to a family.
+// takesObserved reports whether an override of the observed plane means anything to a family.
 func takesObserved(f Family) bool {
 	return f != observed.StackTemplateFamily && f != observed.PromotionFamily
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Get answers a query (chapter H, 2). It reads only the refs that the answer needs, each once, and writes nothing. What
-// cannot be read is in the list's faults; an error is a query that has no answer.
+// Get runs a query (docs/spec/h-inspection.md, section 2), reading only the branches that it needs. Unreadable documents are listed in
+// Faults; an error means that the whole query failed.
 func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if err := q.Check(); err != nil {
 		return List{}, err
@@ -100,9 +100,9 @@ type getter struct {
 	targets []getTarget
 	heads   map[string]*gitstate.Snapshot
 	list    List
-	// described tells that the Receipt of which the artifacts are asked for is there, and describes none.
+	// described is set if the requested Receipt exists and has no artifacts.
 	described bool
-	// unasked is why no forge says what candidates wait for: the first failure counts for all environments.
+	// unasked is the forge's first error, which applies to all environments.
 	unasked error
 }
 
@@ -112,7 +112,7 @@ type getTarget struct {
 	refs        resource.Refs
 }
 
-// open reads the Environments' documents. With several, a broken one is a fault and not the end.
+// open reads the Environments. If there are several, an invalid one does not fail the query.
 func (g *getter) open(names []string, several bool) error {
 	for _, name := range names {
 		env, _, err := environment.Load(g.reader.Environments.Work, g.project, name)
@@ -207,8 +207,7 @@ func (g *getter) collect(ctx context.Context) error {
 	return nil
 }
 
-// held tells of Units in a table whether somebody holds them: RUNNING while that may be at work, LEASED when it is over. Nil
-// for other answers.
+// held returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
 func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
 	if !g.TellsStates() || g.DesiredRevision != "" || desired == nil || g.reader.Runner == nil || g.reader.Environments.Offline {
@@ -284,7 +283,7 @@ func (g *getter) plane(ctx context.Context, t getTarget, read bool, ref string, 
 	return observed.Plane{Ref: ref, Revision: snapshot.Revision(), Tree: snapshot}, nil
 }
 
-// notFound looks for the names that there are, so that the nearest can be suggested.
+// notFound collects the existing names for a suggestion.
 func (g *getter) notFound(ctx context.Context, where string) error {
 	all := *g
 	all.Name, all.Output, all.Artifact, all.Artifacts, all.Labels, all.list = "", Name, "", false, nil, List{}

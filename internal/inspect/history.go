@@ -14,11 +14,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An Event is one commit of a desired ref: what an environment was to be from then on.
+// An Event is one commit of a desired branch.
 type Event struct {
 	Revision string    `json:"revision"`
 	Time     time.Time `json:"time"`
-	// By is the author of the source commit that it was made from, as far as the clone has that, else of the commit itself.
+	// By is the author of the source commit or, if the clone lacks that, of the desired commit.
 	By string `json:"by"`
 	// Source is the source commit, "" when the change was not made from one.
 	Source string `json:"source,omitempty"`
@@ -29,8 +29,7 @@ type Event struct {
 
 var sourceRevision = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 
-// History lists the commits of the desired ref of an environment, newest first; with a Unit only those that changed its document. limit
-// bounds how many there are.
+// History lists up to limit commits of the desired branch, newest first. With a Unit, it lists those that changed its document.
 func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]Event, error) {
 	return r.searchHistory(ctx, t, unit, limit, math.MaxInt)
 }
@@ -67,7 +66,7 @@ func (r *Reader) searchHistory(
 	}
 	err = r.Environments.Store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		if child != nil && !slices.Contains(child.Parents(), at.Revision()) {
-			return true, nil // of a line that was merged
+			return true, nil // on a merged branch
 		}
 		more := child == nil || tell(at)
 		child = at
@@ -86,7 +85,7 @@ func (r *Reader) searchHistory(
 	return events, nil
 }
 
-// unknownUnit is the error that there is no such Unit, or no more: then it names the commit that it went with.
+// unknownUnit returns the error for a missing Unit, naming the commit that deleted it, if any.
 func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name string) error {
 	unknown := view.UnknownUnit(name, view.State.Names())
 	events, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
@@ -142,7 +141,7 @@ func HistoryTable(events []Event, now time.Time) string {
 	return b.String()
 }
 
-// ago words an age in its largest unit, as tables of clusters have it.
+// ago formats an age in its largest unit, as kubectl does.
 func ago(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:

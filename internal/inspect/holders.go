@@ -11,14 +11,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A HeldUnit is a lease and what is known of whoever has it.
+// A HeldUnit is a lease and its holder.
 type HeldUnit struct {
 	Report report.Lease
-	// Reason says who has it, and what can be done.
+	// Reason names the holder and the remedy.
 	Reason string
 }
 
-// Leases are the leases that somebody has on Units of the environment, by Unit.
+// Leases returns the environment's leases by Unit.
 func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) (map[string]HeldUnit, error) {
 	if r.Environments.Offline {
 		return nil, nil
@@ -61,7 +61,7 @@ func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, l *resou
 	return out
 }
 
-// heldUnits says of Units whether somebody holds them: RUNNING while that may be at work, LEASED when it is over.
+// heldUnits marks leased Units as RUNNING while the holder may be active, and as LEASED once it has ended.
 func (r *Reader) heldUnits(ctx context.Context, s *environment.Scope, desired,
 	observed *gitstate.Snapshot) (func(unit string) (word, reason string), error) {
 	held, err := r.Leases(ctx, s, desired, observed)

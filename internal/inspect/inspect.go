@@ -1,10 +1,6 @@
-// Package inspect answers "what is there": it turns the planes of environments into rows and documents that people and
-// scripts read (specification, chapter H, sections 2 to 5).
-//
-// Its central idea is that nothing is hidden: a document that cannot be read, or a relation that does not hold, becomes a
-// fault beside the rows, and every other row is still there. What a state means is decided in package observed; here is
-// only how it is asked for and shown. A Reader reads the refs that an answer needs and nothing more; the package knows no drivers,
-// and writes nothing but what it is given.
+// Package inspect turns the branches of environments into tables and documents (docs/spec/h-inspection.md, sections 2 to 5). An unreadable
+// document or a broken relation is reported next to the other rows and hides none of them. Package observed defines the states; this
+// package only queries and prints them.
 package inspect
 
 import (
@@ -32,16 +28,16 @@ type Item struct {
 	Document *document.Node
 	// Cells are the row, nil when only documents were asked for.
 	Cells []string
-	// Authentication says what an artifact is worth; "" for everything else.
+	// Authentication is the verification state of an artifact, and "" for other items.
 	Authentication observed.Observation
 }
 
-// A List is the answer to a Query. Its items are in the order of chapter H, 3.1.
+// A List is the answer to a Query. Its items are in the order of docs/spec/h-inspection.md, section 3.1.
 type List struct {
 	Items []Item
-	// Faults say what could not be read or does not hold.
+	// Faults lists unreadable documents and broken relations.
 	Faults []error
-	// Notes are for people who wonder what the answer lacks. They are no faults.
+	// Notes explain missing information. They are not errors.
 	Notes []report.Note
 }
 

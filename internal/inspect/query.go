@@ -28,7 +28,7 @@ func Outputs() []string {
 		string(CustomColumns) + "=NAME:PATH,..."}
 }
 
-// A Query is what a person asks for (chapter H, 2).
+// A Query holds the arguments of get (docs/spec/h-inspection.md, section 2).
 type Query struct {
 	// Selector is a family in the singular or plural, or "all".
 	Selector string
@@ -47,28 +47,28 @@ type Query struct {
 	DesiredRef, DesiredRevision   string
 	ObservedRef, ObservedRevision string
 	Output                        Output
-	// Expression is what JSONPath, GoTemplate and CustomColumns evaluate.
+	// Expression is the argument of JSONPath, GoTemplate and CustomColumns.
 	Expression string
 	// SortBy is a heading of the table, "" for the order by names.
 	SortBy string
 	// AsList asks for a ResourceList where one document would be printed.
 	AsList bool
-	// Artifact and Artifacts ask for what a Receipt describes.
+	// Artifact and Artifacts select the artifacts of a Receipt.
 	Artifact  string
 	Artifacts bool
 	// Labels keep the documents that have all of them.
 	Labels map[string]string
-	// Held tells in a table whether somebody holds a Unit, in a word, and who; nil tells nothing.
+	// Held, if set, returns the lease state and holder of a Unit for a table.
 	Held func(unit string) (word, reason string)
 }
 
-// TellsStates tells whether the answer is a table that has Units.
+// TellsStates reports whether the answer is a table that has Units.
 func (q *Query) TellsStates() bool {
 	chosen, err := selected(q.Selector)
 	return err == nil && q.rows() && slices.Contains(chosen, observed.UnitFamily)
 }
 
-// rows tells whether the answer is a table.
+// rows reports whether the answer is a table.
 func (q *Query) rows() bool {
 	return (q.Output == Table || q.Output == Wide) && !q.ofReceipt()
 }
@@ -77,11 +77,10 @@ func (q *Query) documents() bool {
 	return !q.rows() && q.Output != Name
 }
 
-// ofReceipt tells whether the artifacts of a Receipt are asked for.
+// ofReceipt reports whether the artifacts of a Receipt are asked for.
 func (q *Query) ofReceipt() bool { return q.Artifact != "" || q.Artifacts }
 
-// Check checks the options against each other, in the order of chapter H, 2.2. Only an unknown selector is a mistake in
-// the command line's form, an *UnknownSelectorError.
+// Check validates the combination of options (docs/spec/h-inspection.md, section 2.2). Only an *UnknownSelectorError is a usage error.
 func (q *Query) Check() error {
 	chosen, err := selected(q.Selector)
 	if err != nil {
@@ -139,10 +138,10 @@ func (q *Query) checkNames(family Family) error {
 	return nil
 }
 
-// ReadsDesired tells whether the answer needs the desired plane.
+// ReadsDesired reports whether the answer needs the desired plane.
 func (q *Query) ReadsDesired() bool { return q.reads(readsDesired) }
 
-// ReadsObserved tells whether the answer needs the observed plane.
+// ReadsObserved reports whether the answer needs the observed plane.
 func (q *Query) ReadsObserved() bool { return q.reads(readsObserved) }
 
 func (q *Query) reads(plane func(Family, bool) bool) bool {
@@ -166,18 +165,18 @@ func (q *Query) Family() Family {
 	return ""
 }
 
-// OfEnvironments tells whether the Environments themselves are asked for.
+// OfEnvironments reports whether the Environments themselves are asked for.
 func (q *Query) OfEnvironments() bool {
 	return q.Family() == EnvironmentFamily
 }
 
-// A NotFoundError tells that nothing has the name.
+// A NotFoundError reports that nothing has the name.
 type NotFoundError struct {
 	Family Family
 	Name   string
 	// Where is the environment, or the ref.
 	Where string
-	// Known are the names that there are.
+	// Known are the existing names.
 	Known []string
 }
 

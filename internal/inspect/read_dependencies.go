@@ -16,7 +16,7 @@ type DependencySource string
 const (
 	FromSource   DependencySource = "source"   // a commit
 	FromWorktree DependencySource = "worktree" // the working tree, uncommitted changes included
-	FromDesired  DependencySource = "desired"  // the desired ref: what references were resolved from
+	FromDesired  DependencySource = "desired"  // the resolved inputs on the desired branch
 )
 
 // DependencySources lists the sources.
@@ -24,7 +24,7 @@ func DependencySources() []string {
 	return []string{string(FromSource), string(FromWorktree), string(FromDesired)}
 }
 
-// A DependenciesRequest asks which producers some Units need (chapter H, 7).
+// A DependenciesRequest asks which producers some Units need (docs/spec/h-inspection.md, section 7).
 type DependenciesRequest struct {
 	environment.Target
 	Units []string

@@ -11,13 +11,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Reader answers questions about the environments of one checkout. It reads only the refs that an answer needs, each once, and
-// writes nothing.
+// A Reader inspects the environments of one checkout. It reads each branch at most once and writes nothing.
 type Reader struct {
 	Environments *environment.Repository
-	// Runner tell who holds Units, and which kinds there are drivers for; nil knows of nobody.
+	// Runner provides lease holders and drivers. It may be nil.
 	Runner *runner.Executor
-	// Reviews are the open pull requests of candidates into a desired ref, by candidate ref; an error says why nobody knows.
+	// Reviews returns the open pull requests into a desired branch, by candidate branch.
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 	// Emit receives the events.
 	Emit func(report.Event)

@@ -10,7 +10,7 @@ import (
 // Causes are the differences between two desired documents of one Unit, in words.
 func Causes(before, now *resource.Unit) []string { return causes(before, now, true, nil) }
 
-// SameSource returns a question: whether a Unit's source files are known to be the same at two revisions. It reads each revision once.
+// SameSource returns a test for whether a Unit's source files are known to be equal at two revisions. It reads each revision once.
 func (r *Reader) SameSource(s *environment.Scope) func(ctx context.Context, a, b string, u *resource.Unit) bool {
 	files := sourceHistory{reader: r, scope: s}
 	return func(ctx context.Context, a, b string, u *resource.Unit) bool {

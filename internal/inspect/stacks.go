@@ -36,7 +36,7 @@ func (c *collector) stack(s *observed.Root) {
 	})
 }
 
-// members are the fields of a mapping in code point order; none for null.
+// members returns the fields of a mapping in code point order, and none for null.
 func members(n *document.Node) []document.Field {
 	if n.IsNull() {
 		return nil
@@ -115,7 +115,7 @@ func sourceContext(t *observed.Root, revision func(string) string) string {
 	return withoutCredentials(context.Get("repository").Str()) + "@" + revision(context.Get("revision").Str())
 }
 
-// acquisition tells how a template was acquired (chapter H, 3.2).
+// acquisition describes where a template came from (docs/spec/h-inspection.md, section 3.2).
 func acquisition(a *document.Node) string {
 	requested, resolved := a.Get("requestedSource"), a.Get("resolvedSource")
 	digest := orDash(a.Get("documentDigest").Str())

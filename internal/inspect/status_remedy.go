@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// remedy tells what makes a waiting Unit go on, so that nobody waits for something that will not come by itself. Of the
-// recorded reason, which another implementation may have worded, only names of Units and the word promotion are read.
+// remedy returns the action that unblocks a waiting Unit. Another implementation may have written the reason, so only Unit names and the
+// word promotion are read from it.
 func (r *Reader) remedy(s *environment.Scope, state *observed.State, status observed.Status) report.Remedy {
 	if status.Condition != observed.Wait {
 		return ""
@@ -37,7 +37,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	case strings.Contains(strings.ToLower(reason), "promotion"):
 		return report.RemedyPromote
 	}
-	// What it reads from stands in its reason. Where all of that is there by now, only an apply has to take it up.
+	// The reason names its producers. If all of them are deployed, only an apply is missing.
 	settled, named := true, false
 	for _, word := range strings.FieldsFunc(reason, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`:;,"'()`, c) }) {
 		producer := state.Unit(word)

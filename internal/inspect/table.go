@@ -6,9 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// writeTable writes left-aligned columns, two spaces apart, without trailing spaces (chapter H, 3.1); a nil head writes the rows alone. Control
-// characters, which free text such as a reason can hold, become spaces: a row is a line, and no document speaks to the
-// terminal.
+// writeTable writes left-aligned columns, two spaces apart (docs/spec/h-inspection.md, section 3.1). head may be nil. Control characters
+// become spaces, so that documents cannot break rows or control the terminal.
 func writeTable(b *strings.Builder, head []string, rows [][]string) {
 	columns := len(head)
 	if head == nil && len(rows) > 0 {

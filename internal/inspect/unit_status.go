@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Status tells how each Unit stands and why, in a result and as an event; units limit it to these, none is all.
+// Status returns and emits the state of the given Units, or of all.
 func (r *Reader) Status(ctx context.Context, view *environment.View, units []string, verbose bool) ([]report.UnitResult, error) {
 	if err := view.State.CheckGraph(); err != nil {
 		return nil, err

@@ -40,5 +40,5 @@ func testReviews(t *testing.T, r *repository) {
 	r.api(t, "POST", r.path("/statuses/"+fmt.Sprint(open[0].Head["sha"])), map[string]any{"context": "ci/policy", "state": "failure"}, nil)
 	waits("1 approval; checks that fail: ci/policy")
 	r.api(t, "PATCH", request, map[string]any{"title": "WIP: " + open[0].Title}, nil)
-	waits("somebody who marks it as ready: its pull request is a draft")
+	waits("its author: the pull request is a draft")
 }

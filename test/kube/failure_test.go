@@ -115,8 +115,8 @@ func TestCredentialPluginFails(t *testing.T) {
 	for _, tc := range []struct{ command, more, want string }{
 		{"echo the session has expired >&2; exit 3", "", "login: exit status 3:\nthe session has expired"},
 		{answer, ", command: aws-of-nowhere, installHint: install the AWS command", "the program aws-of-nowhere was not found; install the AWS command"},
-		{"echo canary", "", "answered no ExecCredential with a status"},
-		{"TOKEN=; " + answer, "", "answered neither a token nor a certificate"},
+		{"echo canary", "", "returned no ExecCredential with a status"},
+		{"TOKEN=; " + answer, "", "returned neither a token nor a certificate"},
 		{"TOKEN=canary; " + answer, "", "the server does not accept the credentials of the context"},
 	} {
 		_, err := kubernetes.New(c.plugin(tc.command, tc.more)).Reconcile(t.Context(), c.unit(configMap("a", "x: one"), direct, nil))

@@ -6,19 +6,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// An Approval is what a desired branch behind a change gate records of a change that one merge approves as a whole, although some of
-// its Units wait for others. It is there until the last of them has its document. It lies among the control files, where other
-// implementations ignore it, and drop it with their next apply.
+// An Approval records a gated change that one merge approves as a whole, although some of its Units still wait. It exists until the last of
+// them has its document. Other implementations ignore it and drop it with their next apply.
 type Approval struct {
 	// SourceRevision is the commit whose documents are approved.
 	SourceRevision string
-	// ObservedRevision is the evidence that the proposal was made with, "" for none.
+	// ObservedRevision is the observed commit that the proposal was built from, or "".
 	ObservedRevision string
-	// Files are the documents, sorted; none are all of the environment's own.
+	// Files are the documents, sorted. Empty means all documents of the environment.
 	Files []string
-	// Partition is the one that the documents are all of, "" for none.
+	// Partition is the partition that the documents define, or "".
 	Partition string
-	// Levels are the Units that the change is about, those first that the merge itself brings; each list is sorted.
+	// Levels are the changed Units in dependency order, starting with those in the merge itself. Each level is sorted.
 	Levels [][]string
 }
 
@@ -58,7 +57,7 @@ func (a *Approval) Encode() ([]byte, error) {
 		document.NewField("levels", levels))
 }
 
-// LevelOf is the last level, counted from 1, that one of some Units is on; 0 when none is on any.
+// LevelOf returns the highest level of the given Units, counted from 1, or 0 if none is listed.
 func (a *Approval) LevelOf(units []string) int {
 	for i, level := range slices.Backward(a.Levels) {
 		if slices.ContainsFunc(units, func(name string) bool { return slices.Contains(level, name) }) {

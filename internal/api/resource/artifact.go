@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// An Artifact is a document that a Unit publishes beside its Receipt (chapter A, section 7).
+// An Artifact is a document that a Unit publishes beside its Receipt (docs/spec/a-documents.md, section 7).
 type Artifact struct {
 	// File is where it was read from, "" for a new one.
 	File string
@@ -15,7 +15,7 @@ type Artifact struct {
 	// Name is the local name: containers, frontend.
 	Name     string
 	Producer Producer
-	// Payload is a mapping of the members that follow producer, in written order.
+	// Payload is a mapping of the fields that follow producer, in written order.
 	Payload *document.Node
 }
 
@@ -52,7 +52,7 @@ func (p Producer) node() *document.Node {
 // ArtifactKinds lists the kinds of artifacts in code point order.
 func ArtifactKinds() []string { return []string{"ContainerImages", "FrontendBundle"} }
 
-// DecodeArtifact reads an artifact document. All its faults come as document.Errors.
+// DecodeArtifact reads an artifact document. It returns all problems as document.Errors.
 func DecodeArtifact(file string, data []byte) (*Artifact, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -94,10 +94,10 @@ func artifactFromNode(file string, n *document.Node) (*Artifact, error) {
 	return a, nil
 }
 
-// NewArtifact makes an artifact document from what a driver returned.
+// NewArtifact builds an artifact document from a driver's result.
 func NewArtifact(gvk GVK, name string, producer Producer, payload *document.Node) (*Artifact, error) {
 	if gvk.APIVersion != ArtifactAPI {
-		return nil, fmt.Errorf("%s is no artifact", gvk)
+		return nil, fmt.Errorf("%s is not an artifact type", gvk)
 	}
 	a := &Artifact{Kind: gvk.Kind, Name: name, Producer: producer, Payload: payload}
 	return artifactFromNode("", a.Node())
@@ -125,7 +125,7 @@ func (a *Artifact) ReferenceValue() *document.Node {
 // Encode writes the document.
 func (a *Artifact) Encode(f document.Format) ([]byte, error) { return document.Encode(f, a.Node()) }
 
-// An ArtifactDescriptor is what a Receipt says about an artifact.
+// An ArtifactDescriptor is a Receipt's entry for an artifact.
 type ArtifactDescriptor struct {
 	// Name is the key in status.artifacts.
 	Name string

@@ -6,11 +6,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// TransitionBlocks tell which Units wait, by qualified name, and why (chapter D, section 2.3). The reason is free text
-// for people, but part of the desired tree's bytes: the same cause must give the same text.
+// TransitionBlocks maps each waiting Unit to its reason (docs/spec/d-reconcile.md, section 2.3). The reason is free text, but part of the
+// desired tree, so the same cause must give the same text.
 type TransitionBlocks map[string]string
 
-// DecodeTransitionBlocks reads .gitopsctr/transition-blocks.json. Members other than blocks do not matter.
+// DecodeTransitionBlocks reads .gitopsctr/transition-blocks.json, ignoring fields other than blocks.
 func DecodeTransitionBlocks(file string, data []byte) (TransitionBlocks, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -34,7 +34,7 @@ func DecodeTransitionBlocks(file string, data []byte) (TransitionBlocks, error) 
 	return all, nil
 }
 
-// Encode writes the file; nil without blocks: then there must be no file.
+// Encode returns the file's content. It returns nil without blocks, in which case the file must not exist.
 func (b TransitionBlocks) Encode() ([]byte, error) {
 	if len(b) == 0 {
 		return nil, nil

@@ -2,8 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// Control files are the hidden records of the controller: {schema: 1, kind, …}. They are written as JSON whatever the
-// Project's format, opaque cleanup roots excepted (chapter A, section 6).
+// Control files are the hidden records of the controller: {schema: 1, kind, …}. They are written as JSON whatever the Project's format,
+// opaque cleanup roots excepted (docs/spec/a-documents.md, section 6).
 
 // decodeControl reads, checks and completes a control file.
 func decodeControl(file string, data []byte, s *shape) (*document.Node, error) {

@@ -9,8 +9,8 @@ import (
 // firstGeneration is that of a resource's first deletion mark, the only one that a controller writes.
 const firstGeneration = 1
 
-// TeardownSpec is the spec of a deleting Unit for a teardown with a newer source. Where things are stays as the Unit says; how
-// the newer source is run, its variables, comes from next, the spec that a Unit of this name will have.
+// TeardownSpec returns the spec for a teardown with a newer source. It keeps the Unit's state location, and takes the variables from next,
+// the spec of its successor.
 func TeardownSpec(u *Unit, next *document.Node) *document.Node {
 	if variables := next.Path("terraform", "variables"); variables != nil && !u.Spec.Get("terraform").IsNull() {
 		return u.Spec.With("terraform", u.Spec.Get("terraform").With("variables", variables))
@@ -18,7 +18,7 @@ func TeardownSpec(u *Unit, next *document.Node) *document.Node {
 	return u.Spec
 }
 
-// Marked returns the Unit with a deletion mark over its present content (chapter D, 7.1). From then on it is frozen.
+// Marked returns the Unit with a deletion mark over its present content (docs/spec/d-reconcile.md, section 7.1). From then on it is frozen.
 func (u *Unit) Marked() *Unit {
 	m := u.Metadata
 	m.Deletion = &Deletion{Generation: firstGeneration, ResourceDigest: ContentDigest(u.Node())}
@@ -39,7 +39,7 @@ func (s *StackTemplate) Marked() *StackTemplate {
 	return &c
 }
 
-// CheckMark checks that a Unit that is being deleted is still what was marked.
+// CheckMark checks that a Unit has not changed since it was marked for deletion.
 func (u *Unit) CheckMark() error {
 	d := u.Metadata.Deletion
 	if d == nil || ContentDigest(u.Node()) == d.ResourceDigest {

@@ -6,11 +6,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// BuildDesiredSpec makes the desired spec of a Unit from its authored one, in which the templates are already replaced by
-// values (chapter G, section 1.3). A nil source is a Unit without; resolvedInputs and materialization may be nil.
-//
-// The values come from other documents, so only here it shows whether they fit: faults come as document.Errors with
-// pointers below /spec and without positions, since the nodes' own positions lie in those other documents.
+// BuildDesiredSpec builds a desired spec from an authored one whose references are resolved (docs/spec/g-drivers.md, section 1.3). source,
+// resolvedInputs and materialization may be nil. Errors have pointers below /spec but no positions, because the values come from other
+// documents.
 func BuildDesiredSpec(kind string, authored *document.Node, source *Source, resolvedInputs,
 	materialization *document.Node) (*document.Node, error) {
 	shape := shapesOf(kind).desired

@@ -8,13 +8,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The digests of chapter A, section 8. All are "sha256:" and 64 hexadecimal digits.
+// The digests of docs/spec/a-documents.md, section 8. All are "sha256:" and 64 hexadecimal digits.
 
 // ContentHash returns the digest of a file's bytes.
 func ContentHash(data []byte) string { return "sha256:" + document.SHA256Hex(data) }
 
-// ContentDigest returns the resource content digest of a written document, "$schema" included: what a deletion mark
-// freezes. An existing mark does not count.
+// ContentDigest returns the digest that a deletion mark freezes: that of the document with "$schema" and without the mark.
 func ContentDigest(doc *document.Node) string {
 	if metadata := doc.Get("metadata"); metadata.Has("deletion") {
 		doc = doc.With("metadata", metadata.Without("deletion"))
@@ -105,20 +104,20 @@ func bySegments(a, b InputFile) int {
 	return slices.Compare(strings.Split(a.Path, "/"), strings.Split(b.Path, "/"))
 }
 
-// MaterializationDigest returns the digest of a payload tree (chapter B, section 8).
+// MaterializationDigest returns the digest of a payload tree (docs/spec/b-apply-references.md, section 8).
 func MaterializationDigest(files []InputFile) string {
 	return document.Digest(document.NewMap(
 		document.NewField("materializationHashVersion", document.NewInt(1)),
 		document.NewField("files", filesNode(files, bySegments))))
 }
 
-// InputHash returns the identity of a Unit's authored spec and input files, "sha256:" and 64 hexadecimal digits (chapter B, section
-// 3.3). The spec is that of AuthoredUnit.Normal.
+// InputHash returns the identity of a Unit's authored spec and input files, "sha256:" and 64 hexadecimal digits
+// (docs/spec/b-apply-references.md, section 3.3). The spec is that of AuthoredUnit.Normal.
 func InputHash(kind UnitKind, normal *document.Node, files []InputFile) string {
 	return document.Digest(InputIdentity(kind, normal, files))
 }
 
-// InputIdentity is what InputHash is the hash of.
+// InputIdentity returns the value that InputHash hashes.
 func InputIdentity(kind UnitKind, normal *document.Node, files []InputFile) *document.Node {
 	return document.NewMap(
 		document.NewField("inputHashVersion", document.NewInt(1)),
@@ -129,7 +128,7 @@ func InputIdentity(kind UnitKind, normal *document.Node, files []InputFile) *doc
 		document.NewField("files", filesNode(files, byPath)))
 }
 
-// A CandidateIdentity is what identifies a change under review (chapter F, section 2.3).
+// A CandidateIdentity identifies a change under review (docs/spec/f-promotion-git-action.md, section 2.3).
 type CandidateIdentity struct {
 	Operation, Environment string
 	// TargetRef is the short desired ref, TargetRevision its head, "" when it does not exist.

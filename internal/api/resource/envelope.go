@@ -6,13 +6,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// SchemaRoot is where the published JSON Schemas live; it begins every "$schema" that documents carry. Nothing is ever
-// fetched from it.
+// SchemaRoot is the prefix of every "$schema" URL. It is never fetched.
 const SchemaRoot = "https://niklasrosenstein.github.io/gitopsctr/schemas"
 
 const schemaKey = "$schema"
 
-// A Profile tells the schemas of one kind apart.
+// A Profile distinguishes the schemas of one kind.
 type Profile string
 
 // The profiles. Kinds with one form only have none.
@@ -23,7 +22,7 @@ const (
 	Observed  Profile = "receipt"
 )
 
-// SchemaPath returns the path of a schema in the catalog (chapter A, section 9), for example
+// SchemaPath returns the path of a schema in the catalog (docs/spec/a-documents.md, section 9), for example
 // "apis/unit.gitopsctr.io/v1/Terraform/desired.schema.json".
 func SchemaPath(gvk GVK, p Profile) string {
 	path := "apis/" + gvk.String()
@@ -36,7 +35,7 @@ func SchemaPath(gvk GVK, p Profile) string {
 // SchemaURL returns the "$schema" of documents of that kind and profile.
 func SchemaURL(gvk GVK, p Profile) string { return SchemaRoot + "/" + SchemaPath(gvk, p) }
 
-// envelope returns the members that begin every written document.
+// envelope returns the fields that begin every written document.
 func envelope(gvk GVK, p Profile, metadata *document.Node) []document.Field {
 	return []document.Field{
 		document.NewField(schemaKey, document.NewString(SchemaURL(gvk, p))),
@@ -46,7 +45,7 @@ func envelope(gvk GVK, p Profile, metadata *document.Node) []document.Field {
 	}
 }
 
-// envelopeShape is the shape of a whole document: the members that all have, then its own.
+// envelopeShape returns the shape of a whole document: the common fields, then its own.
 func envelopeShape(gvk GVK, doc string, metadata *shape, body ...field) *shape {
 	return object(doc, append([]field{
 		omittedField(schemaKey, anyText, "The address of this schema, for editors."),
@@ -75,7 +74,7 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 	return n.Get("kind").Str(), c.err()
 }
 
-// faultAt is one fault at the member that the keys lead to.
+// faultAt returns an error located at the field with the given path.
 func faultAt(file string, n *document.Node, message, fix string, keys ...string) error {
 	c := checker{file: file}
 	for _, k := range keys {

@@ -4,26 +4,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// An Environment is one target of delivery (chapter A, section 5).
+// An Environment is one target of delivery (docs/spec/a-documents.md, section 5).
 type Environment struct {
 	// File is where it was read from.
 	File string
 	Name string
-	// ChangeGate says how changes of desired state get in.
+	// ChangeGate controls how desired state is published.
 	ChangeGate ChangeGate
 	// DesiredRef, ObservedRef and CandidateTemplate override those of the Project; "" is no override.
 	DesiredRef, ObservedRef, CandidateTemplate string
 	// AllowedSources are the environments that may be promoted from; nil is none.
 	AllowedSources []string
-	// MinimumEvidence is what a source environment must have reached before a promotion.
+	// MinimumEvidence is the state that a source environment must reach before a promotion.
 	MinimumEvidence MinimumEvidence
 	// Document is the whole document as authored.
 	Document *document.Node
-	// value is that of ReferenceValue, made once: its lists and mappings are the same objects for all who read them.
+	// value caches ReferenceValue, so that all readers share its nodes.
 	value *document.Node
 }
 
-// A ChangeGate says how changes of desired state get in.
+// A ChangeGate controls how desired state is published.
 type ChangeGate string
 
 // The change gates.
@@ -32,7 +32,7 @@ const (
 	PullRequestGate ChangeGate = "pullRequest"
 )
 
-// MinimumEvidence says what a source environment must have reached before a promotion.
+// MinimumEvidence is the state that a source environment must reach before a promotion.
 type MinimumEvidence string
 
 // The minimum evidence.
@@ -41,7 +41,7 @@ const (
 	MaterializedEvidence MinimumEvidence = "materialized"
 )
 
-// DecodeEnvironment reads the Environment of the directory dirName, strictly. All its faults come as document.Errors.
+// DecodeEnvironment reads the Environment of the directory dirName, strictly. It returns all problems as document.Errors.
 func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, error) {
 	n, err := document.Decode(file, data)
 	if err != nil {
@@ -77,8 +77,8 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	return e, nil
 }
 
-// ReferenceValue is the value that fromEnvironment points into: {name, …spec}, as authored, no defaults added. Whoever reads a part
-// of it twice has one object twice, which is written with an anchor (chapter A 4).
+// ReferenceValue returns the value that fromEnvironment reads: {name, …spec}, without defaults. A node that is read twice is shared, and so
+// written with an anchor (docs/spec/a-documents.md, section 4).
 func (e *Environment) ReferenceValue() *document.Node {
 	if e.value != nil {
 		return e.value
@@ -94,8 +94,8 @@ func (e *Environment) referenceValue() *document.Node {
 	return n.Share()
 }
 
-// UnpromotedEnvironment writes the document that alone stands in the first commit of a desired ref behind a pull request
-// (chapter B, section 4.1). It is a sign for people; nothing reads it.
+// UnpromotedEnvironment returns the placeholder document in the first commit of a gated desired branch (docs/spec/b-apply-references.md,
+// section 4.1). No program reads it.
 func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
 	metadata := document.NewMap(document.NewField("name", document.NewString(name)))
 	spec := document.NewMap(document.NewField("state", document.NewString("unpromoted")))
@@ -103,7 +103,7 @@ func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
 		document.NewField("spec", spec))...))
 }
 
-// environmentShape takes labels and other members beside those that it knows, and drops them, as the reference's apply does.
+// environmentShape accepts and drops labels and unknown fields, as the Python implementation does.
 var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A deployment target, such as dev or prod. Its directory contains its Units.",
 	open(authoredMetadata(localName)),
 	requiredField("spec", object("The environment.",

@@ -9,8 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// Ignored are the members of an authored Unit or an Environment that are taken and mean nothing, which is seldom what their author
-// wants; nil for documents of other types.
+// Ignored lists the fields of an authored Unit or Environment that are accepted but have no effect.
 func Ignored(file string, n *document.Node) []*document.Error {
 	kind := n.Get("kind").Str()
 	switch {

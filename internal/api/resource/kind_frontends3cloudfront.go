@@ -1,6 +1,6 @@
 package resource
 
-// frontendS3Cloudfront is the kind of chapter G, section 4.
+// frontendS3Cloudfront is the kind of docs/spec/g-drivers.md, section 4.
 var frontendS3Cloudfront = UnitKind{
 	Kind: "FrontendS3Cloudfront", Driver: "frontend-s3-cloudfront", DriverVersion: 1,
 	shapes: unitShapes{

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// ociImages is the kind of chapter G, section 3.1.
+// ociImages is the kind of docs/spec/g-drivers.md, section 3.1.
 var ociImages = UnitKind{
 	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1,
 	Artifacts: map[string]GVK{"containers": {ArtifactAPI, "ContainerImages"}},

@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// terraform is the kind of chapter G, section 2.
+// terraform is the kind of docs/spec/g-drivers.md, section 2.
 var terraform = UnitKind{
 	Kind: "Terraform", Driver: "terraform", DriverVersion: 2,
 	shapes: unitShapes{

@@ -1,6 +1,6 @@
 package resource
 
-// viteOciBundle is the kind of chapter G, section 3.2.
+// viteOciBundle is the kind of docs/spec/g-drivers.md, section 3.2.
 var viteOciBundle = UnitKind{
 	Kind: "ViteOciBundle", Driver: "vite-oci-bundle", DriverVersion: 1,
 	Artifacts: map[string]GVK{"frontend": {ArtifactAPI, "FrontendBundle"}},

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// A Role is what a branch of an environment is for.
+// A Role is the purpose of an environment's branch.
 type Role string
 
-// The roles (chapter F, section 2).
+// The roles (docs/spec/f-promotion-git-action.md, section 2).
 const (
 	DesiredRole   Role = "desired"
 	ObservedRole  Role = "observed"
@@ -17,8 +17,7 @@ const (
 	LeaseRole     Role = "lease"
 )
 
-// IsForeign tells whether a file of a desired branch is none of ours: what people put there for themselves or for their
-// forge (.github/, a README, CODEOWNERS). Such files stay as they are, whatever is published beside them.
+// IsForeign reports whether a file on a desired branch belongs to the user, such as .github/ or a README. Publishing keeps it.
 func IsForeign(file string) bool {
 	collection, _, below := strings.Cut(file, "/")
 	if !below {
@@ -34,17 +33,17 @@ func IsForeign(file string) bool {
 	return true
 }
 
-// A Mark says what a file tells of the branch that it lies on.
+// A Mark is the evidence that a file gives about the role of its branch.
 type Mark int
 
 // The marks.
 const (
-	NoMark    Mark = iota // nothing: many branches have such a file
-	MaybeOurs             // ours, if its document says so, which Belongs tells
-	Ours                  // only we write such a file on a branch of this role
+	NoMark    Mark = iota // common on any branch
+	MaybeOurs             // decided by Belongs
+	Ours                  // written only by gitopsctr, on a branch of this role
 )
 
-// MarkOf tells whether a file shows that the branch which holds it has a role.
+// MarkOf returns the evidence that a file gives for a role.
 func MarkOf(role Role, file string) Mark {
 	below := func(prefixes ...string) bool {
 		return slices.ContainsFunc(prefixes, func(p string) bool { return file == p || strings.HasPrefix(file, p+"/") })
@@ -78,8 +77,7 @@ func MarkOf(role Role, file string) Mark {
 	return NoMark
 }
 
-// Belongs tells whether a document of this API version and kind is one of a branch's role: Receipts are on the observed
-// branch, all else is on the desired one.
+// Belongs reports whether a document type fits a role: Receipts are observed, and all other types desired.
 func Belongs(role Role, apiVersion, kind string) bool {
 	if apiVersion != CoreAPI && apiVersion != UnitAPI {
 		return false
@@ -87,8 +85,7 @@ func Belongs(role Role, apiVersion, kind string) bool {
 	return (kind == "Receipt") == (role == ObservedRole)
 }
 
-// IsHarmless tells whether a file may lie alone on a branch that is to become ours: what a forge looks for on a branch
-// (.github/, .gitattributes), and the papers of a repository.
+// IsHarmless reports whether a file is repository metadata, such as .github/, which a branch may hold before its first use.
 func IsHarmless(file string) bool {
 	if strings.HasPrefix(file, ".") {
 		return true

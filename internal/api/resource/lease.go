@@ -2,10 +2,10 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// An EffectLease says that a run holds a Unit: nobody else may change the world for it (chapter D, section 6.2).
+// An EffectLease gives one run the exclusive right to change a Unit's infrastructure (docs/spec/d-reconcile.md, section 6.2).
 type EffectLease struct {
 	Name, QualifiedName, UID string
-	// Token proves ownership; Owner is for people.
+	// Token proves ownership; Owner is informational.
 	Token, Owner string
 	// DesiredRevision is the desired commit at acquisition, or at the last rebase.
 	DesiredRevision string
@@ -13,7 +13,7 @@ type EffectLease struct {
 	Snapshot *LeaseSnapshot
 }
 
-// A LeaseSnapshot is what the lease holder knows of the Unit; "" for what does not exist.
+// A LeaseSnapshot records the Unit as the lease holder saw it. Missing values are "".
 type LeaseSnapshot struct {
 	UnitPath, UnitBlob       string
 	GVK                      GVK
@@ -22,7 +22,7 @@ type LeaseSnapshot struct {
 	CleanupPath, CleanupBlob string
 }
 
-// DecodeEffectLease reads a lease. All its faults come as document.Errors.
+// DecodeEffectLease reads a lease. It returns all problems as document.Errors.
 func DecodeEffectLease(file string, data []byte) (*EffectLease, error) {
 	n, err := decodeControl(file, data, leaseShape)
 	if err != nil {
@@ -46,7 +46,7 @@ func DecodeEffectLease(file string, data []byte) (*EffectLease, error) {
 	return l, nil
 }
 
-// Path returns where the lease lies on its branch.
+// Path returns the lease's path on its branch.
 func (l *EffectLease) Path() string { return LeasesPath + "/" + l.QualifiedName + ".json" }
 
 // Encode writes the file.

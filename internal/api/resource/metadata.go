@@ -6,10 +6,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// PartitionLabel is the label that puts a root resource into a partition (chapter B, section 7).
+// PartitionLabel is the label that puts a root resource into a partition (docs/spec/b-apply-references.md, section 7).
 const PartitionLabel = "gitopsctr.io/partition"
 
-// Metadata is what names and owns a desired document (chapter A, section 7).
+// Metadata holds the identity and owner of a desired document (docs/spec/a-documents.md, section 7).
 type Metadata struct {
 	// Name is the local name: the last segment of the qualified name.
 	Name string
@@ -66,7 +66,7 @@ func (m Metadata) WithLabel(key, value string) Metadata {
 	return m
 }
 
-// Node returns the written form: name, uid, and what else there is.
+// Node returns the written form, without unset fields.
 func (m Metadata) Node() *document.Node {
 	fields := []document.Field{document.NewField("name", document.NewString(m.Name)), document.NewField("uid", document.NewString(m.UID))}
 	if m.Labels != nil {
@@ -89,7 +89,7 @@ func (m Metadata) Node() *document.Node {
 	return document.NewMap(fields...)
 }
 
-// Equal tells whether both have the same written form, but for the order of labels.
+// Equal reports whether both have the same written form, but for the order of labels.
 func (m Metadata) Equal(other Metadata) bool {
 	return m.Name == other.Name && m.UID == other.UID && pointAtEqual(m.Owner, other.Owner) && pointAtEqual(m.Deletion, other.Deletion) &&
 		(slices.Equal(m.Labels, other.Labels) && (m.Labels == nil) == (other.Labels == nil) || document.Equal(m.Node(), other.Node()))
@@ -119,7 +119,7 @@ func metadataOf(n *document.Node) Metadata {
 	return m
 }
 
-// checkMetadata checks what the shape cannot say: the partition label.
+// checkMetadata checks the partition label, which the shape cannot express.
 func checkMetadata(file string, n *document.Node) error {
 	partition := n.Path("labels", PartitionLabel)
 	if partition == nil {

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// A textRule restricts the text of a string. Its pattern is for the published JSON Schemas; the check itself is ok, so
-// that the reading of many documents runs no regular expression.
+// A textRule restricts a string. The pattern is only for the JSON Schemas; decoding calls ok, which is faster.
 type textRule struct {
 	// pattern must match and not must not match: ECMA 262 syntax without lookaround, "" is no restriction.
 	pattern, not string
@@ -18,7 +17,7 @@ type textRule struct {
 	ok   func(string) bool
 }
 
-// The rules of chapter A, section 5, and of the digests and revisions that documents hold.
+// The rules of docs/spec/a-documents.md, section 5, and of the digests and revisions that documents hold.
 var (
 	localName = &textRule{pattern: `^[a-z0-9][a-z0-9-]*$`, ok: isName,
 		says: "a name: lower-case letters, digits and dashes, starting with a letter or digit"}
@@ -34,7 +33,7 @@ var (
 		says: "a digest: sha256: and 64 lower-case hexadecimal digits"}
 	anyDigest = &textRule{pattern: `^[a-z0-9]+:[0-9a-f]{64}$`, ok: isAnyDigest,
 		says: "a digest: an algorithm, a colon and 64 lower-case hexadecimal digits"}
-	nonEmpty = &textRule{pattern: `^[\s\S]`, says: "a text that is not empty", ok: func(s string) bool { return s != "" }}
+	nonEmpty = &textRule{pattern: `^[\s\S]`, says: "a non-empty string", ok: func(s string) bool { return s != "" }}
 	kindName = &textRule{pattern: `^[A-Z][A-Za-z0-9]*$`, ok: isKind,
 		says: "a kind: letters and digits, starting with a capital"}
 	apiVersion  = &textRule{pattern: `^[^/]+/[^/]+$`, ok: isAPIVersion, says: "an API version such as unit.gitopsctr.io/v1"}
@@ -63,7 +62,7 @@ func patternRule(pattern, says string) *textRule {
 	return &textRule{pattern: pattern, says: says, ok: re.MatchString}
 }
 
-// CheckName checks a local name: of a Unit, an environment, or one part of a qualified name (chapter A, section 5).
+// CheckName checks a local name: of a Unit, an environment, or one part of a qualified name (docs/spec/a-documents.md, section 5).
 func CheckName(s string) error { return localName.check(s) }
 
 // CheckUID checks a UID, a partition, or the name of a Stack, a StackTemplate, a parameter or a Unit template.
@@ -79,7 +78,7 @@ func (r *textRule) check(s string) error {
 	return fmt.Errorf("%s is not %s", quote(s), r.says)
 }
 
-// IsRevision tells whether s is a full commit id: 40 lower-case hexadecimal digits.
+// IsRevision reports whether s is a full commit id: 40 lower-case hexadecimal digits.
 func IsRevision(s string) bool { return isRevision(s) }
 
 func isName(s string) bool {

@@ -2,15 +2,14 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// An OpaqueRoot keeps a desired Unit that cannot be read any more, so that what it stands for is not forgotten
-// (chapters B 4 and D 7.6).
+// An OpaqueRoot preserves an unreadable desired Unit, so that its resources are not forgotten (docs/spec/d-reconcile.md, section 7.6).
 type OpaqueRoot struct {
 	Metadata Metadata
 	// Payload is the document as it was.
 	Payload *document.Node
 }
 
-// DecodeOpaqueRoot reads an opaque cleanup root. All its faults come as document.Errors.
+// DecodeOpaqueRoot reads an opaque cleanup root. It returns all problems as document.Errors.
 func DecodeOpaqueRoot(file string, data []byte) (*OpaqueRoot, error) {
 	n, err := decodeControl(file, data, opaqueShape)
 	if err != nil {
@@ -22,7 +21,7 @@ func DecodeOpaqueRoot(file string, data []byte) (*OpaqueRoot, error) {
 	return &OpaqueRoot{metadataOf(n.Get("metadata")), n.Get("payload")}, nil
 }
 
-// Path returns where the root lies; it keeps the suffix of the document that it was.
+// Path returns the root's path, which keeps the suffix of the original document.
 func (o *OpaqueRoot) Path(suffix string) string { return CleanupPath + "/" + o.Metadata.Name + suffix }
 
 func (o *OpaqueRoot) node(metadata Metadata) *document.Node {

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The collections of the desired and observed refs (chapter A, section 6).
+// The collections of the desired and observed refs (docs/spec/a-documents.md, section 6).
 const (
 	UnitsPath            = "units"           // desired Units; on the observed ref, Receipts
 	StacksPath           = "stacks"          // desired Stacks
@@ -23,7 +23,7 @@ const (
 	TeardownsPath        = ".gitopsctr/teardowns/units"
 	LeasesPath           = ".gitopsctr/effect-leases/units"
 	LeaseStorePath       = ".gitopsctr/effect-leases/.store"
-	ApprovalPath         = ".gitopsctr/approval.json" // ours alone, see Approval
+	ApprovalPath         = ".gitopsctr/approval.json" // not in the Python implementation
 	ExternalReceiptsPath = ".gitopsctr/external-receipts.json"
 )
 
@@ -40,8 +40,7 @@ func ArtifactPath(qualified, name string, f document.Format) string {
 	return ArtifactsPath + "/" + qualified + "/" + name + f.Suffix()
 }
 
-// Representations returns the paths that a document with this path stem may have, in the order in which they are looked
-// for.
+// Representations returns the possible paths of a document, in lookup order.
 func Representations(stem string) []string {
 	return []string{stem + ".yaml", stem + ".yml", stem + ".json"}
 }
@@ -74,8 +73,7 @@ func Representation(stem string, exists func(path string) bool) (string, error) 
 	return "", &DuplicateRepresentationError{found}
 }
 
-// QualifiedNameOf returns the qualified name of the document at a path below a collection, and whether the path is that
-// of a document at all: below the collection, with one of the suffixes, each segment a name.
+// QualifiedNameOf returns the qualified name of the document at a path, or false if the path is not a document of the collection.
 func QualifiedNameOf(path, collection string) (string, bool) {
 	rest, ok := strings.CutPrefix(path, collection+"/")
 	if !ok {
@@ -101,8 +99,8 @@ func StackOf(qualified string) string {
 	return stack
 }
 
-// Index finds the documents of a collection among the paths: qualified name to path. A document in several files is a
-// *DuplicateRepresentationError, a document whose path is no name a *document.Error.
+// Index maps the qualified names of a collection to their paths. It returns a *DuplicateRepresentationError for a document with several
+// files, and a *document.Error for an invalid name.
 func Index(paths []string, collection string) (map[string]string, error) {
 	found := map[string]string{}
 	for _, p := range paths {
@@ -123,7 +121,7 @@ func Index(paths []string, collection string) (map[string]string, error) {
 	return found, nil
 }
 
-// CheckPath checks that a document with this local name may lie at the qualified name.
+// CheckPath checks that a document's local name matches its qualified name.
 func CheckPath(file, qualified, local string) error {
 	if LocalName(qualified) == local {
 		return nil

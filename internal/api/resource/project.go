@@ -10,12 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Project is the configuration of a repository (chapter A, section 5).
+// A Project is the configuration of a repository (docs/spec/a-documents.md, section 5).
 type Project struct {
 	// File is where it was read from.
 	File string
 	Name string
-	// WriteFormat is the format of documents that are written anew.
+	// WriteFormat is the format of new documents.
 	WriteFormat document.Format
 	// EnvironmentsPath and StackTemplatesPath are clean paths relative to the repository root.
 	EnvironmentsPath, StackTemplatesPath string
@@ -28,7 +28,8 @@ type Project struct {
 	Document *document.Node
 }
 
-// A SourceRevisionPolicy says when a retained source revision counts as gone, and what then happens (chapter B, 3.4).
+// A SourceRevisionPolicy defines when a retained source revision is unavailable, and how to react (docs/spec/b-apply-references.md, section
+// 3.4).
 type SourceRevisionPolicy struct {
 	UnavailableWhen UnavailableWhen
 	DuringApply     WhenUnavailable
@@ -61,7 +62,7 @@ func ProjectFileNames() []string {
 // ErrNoProject is returned when a repository has no Project file.
 var ErrNoProject = errors.New("no Project file, gitopsctr.yaml at the root of the repository; where there is Terraform already: gitopsctr init; else: gitopsctr create project")
 
-// FindProject reads the Project whose document is in a directory of a repository, and tells the document's path.
+// FindProject reads the Project in a directory and returns the path of its document.
 func FindProject(root fs.FS, dir string) (*Project, string, error) {
 	var found []string
 	for _, name := range ProjectFileNames() {
@@ -88,7 +89,7 @@ func FindProject(root fs.FS, dir string) (*Project, string, error) {
 	return p, found[0], err
 }
 
-// DecodeProject reads a Project. All its faults come as document.Errors.
+// DecodeProject reads a Project. It returns all problems as document.Errors.
 func DecodeProject(file string, data []byte) (*Project, error) {
 	n, err := document.Decode(file, data)
 	if err != nil {

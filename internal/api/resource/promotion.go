@@ -2,7 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// A Promotion records which state of another environment the desired state was taken from (chapter F, section 3.5).
+// A Promotion records which state of another environment the desired state was taken from (docs/spec/f-promotion-git-action.md, section
+// 3.5).
 type Promotion struct {
 	// File is where it was read from, "" for a new one.
 	File string
@@ -14,7 +15,7 @@ type Promotion struct {
 	SpecificationRevision string
 }
 
-// DecodePromotion reads a Promotion. All its faults come as document.Errors.
+// DecodePromotion reads a Promotion. It returns all problems as document.Errors.
 func DecodePromotion(file string, data []byte) (*Promotion, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -64,8 +65,8 @@ func (p *Promotion) Node() *document.Node {
 // Encode writes the document.
 func (p *Promotion) Encode(f document.Format) ([]byte, error) { return document.Encode(f, p.Node()) }
 
-// CandidateContext is what identifies the promotion in a candidate id. Its "$schema" is not that of the document, but
-// the one that candidate ids were first made with (chapter F, section 2.3).
+// CandidateContext identifies the promotion in a candidate id. It keeps an older "$schema", so that ids stay stable
+// (docs/spec/f-promotion-git-action.md, section 2.3).
 func (p *Promotion) CandidateContext() *document.Node {
 	return document.NewMap(append([]document.Field{
 		document.NewField(schemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Receipt is the evidence that one version of a desired Unit was made true (chapter D, section 4).
+// A Receipt records that one version of a desired Unit was deployed (docs/spec/d-reconcile.md, section 4).
 type Receipt struct {
 	// File is where it was read from, "" for a new one.
 	File string
@@ -20,11 +20,11 @@ type Receipt struct {
 	DesiredRevision string
 	// ResolvedInputs are those of the Unit without nulls, nil for none.
 	ResolvedInputs *document.Node
-	// Controller tells who made it; any mapping.
+	// Controller describes the run that wrote it; any mapping.
 	Controller *document.Node
 	// Result is the driver's result, complete and in written order.
 	Result *document.Node
-	// Artifacts describe what the Unit published, in written order.
+	// Artifacts are the descriptors of the Unit's artifacts, in written order.
 	Artifacts []ArtifactDescriptor
 }
 
@@ -35,7 +35,7 @@ type Subject struct {
 	Name, QualifiedName string
 }
 
-// A Controller is what this implementation writes as status.controller.
+// A Controller is the status.controller that this implementation writes.
 type Controller struct {
 	// Version is that of the program, Revision the commit of the source that ran it.
 	Version, Revision string
@@ -62,7 +62,7 @@ func (c Controller) Node() *document.Node {
 	return document.NewMap(fields...)
 }
 
-// DecodeReceipt reads a Receipt. All its faults come as document.Errors.
+// DecodeReceipt reads a Receipt. It returns all problems as document.Errors.
 func DecodeReceipt(file string, data []byte) (*Receipt, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -131,7 +131,7 @@ func NewReceipt(u *Unit, qualified, unitBlob, desiredRevision string, controller
 	return ReceiptFromNode("", r.Node())
 }
 
-// Current tells whether the Receipt is about the desired document with that blob id.
+// Current reports whether the Receipt is about the desired document with that blob id.
 func (r *Receipt) Current(unitBlob string) bool { return r.UnitBlob == unitBlob }
 
 // Artifact returns the descriptor of an artifact.
@@ -177,8 +177,8 @@ func (r *Receipt) Node() *document.Node {
 // Encode writes the document. Receipts that exist are never written again: their blob ids are recorded elsewhere.
 func (r *Receipt) Encode(f document.Format) ([]byte, error) { return document.Encode(f, r.Node()) }
 
-// SemanticResult is what two Receipts of one desired document are compared by: the result, and the artifacts without
-// their paths and media types (chapter D, section 4.3).
+// SemanticResult returns the part by which Receipts are compared: the result, and the artifacts without paths and media types
+// (docs/spec/d-reconcile.md, section 4.3).
 func (r *Receipt) SemanticResult() *document.Node {
 	n := r.Result
 	if len(r.Artifacts) == 0 {

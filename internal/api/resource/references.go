@@ -10,13 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// Here is only the grammar of reference expressions, as far as documents are checked for it (chapter B, section 5.1).
-// What they mean, and their values, is the business of package expression.
+// This file holds the grammar of references (docs/spec/b-apply-references.md, section 5.1). Package expression evaluates them.
 
 // referenceKeys are the keys that make a mapping a reference expression.
 var referenceKeys = []string{"fromReceipt", "fromArtifact", "fromPromotion", "fromEnvironment", "fromParameter"}
 
-// hasReferenceKey tells whether the node is meant as a reference expression.
+// hasReferenceKey reports whether the node is meant as a reference expression.
 func hasReferenceKey(n *document.Node) bool {
 	if n == nil || n.Kind != document.Map {
 		return false
@@ -24,7 +23,7 @@ func hasReferenceKey(n *document.Node) bool {
 	return slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return IsReferenceKey(f.Key) })
 }
 
-// hasReferences tells whether a reference expression stands anywhere in the node.
+// hasReferences reports whether the node contains a reference.
 func hasReferences(n *document.Node) bool {
 	switch {
 	case n == nil:
@@ -37,13 +36,13 @@ func hasReferences(n *document.Node) bool {
 	return false
 }
 
-// The shapes of what may hold reference expressions.
+// The shapes of values that may contain references.
 var (
 	unitReference = newReference(false)
 	// unitBindings is a mapping whose values may hold references: Terraform variables, Helm values.
 	unitBindings = &shape{kind: bindingsShape, name: "bindings", reference: unitReference,
 		doc: "A mapping in which a value, at any depth, may be a reference such as {fromReceipt: {unit: net, pointer: /outputs/id}}."}
-	// stackTemplated is a whole Unit spec in a StackTemplate, where fromParameter may stand everywhere.
+	// stackTemplated is a whole Unit spec in a StackTemplate, where fromParameter may appear anywhere.
 	stackTemplated = &shape{kind: bindingsShape, name: "templatedSpec", reference: newReference(true),
 		doc: "The spec of the Unit. Everywhere in it a value may be {fromParameter: {name: NAME}}; other references as in a Unit."}
 )
@@ -130,8 +129,7 @@ func (c *checker) bindings(s *shape, n *document.Node) {
 	c.template(s.reference.template(), n)
 }
 
-// misspeltReference is the reference that a mapping is probably meant as, "" when it is data. Data that looks like one is not
-// worth that a Unit gets the words of a reference for a value.
+// misspeltReference returns the reference key that a mapping probably misspells, or "". A typo would be deployed as a literal.
 func misspeltReference(n *document.Node) string {
 	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 || n.Fields()[0].Value == nil || n.Fields()[0].Value.Kind != document.Map {
 		return ""
@@ -161,15 +159,16 @@ func (c *checker) reference(s *shape, n *document.Node) {
 	c.check(s, n)
 }
 
-// IsReferenceKey tells whether a mapping with this key is meant as a reference expression.
+// IsReferenceKey reports whether a mapping with this key is meant as a reference expression.
 func IsReferenceKey(key string) bool {
 	return strings.HasPrefix(key, "from") && slices.Contains(referenceKeys, key)
 }
 
-// HasReferences tells whether what looks like a reference expression stands anywhere in the node.
+// HasReferences reports whether the node contains a reference key.
 func HasReferences(n *document.Node) bool { return hasReferences(n) }
 
-// resolved refuses reference expressions in a desired document (chapter B, section 5.2; fromEnvironment is not refused).
+// resolved refuses reference expressions in a desired document (docs/spec/b-apply-references.md, section 5.2; fromEnvironment is not
+// refused).
 func (c *checker) resolved(n *document.Node) {
 	switch n.Kind {
 	case document.Map:

@@ -13,8 +13,8 @@ type Refs struct{ Desired, Observed string }
 // RefOverrides are branches that the caller asks for; "" is no override.
 type RefOverrides struct{ Desired, Observed, Candidate string }
 
-// Refs resolves the branches of an environment: override, then the Environment's, then the Project's template
-// (chapter A, section 5).
+// Refs resolves the branches of an environment: override, then the Environment's, then the Project's template (docs/spec/a-documents.md,
+// section 5).
 func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
 	desired, err := CanonicalRef(or(or(o.Desired, e.DesiredRef), expand(p.DesiredTemplate, e.Name)))
 	if err != nil {
@@ -121,7 +121,7 @@ func refFault(name string) string {
 var literalRef = &textRule{pattern: `^[^{}]*$`, says: "a branch name (placeholders are only for the Project's refs and for candidate)",
 	ok: func(s string) bool { return !strings.ContainsAny(s, "{}") }}
 
-// A RefRole tells what the branches of a run are for; used by CheckDistinct.
+// A RefRole names the purpose of a branch for CheckDistinct.
 type RefRole struct{ Role, Ref string }
 
 // CheckDistinct checks that no two roles share a branch. Empty refs are left out.

@@ -8,10 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
-// CheckSchema checks a document against the published JSON Schema of its type and profile, which is what editors check it
-// against. The decoders check the same rules by the shapes that the schemas are generated from, with better words; this
-// check is for those who want nothing to slip through: validate, verify and status --strict. A Receipt has the profile of its
-// subject's kind. The faults come as document.Errors.
+// CheckSchema checks a document against its published JSON Schema and returns document.Errors. The decoders apply the same rules with
+// better messages; validate, verify and status --strict use this as a second check. A Receipt has the profile of its subject's kind.
 func CheckSchema(file string, n *document.Node, p Profile) error {
 	if schemaCost(n, 0) > maxSchemaCost {
 		return nil // the decoder has applied the same rules in linear time

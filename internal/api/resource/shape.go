@@ -2,12 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// A shape says what a part of a document may hold, and in which normal form it is written: the fields in their order,
-// which of them may be absent or null, and what then stands in their place.
-//
-// One table of shapes per document serves four purposes, so that they cannot disagree: checking a document (check),
-// completing it (complete), the identity of a Unit's inputs, and the published JSON Schemas (a test writes those files
-// from the shapes and another one proves that both accept the same documents).
+// A shape defines the valid content and the normal form of part of a document: field order, optional fields and defaults. Validation,
+// completion, input hashes and the published JSON Schemas all derive from it, so they cannot disagree.
 type shape struct {
 	kind shapeKind
 	// name makes the shape a definition of its own in a schema file; "" inlines it.
@@ -15,7 +11,7 @@ type shape struct {
 	doc  string
 	// nullable allows null for a field that is not optional.
 	nullable bool
-	// fields of an object in written order; atLeastOne refuses one without members.
+	// fields of an object in written order; atLeastOne refuses one without fields.
 	fields     []field
 	atLeastOne bool
 	// open accepts fields that are not declared, and drops them.
@@ -26,13 +22,13 @@ type shape struct {
 	// minItems and maxItems bound a list or a table, 0 is no bound; unique refuses equal items of a list.
 	minItems, maxItems int
 	unique             bool
-	// rule and allowed restrict a text.
+	// rule and allowed restrict a string.
 	rule    *textRule
 	allowed []string
 	// exactly and atLeast restrict an integer.
 	exactly, atLeast *int64
-	// by and variants choose the shape of a union: by the text of the field by, or, when by is "", by which field is
-	// there at all; a variant for "" is then taken when no other is.
+	// by names the field whose value selects a union's variant. If by is "", the presence of a field selects it, and the variant "" is the
+	// default.
 	by       string
 	variants []variant
 	// reference is the shape of a reference expression, for templates and typed references.
@@ -52,8 +48,8 @@ const (
 	valueShape                     // any value, kept as it is
 	freeShape                      // any mapping, kept as it is
 	resolvedShape                  // any mapping that holds no reference expression at any depth
-	templateShape                  // any value in which reference expressions may stand
-	bindingsShape                  // a mapping of which the values are templates; itself no reference
+	templateShape                  // any value that may contain references
+	bindingsShape                  // a mapping of templates that is not itself a reference
 	typedShape                     // elem, or a reference expression in its place
 	unionShape                     // one of several objects
 )
@@ -63,7 +59,7 @@ type variant struct {
 	shape *shape
 }
 
-// presence says what becomes of a field that is absent.
+// presence defines how an absent field is treated.
 type presence uint8
 
 const (
@@ -136,7 +132,7 @@ func orNull(s *shape) *shape {
 	return &c
 }
 
-// open returns a copy of an object shape that takes, and drops, what it does not declare.
+// open returns a copy of an object shape that accepts and drops unknown fields.
 func open(s *shape) *shape {
 	c := *s
 	c.open = true

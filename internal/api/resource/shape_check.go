@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// A checker walks a document along its shape and collects every fault, in document order.
+// A checker walks a document along its shape and collects every error, in document order.
 type checker struct {
 	file string
 	// path holds the tokens of the JSON Pointer of the value under check, unescaped.
@@ -19,8 +19,7 @@ type checker struct {
 	faults document.Errors
 }
 
-// checkShape returns all faults of the node as document.Errors, or nil. The pointer base names where the node stands in
-// its document, for example "/spec".
+// checkShape returns all violations as document.Errors, or nil. base is the node's JSON Pointer, such as "/spec".
 func checkShape(file, base string, s *shape, n *document.Node) error {
 	c := checker{file: file}
 	if base != "" {
@@ -231,7 +230,7 @@ func (c *checker) union(s *shape, n *document.Node) {
 	c.out()
 }
 
-// want faults a node of the wrong type.
+// want reports a node of the wrong type.
 func (c *checker) want(s *shape, n *document.Node, ok bool) bool {
 	if !ok {
 		fix := ""

@@ -6,10 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// complete returns the normal form of a checked node: declared fields in declared order, defaults and nulls filled in,
-// integers as integers, free-form parts as they are. What is in normal form already is returned itself.
-//
-// A nil node is an absent value, and so null.
+// complete returns the normal form of a checked node: fields in declared order, with defaults and nulls. A node that is already normal is
+// returned as it is, and nil counts as null.
 func complete(s *shape, n *document.Node) *document.Node {
 	done, _ := completion{}.node(s, n)
 	return done
@@ -17,8 +15,7 @@ func complete(s *shape, n *document.Node) *document.Node {
 
 // A completion is one run of complete.
 type completion struct {
-	// reference, when given, rewrites what may hold reference expressions: a template, a value of a mapping of
-	// templates, or (typed) an expression in a typed position.
+	// reference, if set, rewrites a template or, with typed, an expression in a typed position.
 	reference func(n *document.Node, typed bool) (*document.Node, error)
 }
 
@@ -73,7 +70,7 @@ func (c completion) rewrite(n *document.Node, typed bool) (*document.Node, error
 }
 
 func (c completion) object(s *shape, n *document.Node) (*document.Node, error) {
-	same := 0 // the members so far, as long as all are as they were
+	same := 0 // the number of leading fields that are unchanged
 	var out []document.Field
 	differ := func() {
 		if out == nil {

@@ -2,8 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// A Stack is a desired Stack: a set of Units made from a StackTemplate (chapter E, section 3). How the parts of its spec
-// hang together is the business of the Stack projection, not of this package.
+// A Stack is a desired set of Units made from a StackTemplate (docs/spec/e-stacks.md, section 3). The projection checks the consistency of
+// its spec.
 type Stack struct {
 	// File is where it was read from, "" for a new one.
 	File     string
@@ -12,7 +12,7 @@ type Stack struct {
 	Spec *document.Node
 }
 
-// An AuthoredStack is a Stack as people write it.
+// An AuthoredStack is a Stack as users write it.
 type AuthoredStack struct {
 	File, Name string
 	// Spec is complete: defaults filled in.
@@ -21,7 +21,7 @@ type AuthoredStack struct {
 
 var stackGVK = GVK{CoreAPI, "Stack"}
 
-// DecodeStack reads a desired Stack. All its faults come as document.Errors.
+// DecodeStack reads a desired Stack. It returns all problems as document.Errors.
 func DecodeStack(file string, data []byte) (*Stack, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Stack) Node() *document.Node {
 // Encode writes the document.
 func (s *Stack) Encode(f document.Format) ([]byte, error) { return document.Encode(f, s.Node()) }
 
-// DecodeAuthoredStack reads an authored Stack. All its faults come as document.Errors.
+// DecodeAuthoredStack reads an authored Stack. It returns all problems as document.Errors.
 func DecodeAuthoredStack(file string, data []byte) (*AuthoredStack, error) {
 	n, err := document.Decode(file, data)
 	if err != nil {

@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// A StackTemplate is a desired StackTemplate: parameters and Unit templates, as they were acquired (chapter E, section 3).
+// A StackTemplate is a desired StackTemplate: parameters and Unit templates, as they were acquired (docs/spec/e-stacks.md, section 3).
 type StackTemplate struct {
 	// File is where it was read from, "" for a new one.
 	File     string
@@ -11,7 +11,7 @@ type StackTemplate struct {
 	Spec *document.Node
 }
 
-// An AuthoredStackTemplate is a StackTemplate as people write it: inline, or with the place where it comes from.
+// An AuthoredStackTemplate is a StackTemplate as users write it: inline, or as a source to fetch.
 type AuthoredStackTemplate struct {
 	File, Name string
 	// Spec is complete: {parameters, unitTemplates}, or {source: {fromGit | fromPromotion}}.
@@ -20,7 +20,7 @@ type AuthoredStackTemplate struct {
 
 var stackTemplateGVK = GVK{CoreAPI, "StackTemplate"}
 
-// DecodeStackTemplate reads a desired StackTemplate. All its faults come as document.Errors.
+// DecodeStackTemplate reads a desired StackTemplate. It returns all problems as document.Errors.
 func DecodeStackTemplate(file string, data []byte) (*StackTemplate, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -43,7 +43,7 @@ func (s *StackTemplate) Encode(f document.Format) ([]byte, error) {
 	return document.Encode(f, s.Node())
 }
 
-// DecodeAuthoredStackTemplate reads an authored StackTemplate. All its faults come as document.Errors.
+// DecodeAuthoredStackTemplate reads an authored StackTemplate. It returns all problems as document.Errors.
 func DecodeAuthoredStackTemplate(file string, data []byte) (*AuthoredStackTemplate, error) {
 	n, err := document.Decode(file, data)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A TeardownEvidence records on the observed ref that a Unit was torn down (chapter D, section 7.4).
+// A TeardownEvidence records on the observed ref that a Unit was torn down (docs/spec/d-reconcile.md, section 7.4).
 type TeardownEvidence struct {
 	Name, QualifiedName, UID string
 	DeletionGeneration       int64
@@ -18,7 +18,7 @@ type TeardownEvidence struct {
 	Details *document.Node
 }
 
-// DecodeTeardownEvidence reads teardown evidence. All its faults come as document.Errors.
+// DecodeTeardownEvidence reads teardown evidence. It returns all problems as document.Errors.
 func DecodeTeardownEvidence(file string, data []byte) (*TeardownEvidence, error) {
 	n, err := decodeControl(file, data, teardownShape)
 	if err != nil {
@@ -35,7 +35,7 @@ func DecodeTeardownEvidence(file string, data []byte) (*TeardownEvidence, error)
 	}, nil
 }
 
-// Path returns where the evidence lies.
+// Path returns the evidence's path on the observed branch.
 func (e *TeardownEvidence) Path() string {
 	return fmt.Sprintf("%s/%s/%s.%d.json", TeardownsPath, e.QualifiedName, e.UID, e.DeletionGeneration)
 }

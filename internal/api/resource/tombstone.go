@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Tombstone records a finalized resource on the desired ref, for ever: its UID never comes back (chapter D, 7.5).
+// A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/d-reconcile.md, section 7.5).
 type Tombstone struct {
 	GVK                      GVK
 	Name, QualifiedName, UID string
@@ -17,7 +17,7 @@ type Tombstone struct {
 	EffectLeaseRef string
 }
 
-// DecodeTombstone reads a tombstone. All its faults come as document.Errors.
+// DecodeTombstone reads a tombstone. It returns all problems as document.Errors.
 func DecodeTombstone(file string, data []byte) (*Tombstone, error) {
 	n, err := decodeControl(file, data, tombstoneShape)
 	if err != nil {
@@ -35,7 +35,7 @@ func DecodeTombstone(file string, data []byte) (*Tombstone, error) {
 	}, nil
 }
 
-// Path returns where the tombstone lies.
+// Path returns the tombstone's path on the desired branch.
 func (t *Tombstone) Path() string {
 	return fmt.Sprintf("%s/%s/%s/%s.json", TombstonesPath, t.GVK, t.QualifiedName, t.UID)
 }

@@ -7,10 +7,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A UnitProvenance is what the UID of a new root Unit is made from (chapter A, section 8).
+// A UnitProvenance holds the inputs of a new root Unit's UID (docs/spec/a-documents.md, section 8).
 type UnitProvenance struct {
 	Kind, Name string
-	// Source is the desired source, nil for a Unit without.
+	// Source is the desired source, nil for a Unit without a source.
 	Source *Source
 	// SourceRevision is the applied commit, "" for none.
 	SourceRevision string

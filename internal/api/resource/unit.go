@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Unit is a desired Unit: what a driver is to make true (chapter A, section 7).
+// A Unit is a desired Unit, which a driver deploys (docs/spec/a-documents.md, section 7).
 type Unit struct {
 	// File is where it was read from, "" for a new one.
 	File     string
@@ -17,7 +17,7 @@ type Unit struct {
 	Spec *document.Node
 }
 
-// DecodeUnit reads a desired Unit. All its faults come as document.Errors.
+// DecodeUnit reads a desired Unit. It returns all problems as document.Errors.
 func DecodeUnit(file string, data []byte) (*Unit, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
@@ -50,7 +50,7 @@ func NewUnit(kind string, metadata Metadata, spec *document.Node) (*Unit, error)
 	return UnitFromNode("", u.Node())
 }
 
-// Says tells whether the document is the one that a Unit of this kind has with these metadata and this spec.
+// Says reports whether the Unit has this kind, metadata and spec.
 func (u *Unit) Says(kind string, metadata Metadata, spec *document.Node) bool {
 	return u.Kind == kind && u.Metadata.Equal(metadata) && document.Equal(u.Spec, spec)
 }
@@ -73,13 +73,13 @@ func (u *Unit) Node() *document.Node {
 // Encode writes the document. Equal Units have equal bytes, and so equal blob ids.
 func (u *Unit) Encode(f document.Format) ([]byte, error) { return document.Encode(f, u.Node()) }
 
-// HasReferences tells whether the spec still holds a reference expression.
+// HasReferences reports whether the spec still holds a reference expression.
 func (u *Unit) HasReferences() bool { return hasReferences(u.Spec) }
 
 // Source returns the source of the Unit, nil for one without.
 func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 
-// ResolvedInputs returns the fingerprints of what references were resolved from: the five-key mapping, or a null node.
+// ResolvedInputs returns the fingerprints of the referenced documents: the five-key mapping, or a null node.
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
 
 // Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
@@ -157,8 +157,7 @@ func (s *Source) Node() *document.Node {
 	return n
 }
 
-// unitDocuments are the shapes of whole Unit documents, by kind. Members beside those of the envelope are taken and mean nothing,
-// as the reference has it (chapter A, 7).
+// unitDocuments are the shapes of Unit documents by kind. Unknown top-level fields are ignored (docs/spec/a-documents.md, section 7).
 var unitDocuments = func() map[string]unitShapes {
 	all := map[string]unitShapes{}
 	for _, kind := range UnitKinds() {

@@ -4,11 +4,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// An AuthoredUnit is a Unit as people write it, or as a Stack generates it.
+// An AuthoredUnit is a Unit as users write it, or as a Stack generates it.
 type AuthoredUnit struct {
 	// File is where it was read from; errors point there.
 	File string
-	// At is the JSON Pointer of what it was made of in File: "" for the whole document, else a Unit template of a StackTemplate.
+	// At is its JSON Pointer in File: "" for the whole document, or that of a Unit template.
 	At   string
 	Kind string
 	// Name is metadata.name, a local name.
@@ -17,7 +17,7 @@ type AuthoredUnit struct {
 	Spec *document.Node
 }
 
-// DecodeAuthoredUnit reads an authored Unit. All its faults come as document.Errors.
+// DecodeAuthoredUnit reads an authored Unit. It returns all problems as document.Errors.
 func DecodeAuthoredUnit(file string, data []byte) (*AuthoredUnit, error) {
 	n, err := document.Decode(file, data)
 	if err != nil {
@@ -41,8 +41,8 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 	return &AuthoredUnit{File: file, Kind: kind, Name: n.Path("metadata", "name").Str(), Spec: n.Get("spec")}, nil
 }
 
-// CheckDirect checks what holds for Units outside Stacks only: the name is at most 63 characters, and the source has no
-// revision of its own (chapter B, section 2.3).
+// CheckDirect checks the rules for Units outside Stacks: a name of at most 63 characters, and no source revision
+// (docs/spec/b-apply-references.md, section 2.3).
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
 		return faultAt(u.File, nil, quote(u.Name)+" is not "+identifier.says, "shorten it", "metadata", "name")
@@ -57,16 +57,17 @@ func (u *AuthoredUnit) CheckDirect() error {
 // Source returns the authored source, or nil.
 func (u *AuthoredUnit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 
-// A Template is a part of an authored spec in which reference expressions may stand.
+// A Template is a part of an authored spec that may contain references.
 type Template struct {
 	// Pointer is the place of the node below spec, for example "/terraform/variables".
 	Pointer string
 	Node    *document.Node
-	// Typed tells that the positions of references are declared one by one, and that nulls are filled in.
+	// Typed reports that the positions of references are declared one by one, and that nulls are filled in.
 	Typed bool
 }
 
-// Templates returns the parts that may hold references, in the order in which they are resolved (chapter B, 5.2).
+// Templates returns the parts that may hold references, in the order in which they are resolved (docs/spec/b-apply-references.md, section
+// 5.2).
 func (u *AuthoredUnit) Templates() []Template {
 	var all []Template
 	for _, place := range u.templatePlaces() {
@@ -95,9 +96,9 @@ func (u *AuthoredUnit) Substitute(resolved map[string]*document.Node) *document.
 	return spec
 }
 
-// Normal returns the identity of the authored spec, S of chapter B 3.3: complete, without source.revision, references in
-// normal form. The hook normalizes what may hold references: a value of a template, or (typed) a single expression in a
-// typed position, where the normal form keeps an empty pointer. A nil hook keeps them as authored.
+// Normal returns the identity of the authored spec, S of docs/spec/b-apply-references.md, section 3.3: complete, without source.revision,
+// references in normal form. The hook normalizes what may hold references: a value of a template, or (typed) a single expression in a typed
+// position, where the normal form keeps an empty pointer. A nil hook keeps them as authored.
 func (u *AuthoredUnit) Normal(normalize func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {
 	spec, err := completion{reference: normalize}.node(shapesOf(u.Kind).authored, u.Spec)
 	if err != nil {

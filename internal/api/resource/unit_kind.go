@@ -8,9 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A UnitKind is everything that is known of a Unit kind without its driver (chapter G, section 1). Each kind is one value
-// in a file of its own, kind_*.go: whoever adds a kind writes that file, lists the value in unitKinds, and gives the driver a
-// folder below internal/driver.
+// A UnitKind describes a kind independently of its driver (docs/spec/g-drivers.md, section 1). Each has a file kind_*.go and an entry in
+// unitKinds.
 type UnitKind struct {
 	Kind string
 	// Driver and DriverVersion enter the input hash and desired documents.
@@ -24,31 +23,29 @@ type UnitKind struct {
 	shapes unitShapes
 	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
 	templates []templatePlace
-	// materializes tells that the kind publishes a payload tree beside its desired document.
+	// materializes reports that the kind publishes a payload tree beside its desired document.
 	materializes bool
-	// publishedOnly tells of a spec that it is never run and observed; nil for a kind that always is.
+	// publishedOnly reports whether a spec is never reconciled; nil if the kind always is.
 	publishedOnly func(spec *document.Node) bool
-	// checkResult and checkArtifact check a pointer, of one token at least, that the shapes allow, against what a spec of
-	// the kind says that it leaves; nil leaves it at the shapes.
+	// checkResult and checkArtifact, if set, check a non-empty pointer that the shapes allow against the producer's spec.
 	checkResult   func(spec *document.Node, pointer string, tokens []string) error
 	checkArtifact func(spec *document.Node, pointer string, tokens []string) error
 }
 
-// A Scaffold is the text of a new Unit of a kind (chapter A, section 9). NAME stands for the Unit's name, REGISTRY for the registry
-// and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
+// A Scaffold is the text of a new Unit of a kind (docs/spec/a-documents.md, section 9). NAME stands for the Unit's name, REGISTRY for the
+// registry and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
 // that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the source.
 type Scaffold struct {
 	// Inputs is the pattern of the files that decide whether the Unit is new, "" for a kind without source.
 	Inputs string
-	// Spec is what follows spec.source: lines indented by two blanks.
+	// Spec holds the lines after spec.source, indented by two spaces.
 	Spec string
 }
 
 // unitShapes are the shapes of one Unit kind: its authored and desired spec, and the result in its Receipts.
 type unitShapes struct{ authored, desired, result *shape }
 
-// A templatePlace is a part of an authored spec in which references may stand: the members that lead to it, and for
-// positions that are declared one by one their shape.
+// A templatePlace is the path of a template in an authored spec and, for typed positions, its shape.
 type templatePlace struct {
 	path  []string
 	typed *shape
@@ -83,13 +80,13 @@ func UnitKinds() []string {
 	return names
 }
 
-// Reconciles tells whether a Unit of this kind and spec is ever run and observed. One that is not is published only: its
-// state is MATERIALIZED and it never has a Receipt (chapter D, 2.1).
+// Reconciles reports whether a Unit of this kind and spec is ever run and observed. One that is not is published only: its state is
+// MATERIALIZED and it never has a Receipt (docs/spec/d-reconcile.md, section 2.1).
 func (k UnitKind) Reconciles(spec *document.Node) bool {
 	return k.publishedOnly == nil || !k.publishedOnly(spec)
 }
 
-// Materializes tells whether the kind publishes a payload tree beside its desired document.
+// Materializes reports whether the kind publishes a payload tree beside its desired document.
 func (k UnitKind) Materializes() bool { return k.materializes }
 
 func shapesOf(kind string) unitShapes {
@@ -110,7 +107,7 @@ func (t templatePlace) node(spec *document.Node) *document.Node {
 
 func (t templatePlace) pointer() string { return "/" + strings.Join(t.path, "/") }
 
-// replaced returns n with the value at a path of members, all of which are there.
+// replaced returns n with the value at a path of fields, all of which are there.
 func replaced(n *document.Node, path []string, value *document.Node) *document.Node {
 	if len(path) == 0 {
 		return value

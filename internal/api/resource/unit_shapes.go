@@ -1,6 +1,6 @@
 package resource
 
-// The parts that all Unit kinds share (chapter A, section 7; chapter G, section 1.3).
+// The parts that all Unit kinds share (docs/spec/a-documents.md, section 7; docs/spec/g-drivers.md, section 1.3).
 var (
 	authoredSource = named("source", object("Where the files of the Unit are, and which of them are its inputs.",
 		requiredField("path", text(sourcePath),
@@ -32,7 +32,7 @@ var (
 		requiredField("type", oneOf("aws-ecr"), "aws-ecr: a login token of Amazon ECR, from the ambient AWS credentials.")))
 )
 
-// specSchemaField takes a "$schema" inside spec, as the reference's reader does; it is never written.
+// specSchemaField accepts and drops a "$schema" inside spec, as the Python implementation does.
 var specSchemaField = field{name: schemaKey, shape: anyText, presence: dropped}
 
 func authoredSourceField() field {

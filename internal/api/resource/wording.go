@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// expects names what the shape takes, with its article.
+// expects names the shape's type, with its article.
 func (s *shape) expects() string {
 	switch s.kind {
 	case listShape:
@@ -72,7 +72,7 @@ func plural(n int, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
-// quote quotes a text for an error message, cut when it is long.
+// quote quotes and shortens a string for an error message.
 func quote(s string) string {
 	const limit = 60
 	if r := []rune(s); len(r) > limit {

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// observeEvery is how often an Application is read. Argo CD itself looks at the ref every two or three minutes.
+// observeEvery is how often an Application is read. Argo CD itself polls the branch every two or three minutes.
 const observeEvery = 5 * time.Second
 
 var applications = schema.GroupVersionResource{Group: "argoproj.io", Version: "v1alpha1", Resource: "applications"}
@@ -32,7 +32,7 @@ type observer struct {
 	every           time.Duration
 }
 
-// An application is what we read of an Argo CD Application.
+// An application holds the relevant fields of an Argo CD Application.
 type application struct {
 	Spec *struct {
 		Source  *struct{} `json:"source"`
@@ -54,7 +54,7 @@ type application struct {
 	} `json:"status"`
 }
 
-// observer finds the way to the Unit's Application.
+// observer connects to the Unit's Application.
 func (d *Driver) observer(u driver.Unit) (*observer, error) {
 	spec := config.Decode(u.Spec).Delivery.Observer
 	if spec == nil {
@@ -94,7 +94,7 @@ func parseApplication(text []byte) (*application, error) {
 		return nil, &driver.Error{Op: "read the Application", Detail: "its JSON cannot be read: " + err.Error(), Err: err}
 	}
 	if a.Spec == nil || a.Spec.Source == nil || a.Spec.Sources != nil {
-		return nil, &driver.Error{Op: "read the Application", Detail: "it has not exactly one source",
+		return nil, &driver.Error{Op: "read the Application", Detail: "it does not have exactly one source",
 			Fix: "observe an Application whose spec.source is the desired ref"}
 	}
 	for _, known := range []struct {
@@ -105,13 +105,13 @@ func parseApplication(text []byte) (*application, error) {
 		{"health", a.Status.Health.Status, []string{"", "Healthy", "Progressing", "Degraded", "Suspended", "Missing", "Unknown"}},
 	} {
 		if !slices.Contains(known.values, known.value) {
-			return nil, &driver.Error{Op: "read the Application", Detail: fmt.Sprintf("%q is no known %s status", known.value, known.what)}
+			return nil, &driver.Error{Op: "read the Application", Detail: fmt.Sprintf("%q is not a known %s status", known.value, known.what)}
 		}
 	}
 	return a, nil
 }
 
-// state says in one line how the Application is.
+// state summarizes the Application in one line.
 func (a *application) state() string {
 	if a == nil {
 		return "it does not exist"
@@ -161,7 +161,7 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 			return false, err
 		}
 		return false, &driver.Error{Op: op, Detail: "it is degraded: " + a.state(),
-			Fix: "correct what it says; the manifests are published"}
+			Fix: "fix the cause; the manifests are published"}
 	})
 	if err != nil {
 		return driver.Result{}, err
@@ -175,9 +175,9 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	return driver.Result{Result: document.From(config.Result{Observed: observed})}, nil
 }
 
-// until reads the Application until done says so, and logs changes of its state.
+// until polls the Application until done returns true, and logs changes of its state.
 func (o *observer) until(ctx context.Context, u driver.Unit, op string, done func(*application) (bool, error)) error {
-	begun, said := time.Now(), ""
+	begun, logged := time.Now(), ""
 	// A server that has never answered may not exist, so only later failures are retried.
 	outage := retry.Policy{Attempts: 1, Delay: o.every, Notify: func(_ int, err error, _ time.Duration) {
 		_, _ = fmt.Fprintf(u.Log, "retrying: %v\n", err)
@@ -196,14 +196,14 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, done fun
 			return err
 		}
 		state := a.state()
-		if state != said {
+		if state != logged {
 			_, _ = fmt.Fprintf(u.Log, "waiting for the Application %s: %s\n", o.name, state)
-			said = state
+			logged = state
 		}
 		if time.Since(begun) >= o.timeout {
 			return &driver.Error{Op: op, Pointer: "/delivery/observer/timeoutSeconds",
 				Detail: fmt.Sprintf("not within %s: %s", o.timeout, state),
-				Fix:    "see whether the Application reads the desired ref, or give it more time"}
+				Fix:    "check that the Application tracks the desired branch, or raise timeoutSeconds"}
 		}
 		select {
 		case <-ctx.Done():

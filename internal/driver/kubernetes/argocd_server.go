@@ -34,9 +34,9 @@ type argocdConfig struct {
 	} `json:"users"`
 }
 
-// An argocdServer is how one Argo CD is reached.
+// An argocdServer holds the connection settings of one server.
 type argocdServer struct {
-	Server            string `json:"server"` // a host, with its port if that is another one
+	Server            string `json:"server"` // HOST or HOST:PORT
 	Insecure          bool   `json:"insecure"`
 	PlainText         bool   `json:"plain-text"`
 	Root              string `json:"grpc-web-root-path"`
@@ -66,34 +66,34 @@ func (d *Driver) overAPI(name, app, namespace string) (func(context.Context) (*a
 			return nil, err
 		}
 		request.Header.Set("Authorization", "Bearer "+token)
-		answer, err := client.Do(request)
+		response, err := client.Do(request)
 		if err != nil {
 			return nil, &driver.Error{Op: op, Detail: err.Error(),
-				Fix: "look whether the server can be reached from here, and trusts and is trusted", Err: err}
+				Fix: "check that the server is reachable and that its TLS certificates are valid", Err: err}
 		}
-		defer func() { _ = answer.Body.Close() }()
-		text, err := io.ReadAll(io.LimitReader(answer.Body, document.MaxSize))
+		defer func() { _ = response.Body.Close() }()
+		text, err := io.ReadAll(io.LimitReader(response.Body, document.MaxSize))
 		if err != nil {
 			return nil, &driver.Error{Op: op, Err: err}
 		}
-		said := answer.Status
+		status := response.Status
 		var failure struct{ Message string }
-		if answer.StatusCode != http.StatusOK && json.Unmarshal(text, &failure) == nil && failure.Message != "" {
-			said += ": " + d.options.Mask.String(failure.Message)
+		if response.StatusCode != http.StatusOK && json.Unmarshal(text, &failure) == nil && failure.Message != "" {
+			status += ": " + d.options.Mask.String(failure.Message)
 		}
-		switch answer.StatusCode {
+		switch response.StatusCode {
 		case http.StatusOK:
 			return parseApplication(text)
 		case http.StatusNotFound:
 			return nil, nil
 		case http.StatusUnauthorized:
-			return nil, &driver.Error{Op: op, Detail: "the server answered " + said,
-				Fix: "log in again with argocd login, or give ARGOCD_AUTH_TOKEN a token that is valid"}
-		case http.StatusForbidden: // for what does not exist, too
-			return nil, &driver.Error{Op: op, Detail: "the server answered " + said,
-				Fix: "let the account get this Application; the server says the same of one that does not exist"}
+			return nil, &driver.Error{Op: op, Detail: "the server answered " + status,
+				Fix: "log in again with argocd login, or set ARGOCD_AUTH_TOKEN to a valid token"}
+		case http.StatusForbidden: // also for a missing Application
+			return nil, &driver.Error{Op: op, Detail: "the server answered " + status,
+				Fix: "check that the Application exists and that the account may get it"}
 		}
-		return nil, &driver.Error{Op: op, Detail: "the server answered " + said, Fix: "look at the server's state and run again"}
+		return nil, &driver.Error{Op: op, Detail: "the server answered " + status, Fix: "check the server and run again"}
 	}, nil
 }
 
@@ -102,7 +102,7 @@ func contextError(detail, fix string) error {
 }
 
 // argocdLogin finds a server and a token for it as the argocd command does: those of the context, unless ARGOCD_SERVER and
-// ARGOCD_AUTH_TOKEN say otherwise. With both of them there need not be a file.
+// ARGOCD_AUTH_TOKEN override them. If both are set, no file is needed.
 func (d *Driver) argocdLogin(name string) (server argocdServer, token string, err error) {
 	token, _ = driver.Lookup(d.options.Env, "ARGOCD_AUTH_TOKEN")
 	given, _ := driver.Lookup(d.options.Env, "ARGOCD_SERVER")
@@ -113,7 +113,7 @@ func (d *Driver) argocdLogin(name string) (server argocdServer, token string, er
 			return argocdServer{Server: given}, token, nil
 		}
 		return server, "", contextError(file+" does not exist",
-			"log in with argocd login in a step before, or set ARGOCD_SERVER and ARGOCD_AUTH_TOKEN")
+			"log in with argocd login in an earlier step, or set ARGOCD_SERVER and ARGOCD_AUTH_TOKEN")
 	} else if err != nil {
 		return server, "", contextError(err.Error(), "")
 	}
@@ -140,7 +140,7 @@ func (d *Driver) argocdLogin(name string) (server argocdServer, token string, er
 	switch {
 	case !found:
 		return server, "", contextError(fmt.Sprintf("%s has no context %q", file, name),
-			"log in with argocd login --name "+name+" in a step before, or correct the name")
+			"log in with argocd login --name "+name+" in an earlier step, or correct the name")
 	case server.Core:
 		return server, "", contextError("the context "+name+" works without a server (core)", "use access: kubernetes")
 	case given != "":
@@ -165,7 +165,7 @@ func (d *Driver) argocdFile() string {
 	return filepath.Join(look("HOME"), ".config", "argocd", "config")
 }
 
-// connect returns the server's address and a client that trusts what the login said.
+// connect returns the server's address and a client with the TLS settings of the login.
 func (s argocdServer) connect() (*url.URL, *http.Client, error) {
 	scheme := "https"
 	if s.PlainText {
@@ -173,13 +173,13 @@ func (s argocdServer) connect() (*url.URL, *http.Client, error) {
 	}
 	address, err := url.Parse(scheme + "://" + s.Server + "/" + strings.Trim(s.Root, "/"))
 	if err != nil || address.Host != s.Server {
-		return nil, nil, fmt.Errorf("%q is no HOST or HOST:PORT", s.Server)
+		return nil, nil, fmt.Errorf("%q is not HOST or HOST:PORT", s.Server)
 	}
-	config := &tls.Config{InsecureSkipVerify: s.Insecure} //nolint:gosec // whoever logged in said so
+	config := &tls.Config{InsecureSkipVerify: s.Insecure} //nolint:gosec // the user chose this at login
 	if len(s.Authority) > 0 {
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(s.Authority) {
-			return nil, nil, errors.New("certificate-authority-data of " + s.Server + " is no certificate")
+			return nil, nil, errors.New("certificate-authority-data of " + s.Server + " is not a certificate")
 		}
 	}
 	if len(s.ClientCertificate) > 0 {

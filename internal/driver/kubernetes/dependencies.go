@@ -18,13 +18,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// maxChart is how many bytes the archive of a chart may have; Helm takes 100 MiB of what is in it.
+// maxChart limits the size of a chart archive. Helm applies the same limit to its content.
 const maxChart = 100 << 20
 
-// The media types that the layer with a chart has in a registry.
+// chartLayers are the media types of a chart in a registry.
 var chartLayers = []types.MediaType{"application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"}
 
-// charts are the archives that were fetched in this run: each is asked for once, and is the same for all Units.
+// charts caches the archives of one run, so that all Units get the same bytes.
 type charts struct {
 	mu    sync.Mutex
 	known map[chart.Dependency][]byte
@@ -41,13 +41,13 @@ func (c fetchedChart) String() string {
 	return c.Name + "-" + c.Version + "@sha256:" + document.SHA256Hex(c.archive)
 }
 
-// fetchCharts fetches dependencies from where Chart.yaml says that they are.
+// fetchCharts fetches dependencies from their repositories.
 func (d *Driver) fetchCharts(ctx context.Context, r driver.Rendering, op string, wanted []chart.Dependency) ([]fetchedChart, error) {
 	if r.Untrusted != nil {
-		return nil, &driver.Error{Op: op, Detail: (&chart.MissingError{Charts: wanted}).Error() + ", and no other place is asked for a stranger's code: " + r.Untrusted.Reason,
-			Fix: "run helm dependency build and commit what it puts there, or let somebody plan this who may push to this repository"}
+		return nil, &driver.Error{Op: op, Detail: (&chart.MissingError{Charts: wanted}).Error() + ", and nothing is downloaded for untrusted code: " + r.Untrusted.Reason,
+			Fix: "run helm dependency build and commit charts/, or plan from a branch of this repository"}
 	}
-	d.charts.mu.Lock() // Units of one template want the same ones
+	d.charts.mu.Lock() // Units of one template need the same charts
 	defer d.charts.mu.Unlock()
 	repositories := d.newRepositories()
 	var found []fetchedChart
@@ -67,7 +67,7 @@ func (d *Driver) fetchCharts(ctx context.Context, r driver.Rendering, op string,
 		}
 		c := fetchedChart{w, archive}
 		found = append(found, c)
-		_, _ = fmt.Fprintf(r.Log, "CHART   %s from %s\n", c, shownURL(w.Repository))
+		_, _ = fmt.Fprintf(r.Log, "CHART   %s from %s\n", c, redactURL(w.Repository))
 	}
 	return found, nil
 }
@@ -104,7 +104,7 @@ func (d *Driver) pullChart(ctx context.Context, r driver.Rendering, w chart.Depe
 		if err != nil {
 			return nil, session.Error(op, repository, err)
 		}
-		archive, err := content.Compressed() // it fails at its end when the digest is another one
+		archive, err := content.Compressed() // reading verifies the digest
 		if err != nil {
 			return nil, session.Error(op, repository, err)
 		}
@@ -114,7 +114,7 @@ func (d *Driver) pullChart(ctx context.Context, r driver.Rendering, w chart.Depe
 		}
 		return data, nil
 	}
-	return nil, &driver.Error{Op: op, Detail: "the registry has something else than a chart there",
+	return nil, &driver.Error{Op: op, Detail: "the artifact is not a Helm chart",
 		Fix: "correct the repository in Chart.yaml"}
 }
 

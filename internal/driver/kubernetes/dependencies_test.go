@@ -106,8 +106,8 @@ func TestChartsOfRepository(t *testing.T) {
 	}{
 		"exact version":         {},
 		"range with a lock":     {version: "^2.0.0", lock: "2.0.1"},
-		"range without a lock":  {version: "^2.0.0", fails: "it has no Chart.lock that says which version of cache is meant"},
-		"lock of another range": {version: "^3.0.0", lock: "2.0.1", fails: "its Chart.lock does not fit cache ^3.0.0"},
+		"range without a lock":  {version: "^2.0.0", fails: "it has no Chart.lock that pins the version of cache"},
+		"lock of another range": {version: "^3.0.0", lock: "2.0.1", fails: "its Chart.lock does not match cache ^3.0.0"},
 		"version is gone":       {version: "2.0.2", fails: "fetch the chart cache 2.0.2 from https://SERVER/charts: the repository's index does not have it"},
 		"another digest":        {digest: strings.Repeat("0", 64), fails: "cache.tgz has the digest sha256:" + digest + ", but the repository's index says sha256:000"},
 		"credentials":           {secret: password, known: password},
@@ -199,7 +199,7 @@ func TestChartsOfRegistry(t *testing.T) {
 		"public":            {},
 		"credentials":       {secret: password, known: password},
 		"wrong credentials": {secret: password, known: "canary-of-others", fails: "401 Unauthorized"},
-		"no chart":          {kind: types.DockerLayer, fails: "the registry has something else than a chart there"},
+		"no chart":          {kind: types.DockerLayer, fails: "the artifact is not a Helm chart"},
 		"tampered":          {tampered: true, fails: "error verifying sha256 checksum"},
 		"no such version":   {version: "2.0.2", fails: "pull the chart cache 2.0.2 from oci://HOST/acme: the registry answered 404"},
 	} {
@@ -255,9 +255,9 @@ func TestChartsOfNobody(t *testing.T) {
 		"http://robot:" + password + "@" + host: "fetch the chart cache 1.0.0 from http://" + host + ": " + host + " cannot be reached",
 		"oci://" + host + "/acme":               "see that " + host + " can be reached from here",
 		"oci://acme":                            "its repository \"acme/cache\" names no registry",
-		"ftp://" + host:                         "its repository is no URL of a chart repository or a registry",
+		"ftp://" + host:                         "its repository is not the URL of a chart repository or a registry",
 		"file://../cache":                       "the dependency file://../cache: it is not in the repository",
-		"@stable":                               "it has no Chart.lock that says which version of cache is meant",
+		"@stable":                               "it has no Chart.lock that pins the version of cache",
 	} {
 		_, _, err := renderShop(t, repository, "1.0.0", "")
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), password) {
@@ -306,7 +306,7 @@ func TestStrangersFetchNothing(t *testing.T) {
 	program, err := os.Executable()
 	check(t, err)
 	_, err = New(Options{Program: program}).Materialize(t.Context(), driver.Rendering{Spec: spec, SourceDir: source, TempDir: t.TempDir(), Log: io.Discard, Untrusted: &driver.Distrust{Reason: "the pull request comes from a fork"}})
-	if err == nil || !strings.Contains(err.Error(), "no other place is asked for a stranger's code: the pull request comes from a fork") || asked != 0 {
+	if err == nil || !strings.Contains(err.Error(), "nothing is downloaded for untrusted code: the pull request comes from a fork") || asked != 0 {
 		t.Errorf("want it refused and the server not asked, got %v, %d requests", err, asked)
 	}
 }

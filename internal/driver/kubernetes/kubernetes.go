@@ -23,11 +23,11 @@ const Kind = "KubernetesManifests"
 
 // Options configure the driver.
 type Options struct {
-	// Program is the path of this program, which renders charts as a process of its own: it is started with RenderArgument.
+	// Program is the path of this program, which renders charts in a child process started with RenderArgument.
 	Program string
-	// Env is the environment of credential plugins ("NAME=value"), already scrubbed: it says where the kubeconfig is.
+	// Env is the environment of credential plugins ("NAME=value"), already filtered. It also locates the kubeconfig.
 	Env []string
-	// RenderTimeout bounds one rendering; 0 is five minutes, of which a chart needs one second.
+	// RenderTimeout bounds one rendering; 0 is five minutes.
 	RenderTimeout time.Duration
 	// DeleteObjects makes "delete" the deletion policy of Units that set none.
 	DeleteObjects bool

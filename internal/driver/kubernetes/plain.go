@@ -68,8 +68,7 @@ func copyManifests(r driver.Rendering, spec config.Spec) (map[string][]byte, err
 	return files, nil
 }
 
-// selectFiles are the files that a pattern selects below a directory. A match that is a symbolic link is an error: the ref holds
-// files only, and what a link leads to may be selected by its own name.
+// selectFiles returns the matches of a pattern below a directory. It refuses symbolic links, because a payload holds only files.
 func selectFiles(index *source.Index, at, pattern, pointer string) ([]string, error) {
 	matches, err := index.Glob(at, pattern)
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
 )
 
-// repositories are the chart repositories that one rendering asks: plain HTTP servers with an index.
+// repositories downloads charts from HTTP repositories for one rendering.
 type repositories struct {
 	driver  *Driver
 	file    string // repositories.yaml, where "helm repo add" keeps credentials
@@ -45,7 +45,7 @@ type repositoryEntry struct {
 	PassCredentialsAll bool   `json:"pass_credentials_all"`
 }
 
-// A repositoryIndex is as much as we need of an index.yaml.
+// A repositoryIndex holds the relevant fields of an index.yaml.
 type repositoryIndex struct {
 	Entries map[string][]struct {
 		Version string   `json:"version"`
@@ -90,12 +90,12 @@ func (d *Driver) newRepositories() *repositories {
 	return r
 }
 
-// fetch returns the archive of a chart, which has the digest that the index says.
+// fetch downloads a chart and verifies its digest against the index.
 func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, error) {
-	op := "fetch the chart " + w.String() + " from " + shownURL(w.Repository)
+	op := "fetch the chart " + w.String() + " from " + redactURL(w.Repository)
 	base, err := url.Parse(w.Repository)
 	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
-		return nil, &driver.Error{Op: op, Detail: "its repository is no URL of a chart repository or a registry",
+		return nil, &driver.Error{Op: op, Detail: "its repository is not the URL of a chart repository or a registry",
 			Fix: "write https://… or oci://… in Chart.yaml, and run helm dependency update"}
 	}
 	if r.err != nil {
@@ -115,7 +115,7 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 		}
 		at, err := base.Parse(v.URLs[0])
 		if err != nil || at.Scheme != "https" && at.Scheme != "http" {
-			return nil, &driver.Error{Op: op, Detail: "the repository's index has no address for it that can be fetched"}
+			return nil, &driver.Error{Op: op, Detail: "the repository's index has no HTTP URL for it"}
 		}
 		archive, err := r.get(ctx, op, base, at)
 		if err != nil {
@@ -125,16 +125,16 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 		if want != "" && !strings.EqualFold(want, got) {
 			return nil, &driver.Error{Op: op,
 				Detail: fmt.Sprintf("%s has the digest sha256:%s, but the repository's index says sha256:%s",
-					shownURL(at.String()), got, want),
-				Fix: "ask who runs the repository; do not use this file"}
+					redactURL(at.String()), got, want),
+				Fix: "contact the repository's operator; do not use this file"}
 		}
 		return archive, nil
 	}
 	return nil, &driver.Error{Op: op, Detail: "the repository's index does not have it",
-		Fix: "look whether the version was removed, and run helm dependency update"}
+		Fix: "check whether the version was removed, and run helm dependency update"}
 }
 
-// index reads what a repository has, once.
+// index returns the cached index of a repository.
 func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*repositoryIndex, error) {
 	if known := r.indexes[base.String()]; known != nil {
 		return known, nil
@@ -145,14 +145,14 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	}
 	index := &repositoryIndex{}
 	if err := yaml.Unmarshal(text, index); err != nil || index.Entries == nil {
-		return nil, &driver.Error{Op: op, Detail: "its index.yaml is no index of charts",
+		return nil, &driver.Error{Op: op, Detail: "its index.yaml is not a chart index",
 			Fix: "correct the repository in Chart.yaml", Err: err}
 	}
 	r.indexes[base.String()] = index
 	return index, nil
 }
 
-// get does one request. Credentials go to the repository's own server only, unless its entry says otherwise.
+// get sends one request. Credentials go to the repository's own server only, unless its entry says otherwise.
 func (r *repositories) get(ctx context.Context, op string, repository, at *url.URL) ([]byte, error) {
 	entry := r.entry(repository)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), http.NoBody)
@@ -176,27 +176,27 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 		return nil, &driver.Error{Op: op, Detail: r.file + ": " + err.Error(), Fix: "correct the entry of this repository", Err: err}
 	}
 	defer client.CloseIdleConnections()
-	answer, err := client.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		if failed, ok := errors.AsType[*url.Error](err); ok {
 			err = failed.Err // without the address, which may hold a password
 		}
 		return nil, &driver.Error{Op: op, Detail: at.Host + " cannot be reached: " + err.Error(),
-			Fix: "look whether it can be reached from here, then run again; charts that are committed to charts/ need no server", Err: err}
+			Fix: "check the network and run again; charts that are committed to charts/ need no server", Err: err}
 	}
-	defer func() { _ = answer.Body.Close() }()
-	shown := shownURL(at.String())
-	switch answer.StatusCode {
+	defer func() { _ = response.Body.Close() }()
+	shown := redactURL(at.String())
+	switch response.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return nil, &driver.Error{Op: op, Detail: fmt.Sprintf("%s: the server answered %s (access with: %s)", shown,
-			answer.Status, access), Fix: "log in with helm repo add --username, or name its file in HELM_REPOSITORY_CONFIG"}
+			response.Status, access), Fix: "log in with helm repo add --username, or name its file in HELM_REPOSITORY_CONFIG"}
 	default:
-		return nil, &driver.Error{Op: op, Detail: shown + ": the server answered " + answer.Status,
-			Fix: "correct the repository in Chart.yaml, or run again when the server is well"}
+		return nil, &driver.Error{Op: op, Detail: shown + ": the server answered " + response.Status,
+			Fix: "correct the repository in Chart.yaml, or run again when the server has recovered"}
 	}
 	var text bytes.Buffer
-	switch n, err := io.Copy(&text, io.LimitReader(answer.Body, maxChart+1)); {
+	switch n, err := io.Copy(&text, io.LimitReader(response.Body, maxChart+1)); {
 	case err != nil:
 		return nil, &driver.Error{Op: op, Detail: shown + ": " + err.Error(), Fix: "run again", Err: err}
 	case n > maxChart:
@@ -205,7 +205,7 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 	return text.Bytes(), nil
 }
 
-// entry is what Helm knows of a repository, or nothing.
+// entry returns Helm's settings for a repository, or the zero value.
 func (r *repositories) entry(repository *url.URL) repositoryEntry {
 	for _, e := range r.entries {
 		if strings.TrimSuffix(e.URL, "/") == strings.TrimSuffix(repository.String(), "/") {
@@ -215,9 +215,9 @@ func (r *repositories) entry(repository *url.URL) repositoryEntry {
 	return repositoryEntry{}
 }
 
-// client trusts what the entry says. Go takes credentials away when a server sends it to another one.
+// client returns a client with the entry's TLS settings. It drops credentials on a redirect to another host.
 func (e repositoryEntry) client() (*http.Client, error) {
-	config := &tls.Config{InsecureSkipVerify: e.Insecure} //nolint:gosec // whoever added the repository said so
+	config := &tls.Config{InsecureSkipVerify: e.Insecure} //nolint:gosec // the user chose this for the repository
 	if e.CAFile != "" {
 		text, err := os.ReadFile(e.CAFile)
 		if err != nil {
@@ -243,8 +243,8 @@ func (e repositoryEntry) client() (*http.Client, error) {
 	return &http.Client{Transport: transport, Timeout: 10 * time.Minute}, nil
 }
 
-// shownURL is an address as people may see it: without a login, and without a query, which may be a signature.
-func shownURL(address string) string {
+// redactURL removes the credentials and the query, which may hold a signature.
+func redactURL(address string) string {
 	u, err := url.Parse(address)
 	if err != nil {
 		return "its repository"

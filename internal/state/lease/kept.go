@@ -8,11 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// keptMark parts the owner of a lease from the reason why the lease stays after its run. Owners are for people (chapter D, 6.2),
-// so that other implementations take it as part of the name.
+// keptMark separates a lease's owner from the reason for keeping it. Other implementations read both as the owner's name.
 const keptMark = "; kept after its run: "
 
-// Keep says in a lease that the caller holds why it stays when the caller is gone: something has to be done first by a person.
+// Keep records in the caller's lease why it must stay until an operator acts.
 func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) error {
 	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		held, err := Find(current, l.QualifiedName)
@@ -36,7 +35,7 @@ func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) e
 	return err
 }
 
-// Kept tells which run kept a lease for people, and why; false for any other lease.
+// Kept returns the run that kept a lease for an operator and its reason, or false.
 func Kept(l *resource.EffectLease) (run, why string, ok bool) { return strings.Cut(l.Owner, keptMark) }
 
 func withoutPath(edits []gitstate.Edit, path string) []gitstate.Edit {

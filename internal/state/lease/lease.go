@@ -1,10 +1,6 @@
-// Package lease keeps effect leases: the promise of a run that nobody else changes the world for a Unit while it does
-// (chapter D, section 6). A lease is one small document on a branch of its own. Whoever makes it exist by a
-// compare-and-swap holds the Unit; there is no clock and no expiry, so a lease that a killed run left behind stays until a
-// person who knows that the run is gone recovers it.
-//
-// The package knows the branch, the documents and the commit messages, which other implementations read and write too. It
-// does not know what a lease is for: when to take one, and when the end of an effect is certain, is the engine's business.
+// Package lease stores effect leases, which give one run the exclusive right to change a Unit's infrastructure (docs/spec/d-reconcile.md,
+// section 6). A lease is a document on its own branch, created by compare-and-swap. It never expires, so the lease of a killed run stays
+// until it is recovered. Callers decide when to take and release leases.
 package lease
 
 import (
@@ -18,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// storeMark is the content of the file that says what the branch is.
+// storeMark is the content of the file that identifies a lease branch.
 const storeMark = "branch\n"
 
 // A Store is the lease branch of one environment.
@@ -28,8 +24,8 @@ type Store struct {
 	owner string
 }
 
-// A SharedBranchError refuses a lease branch that is also the desired or observed one: every lease would move the very
-// head that its holder has to compare with, so that no effect could ever start (chapter D, 6.1).
+// A SharedBranchError refuses a lease branch that is also the desired or observed branch. Each lease would move the head that its holder
+// compares, so no driver could start.
 type SharedBranchError struct{ Ref, Role string }
 
 func (e *SharedBranchError) Error() string {
@@ -37,8 +33,7 @@ func (e *SharedBranchError) Error() string {
 		"for example gitopsctr/leases/{environment}", e.Ref, e.Role)
 }
 
-// New returns the store on the branch ref, which must be neither of the environment's own. owner is written into leases
-// for people, see Owner.
+// New returns the store on branch ref, which must not be the desired or observed branch. owner is a formatted Owner.
 func New(git *gitstate.Store, ref string, refs resource.Refs, owner string) (*Store, error) {
 	switch ref {
 	case refs.Desired:
@@ -52,30 +47,29 @@ func New(git *gitstate.Store, ref string, refs resource.Refs, owner string) (*St
 // Ref is the short name of the branch.
 func (s *Store) Ref() string { return s.ref }
 
-// A Claim is what a lease is asked for.
+// A Claim is a request for a lease.
 type Claim struct {
 	// Unit is the qualified name, UID the incarnation.
 	Unit, UID string
 	// DesiredRevision is the commit of the desired branch that the run works on; Snapshot is the Unit there.
 	DesiredRevision string
 	Snapshot        *resource.LeaseSnapshot
-	// Resume adopts a lease of the same incarnation and snapshot that is there already: only for a teardown whose evidence
-	// shows that the effect has ended (chapter D, 6.3).
+	// Resume adopts a lease of the same incarnation and snapshot that is there already: only for a teardown whose evidence shows that the
+	// effect has ended (docs/spec/d-reconcile.md, section 6.3).
 	Resume bool
-	// Ended tells whether the effect behind a lease that is there is known to have ended; such a lease is replaced. Nil is
-	// never.
+	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
 	Ended func(*resource.EffectLease) (bool, error)
 }
 
-// A HeldError tells that somebody holds the Unit.
+// A HeldError reports that another run holds the Unit's lease.
 type HeldError struct{ Lease *resource.EffectLease }
 
 func (e *HeldError) Error() string {
 	return fmt.Sprintf("Unit %s is leased by %s", e.Lease.QualifiedName, e.Lease.Owner)
 }
 
-// Acquire makes the lease exist, or fails with a *HeldError. Claims that are made at the same time are pushed together.
-// After another error the lease may be there nevertheless: Release it.
+// Acquire creates the lease or returns a *HeldError. Concurrent claims are pushed together. After any other error the lease may exist, so
+// call Release.
 func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, error) {
 	token, err := newToken()
 	if err != nil {
@@ -99,7 +93,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 		var changes []gitstate.Change
 		switch {
 		case held == nil:
-		case held.Token == token: // an earlier attempt was published, its answer lost
+		case held.Token == token: // an earlier push succeeded, but its response was lost
 			return nil, nil
 		case c.Resume && held.UID == c.UID && held.Snapshot != nil && *held.Snapshot == *c.Snapshot:
 			got = held
@@ -132,7 +126,7 @@ func (c Claim) ended(held *resource.EffectLease) (bool, error) {
 	return c.Ended(held)
 }
 
-// newToken is "lease-" and the SHA-256 of 32 random bytes (chapter D, 6.2).
+// newToken is "lease-" and the SHA-256 of 32 random bytes (docs/spec/d-reconcile.md, section 6.2).
 func newToken() (string, error) {
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {

@@ -12,7 +12,7 @@ import (
 // localRun stands for the run id outside of a workflow.
 const localRun = "local"
 
-// An Owner tells people who holds a lease: run id, attempt, host and process (chapter D, 6.2).
+// An Owner identifies the holder of a lease (docs/spec/d-reconcile.md, section 6.2).
 type Owner struct {
 	// Run is the id of the workflow run, "" outside of one; Attempt counts its attempts, "" is the first.
 	Run, Attempt string
@@ -50,7 +50,7 @@ func ParseOwner(s string) (Owner, bool) {
 	return Owner{Run: run, Attempt: attempt, Host: rest[:i], PID: pid}, true
 }
 
-// A Holder is what is known of the holder of a lease.
+// A Holder is the known state of a lease's owner.
 type Holder string
 
 // The holders.
@@ -58,11 +58,10 @@ const (
 	Unknown   Holder = "unknown"   // it may still run
 	Ours      Holder = "ours"      // this very process
 	Running   Holder = "running"   // a process that runs on this host
-	Abandoned Holder = "abandoned" // a process of this host that is gone; what it had started may still run
+	Abandoned Holder = "abandoned" // an exited process of this host, whose children may still run
 )
 
-// HolderOf says what this process, as self, can tell of the holder of a lease. Only leases taken outside of a workflow on
-// this host are looked at more closely: process ids of other hosts and containers mean nothing here.
+// HolderOf classifies a lease's owner as seen from self. It checks process IDs only for local runs on this host.
 func HolderOf(l *resource.EffectLease, self string) Holder {
 	if l.Owner == self {
 		return Ours

@@ -15,7 +15,7 @@ type Tree interface {
 	Blob(path string) (id string, ok bool)
 }
 
-// Find returns the lease of a Unit, nil when nobody holds it.
+// Find returns the lease of a Unit, or nil.
 func Find(tree Tree, unit string) (*resource.EffectLease, error) {
 	path, err := representation(tree, resource.LeasesPath+"/"+unit)
 	if err != nil || path == "" {
@@ -24,8 +24,7 @@ func Find(tree Tree, unit string) (*resource.EffectLease, error) {
 	return read(tree, path, unit)
 }
 
-// All are the leases on the branch, sorted by path. A lease file that cannot be read is an error: nobody knows what it
-// protects.
+// All returns the leases sorted by path. An unreadable lease is an error, because it may protect any Unit.
 func All(tree Tree) ([]*resource.EffectLease, error) {
 	var paths []string
 	for _, f := range tree.Files(resource.LeasesPath) {
@@ -67,7 +66,7 @@ func read(tree Tree, path, unit string) (*resource.EffectLease, error) {
 }
 
 // SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there
-// (chapter D, 6.2).
+// (docs/spec/d-reconcile.md, section 6.2).
 func SnapshotOf(tree Tree, unit string) (*resource.LeaseSnapshot, error) {
 	s := &resource.LeaseSnapshot{}
 	path, err := representation(tree, resource.UnitsPath+"/"+unit)

@@ -8,10 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A MismatchError refuses to remove a lease that is another one than the caller means.
+// A MismatchError refuses to remove a lease with a different UID or token.
 type MismatchError struct {
 	Ref   string
-	Lease *resource.EffectLease // the one that is there
+	Lease *resource.EffectLease // the stored lease
 	What  string                // "UID" or "token"
 }
 
@@ -20,14 +20,14 @@ func (e *MismatchError) Error() string {
 		e.Ref, e.What, e.Lease.Owner)
 }
 
-// Release removes a lease that the caller holds. One that is not there is released already (chapter D, 6.4).
+// Release removes the caller's lease. A missing lease is not an error (docs/spec/d-reconcile.md, section 6.4).
 func (s *Store) Release(ctx context.Context, l *resource.EffectLease) error {
 	_, err := s.remove(ctx, "Release effect lease for "+l.QualifiedName, l.QualifiedName, l.UID, l.Token)
 	return err
 }
 
-// Recover removes a lease whose holder is gone, as a person confirmed: the UID and the token must be those of the lease.
-// The revision is that of the branch with the removal, "" when there was no lease (chapter D, 6.8).
+// Recover removes an abandoned lease if the UID and token match. It returns the new commit, or "" if there was no lease
+// (docs/spec/d-reconcile.md, section 6.8).
 func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision string, err error) {
 	return s.remove(ctx, "Recover abandoned effect lease for "+unit, unit, uid, token)
 }

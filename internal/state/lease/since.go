@@ -9,11 +9,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// lookBack bounds how many commits of the branch are read for the age of a lease: it only words a message.
+// lookBack limits the commits that are searched for the age of a lease.
 const lookBack = 64
 
-// Since tells when a lease was taken, by the commit that made it. Where that lies further back than is looked, exact is false
-// and the lease is older than the time. The zero time means that nothing is known.
+// Since returns when a lease was taken, or the zero time. exact is false if the lease is older than the searched commits.
 func (s *Store) Since(ctx context.Context, l *resource.EffectLease) (at time.Time, exact bool, err error) {
 	heads, err := s.git.Remote.Fetch(ctx, s.ref)
 	if err != nil || heads[s.ref] == nil {

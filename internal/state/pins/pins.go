@@ -18,7 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// The branches of this package lie below these, and nothing else does.
+// The branch prefixes that this package owns.
 const (
 	// Pins are the canonical pins.
 	Pins = "gitopsctr/pins/"
@@ -31,8 +31,7 @@ const (
 
 // A Pin is a source commit that must stay reachable.
 type Pin struct {
-	// Name says for whom, and ends in the commit: stack-templates/ENVIRONMENT/TEMPLATE/UID/COMMIT, or
-	// stack-templates/ENVIRONMENT/TEMPLATE/UID/stacks/STACK/UID/COMMIT.
+	// Name is stack-templates/ENVIRONMENT/TEMPLATE/UID[/stacks/STACK/UID]/COMMIT.
 	Name string
 	// Revision is the full commit id.
 	Revision string
@@ -59,7 +58,7 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 		}
 		of := []string{root.Spec.Path("templateRef", "name").Str(), root.Spec.Path("templateRef", "uid").Str(), "stacks",
 			root.Metadata.Name, root.Metadata.UID}
-		var revisions []string // of all Units mostly the same
+		var revisions []string // usually one for all Units
 		for _, f := range fields(root.Spec.Path("structuralProjection", "units")) {
 			revisions = append(revisions, f.Value.Path("spec", "source", "revision").Str())
 		}

@@ -18,7 +18,7 @@ import (
 func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
 	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
-		return err // whoever published meanwhile looks after it
+		return err // the run that published meanwhile completes the pins
 	}
 	unneeded, err := superfluous(k.Environment, desired, refs, required, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })

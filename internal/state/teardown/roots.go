@@ -1,7 +1,7 @@
 package teardown
 
-// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it (chapter D, 7.3
-// steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
+// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it
+// (docs/spec/d-reconcile.md, section 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Owns tells whether a Unit belongs to a root.
+// Owns reports whether a Unit belongs to a root.
 func Owns(root *observed.Root, u *observed.Unit) bool {
 	owner := u.Metadata.Owner
 	return owner != nil && owner.Kind == root.Kind && owner.Name == root.Name && owner.UID == root.Metadata.UID
@@ -56,8 +56,8 @@ func needed(state *observed.State, roots map[string]*observed.Root, root *observ
 	return false
 }
 
-// FinalizeRoot are the edits that replace a root by its tombstone. A Stack must have lost its Units by finalization: one that is
-// missing without a tombstone was removed by somebody else, who may have left its resources behind (7.3 step 1).
+// FinalizeRoot returns the edits that replace a root by its tombstone. All Units of a Stack must have tombstones, because one that was
+// removed by hand may have left resources behind.
 func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
 	if units := root.Spec.Path("activeProjection", "units"); root.Kind == "Stack" && !units.IsNull() {
 		for _, f := range units.Fields() {
@@ -77,8 +77,7 @@ func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]
 	return []gitstate.Edit{{Path: root.Path, Delete: true}, {Path: grave.Path(), Content: data}}, err
 }
 
-// Cascade are the edits that finalize the roots which the removal of their last Unit leaves without anything to wait for: the
-// owner, and the StackTemplate that it used, in the same partition.
+// Cascade returns the edits that finalize a Stack with its last Unit, and its unused StackTemplate in the same partition.
 func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) ([]gitstate.Edit, error) {
 	if u.Metadata.Owner == nil {
 		return nil, nil

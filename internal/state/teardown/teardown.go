@@ -17,9 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers are what keeps a marked Unit from being torn down: the Units that read from it in any environment, deleting or not, and
-// every opaque cleanup root, which may read from anything (chapter D, 7.3 step 3); sorted. Who reads from those need not be
-// asked: they stand before it as long as they are there.
+// Blockers are what keeps a marked Unit from being torn down: the Units that read from it in any environment, deleting or not, and every
+// opaque cleanup root, which may read from anything (docs/spec/d-reconcile.md, section 7.3 step 3); sorted. Who reads from those need not
+// be asked: they stand before it as long as they are there.
 func Blockers(state *observed.State, name string) []string {
 	out := slices.Clone(state.External().Consumers[name])
 	for _, other := range state.Consumers(name) {
@@ -105,8 +105,8 @@ func Pending(m resource.Metadata, blockers []string) string {
 	return reason
 }
 
-// Evidence finds the evidence of the Unit's present deletion. A file beside it that cannot be read, or that is not
-// what its name says, is an error: it might be that evidence.
+// Evidence returns the teardown evidence of the Unit's current deletion. An unreadable or misnamed file in its directory is an error,
+// because it might be that evidence.
 func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvidence, error) {
 	dir := resource.TeardownsPath + "/" + u.Name + "/"
 	var found *resource.TeardownEvidence
@@ -133,7 +133,7 @@ func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvid
 	return found, nil
 }
 
-// WithoutBlock drops the reason that a finalized Unit waited for: nobody would ever drop it otherwise.
+// WithoutBlock removes the transition block of a finalized Unit, which no later apply would do.
 func WithoutBlock(current *gitstate.Snapshot, unit string) ([]gitstate.Edit, error) {
 	if current.BlobID(resource.BlocksPath) == "" {
 		return nil, nil

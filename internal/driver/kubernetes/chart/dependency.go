@@ -21,7 +21,7 @@ type Dependency struct{ Name, Version, Repository string }
 
 func (d Dependency) String() string { return d.Name + " " + d.Version }
 
-// A MissingError tells which dependencies of a chart are not in its charts/ directory.
+// A MissingError lists the dependencies of a chart that are not in its charts/ directory.
 type MissingError struct{ Charts []Dependency }
 
 func (e *MissingError) Error() string {
@@ -29,7 +29,7 @@ func (e *MissingError) Error() string {
 	for i, d := range e.Charts {
 		names[i] = d.String()
 	}
-	return "its charts/ directory has not " + strings.Join(names, ", ")
+	return "its charts/ directory lacks " + strings.Join(names, ", ")
 }
 
 const localScheme = "file://"
@@ -106,19 +106,19 @@ func LocalDependencies(tree fs.FS, dir string) (paths []string) {
 	return paths
 }
 
-// exactVersion is a version in full: 1.2 means the newest of 1.2.
+// exactVersion matches a complete version. 1.2 is a range.
 var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
 // locked returns a dependency at the version of Chart.lock, so that a commit always means the same chart.
 func locked(c *chart.Chart, i int) (Dependency, error) {
 	wanted := c.Metadata.Dependencies[i]
 	if wanted.Repository == "" {
-		return Dependency{}, fmt.Errorf("its charts/ directory has not %s; run helm dependency build, and commit what it puts there", wanted.Name)
+		return Dependency{}, fmt.Errorf("its charts/ directory lacks %s; run helm dependency build, and commit charts/", wanted.Name)
 	}
 	alias := strings.HasPrefix(wanted.Repository, "@") || strings.HasPrefix(wanted.Repository, "alias:")
 	if c.Lock == nil {
 		if alias || !exactVersion.MatchString(wanted.Version) {
-			return Dependency{}, fmt.Errorf("it has no Chart.lock that says which version of %s is meant by %q of %s; run helm dependency update, and commit Chart.lock",
+			return Dependency{}, fmt.Errorf("it has no Chart.lock that pins the version of %s (%q from %s); run helm dependency update, and commit Chart.lock",
 				wanted.Name, wanted.Version, wanted.Repository)
 		}
 		return Dependency{wanted.Name, wanted.Version, wanted.Repository}, nil
@@ -130,6 +130,6 @@ func locked(c *chart.Chart, i int) (Dependency, error) {
 			return Dependency{d.Name, d.Version, d.Repository}, nil
 		}
 	}
-	return Dependency{}, fmt.Errorf("its Chart.lock does not fit %s %s of %s in Chart.yaml; run helm dependency update, and commit Chart.lock",
+	return Dependency{}, fmt.Errorf("its Chart.lock does not match %s %s of %s in Chart.yaml; run helm dependency update, and commit Chart.lock",
 		wanted.Name, wanted.Version, wanted.Repository)
 }

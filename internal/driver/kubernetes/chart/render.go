@@ -1,7 +1,6 @@
 // Package chart renders Helm charts, byte for byte as "helm template --include-crds" of the same version does.
 //
-// It uses Helm's engine, not its actions: these bring clients for clusters, registries and databases of releases, which a
-// rendering does not need. What "helm template" does around the engine is in Render, and a test holds it against the command.
+// It uses Helm's engine without its actions, which pull in cluster and registry clients. A test compares it with the command.
 package chart
 
 import (
@@ -31,7 +30,7 @@ const (
 	KubeVersion = "v1.37.0"
 )
 
-// A Request says what to render.
+// A Request holds the inputs of Render.
 type Request struct {
 	// Root and Dir are the absolute directories of the repository and the chart, without symbolic links.
 	Root, Dir          string
@@ -68,7 +67,7 @@ func Render(ctx context.Context, r Request) ([]byte, error) {
 		return nil, err
 	}
 	if wants := c.Metadata.KubeVersion; wants != "" && !chartutil.IsCompatibleRange(wants, capabilities.KubeVersion.String()) {
-		return nil, fmt.Errorf("it wants Kubernetes %s, but is rendered for %s; set materialize.kubeVersion", wants, capabilities.KubeVersion.String())
+		return nil, fmt.Errorf("it requires Kubernetes %s, but is rendered for %s; set materialize.kubeVersion", wants, capabilities.KubeVersion.String())
 	}
 	options := common.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: true}
 	values, err := util.ToRenderValues(c, given, options, capabilities)
@@ -80,7 +79,7 @@ func Render(ctx context.Context, r Request) ([]byte, error) {
 		return nil, err
 	}
 	for name := range files {
-		if strings.HasSuffix(name, "NOTES.txt") { // what people are told after an installation
+		if strings.HasSuffix(name, "NOTES.txt") { // not a manifest
 			delete(files, name)
 		}
 	}
@@ -91,7 +90,7 @@ func Render(ctx context.Context, r Request) ([]byte, error) {
 	return assemble(c, hooks, manifests), nil
 }
 
-// load reads a chart with all that "helm template" checks of it before it renders.
+// load reads a chart and applies the checks of "helm template".
 func load(r Request) (*chart.Chart, error) {
 	loaded, err := loader.LoadDir(r.Dir)
 	if err != nil {
@@ -158,7 +157,7 @@ func (r Request) capabilities() (*common.Capabilities, error) {
 	return c, nil
 }
 
-// assemble writes what "helm template" prints.
+// assemble formats the output as "helm template" does.
 func assemble(c *chart.Chart, hooks []*release.Hook, manifests []releaseutil.Manifest) []byte {
 	var b bytes.Buffer
 	add := func(source, text string) { fmt.Fprintf(&b, "---\n# Source: %s\n%s\n", source, text) }

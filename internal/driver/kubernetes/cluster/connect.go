@@ -60,7 +60,7 @@ func (c *Connector) Connect(context, pointer string) (*Cluster, error) {
 		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
 }
 
-// inCluster is the context of the cluster in which this process is a pod. It has to be asked for: a job whose login step is missing
+// inCluster selects the cluster that runs this pod. It is never a fallback: a job whose login step is missing
 // must not deliver to the cluster that runs the jobs.
 const inCluster = "in-cluster"
 
@@ -82,7 +82,7 @@ func (c *Connector) restConfig(context, pointer string) (*rest.Config, string, e
 		}
 		return nil, "", &driver.Error{Op: "connect to the cluster", Pointer: pointer,
 			Detail: fmt.Sprintf("%s has no context %q; %s", strings.Join(files, " and "), context, known),
-			Fix:    "write the kubeconfig in a step before (for EKS: aws eks update-kubeconfig --alias " + context + "), or correct " + pointer}
+			Fix:    "write the kubeconfig in an earlier step (for EKS: aws eks update-kubeconfig --alias " + context + "), or correct " + pointer}
 	}
 	config := clientcmd.NewNonInteractiveClientConfig(*all, context, &clientcmd.ConfigOverrides{}, rules)
 	namespace, _, err := config.Namespace()

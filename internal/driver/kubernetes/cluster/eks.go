@@ -19,10 +19,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
 
-// eksTokenLife is how long a token of EKS is good for, less a minute.
+// eksTokenLife is the lifetime of an EKS token, less a minute.
 const eksTokenLife = 14 * time.Minute
 
-// An eksLogin is what "aws eks get-token" is asked for. Kubeconfigs of EKS name that command, which images of actions do not have.
+// An eksLogin holds the arguments of "aws eks get-token", which EKS kubeconfigs use and the Action's image lacks.
 type eksLogin struct{ cluster, region, role, profile string }
 
 // parseEKS reads the command of a credential plugin; ok is false for any other than "aws eks get-token".

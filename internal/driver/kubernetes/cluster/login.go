@@ -20,14 +20,14 @@ import (
 )
 
 const (
-	// pluginTimeout is how long a credential plugin may take; those of clouds ask a server.
+	// pluginTimeout bounds one run of a credential plugin.
 	pluginTimeout = time.Minute
-	// keepToken is how long a token without an end is used. One that the server refuses is renewed before.
+	// keepToken is the cache time of a token without an expiry. A rejected token is renewed earlier.
 	keepToken = time.Hour
 )
 
 // A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". The library would run it with our
-// standard error and environment; like every other tool it is untrusted. The library does the rest: it keeps tokens until they expire.
+// standard error and environment; like every other tool it is untrusted. The library still caches its tokens.
 type plugin struct {
 	connector *Connector
 	context   string
@@ -122,10 +122,10 @@ func (p *plugin) Token() (*oauth2.Token, error) {
 	return &oauth2.Token{AccessToken: got.Token, Expiry: until}, nil
 }
 
-// ask runs the plugin. That of EKS need not be installed.
+// ask runs the plugin. The EKS plugin has a built-in fallback.
 func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 	if p.config.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
-		return nil, p.fail("its credential plugin "+p.config.Command+" asks for input, which nobody here can give", "log in by another way")
+		return nil, p.fail("its credential plugin "+p.config.Command+" requires interactive input", "use non-interactive credentials")
 	}
 	env := append([]string{}, p.connector.Env...)
 	for _, e := range p.config.Env {
@@ -150,12 +150,12 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 	text, large := answer.Bytes()
 	switch {
 	case large != nil || json.Unmarshal(text, &got) != nil || got.Status == nil: // the text may be secret
-		return nil, p.fail(p.config.Command+" answered no ExecCredential with a status", "look for a newer version of it")
+		return nil, p.fail(p.config.Command+" returned no ExecCredential with a status", "upgrade the plugin")
 	case got.APIVersion != p.config.APIVersion:
-		return nil, p.fail(fmt.Sprintf("%s answered in version %q, but the kubeconfig says %q", p.config.Command,
+		return nil, p.fail(fmt.Sprintf("%s returned version %q, but the kubeconfig expects %q", p.config.Command,
 			got.APIVersion, p.config.APIVersion), "write the kubeconfig again")
 	case got.Status.Token == "" && got.Status.ClientCertificateData == "":
-		return nil, p.fail(p.config.Command+" answered neither a token nor a certificate", "log in again")
+		return nil, p.fail(p.config.Command+" returned neither a token nor a certificate", "log in again")
 	}
 	return got.Status, nil
 }

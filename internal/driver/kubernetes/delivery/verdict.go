@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
-// A verdict says what happens to an object that the Unit no longer declares.
+// A verdict is the decision about an object that the Unit no longer declares.
 type verdict struct {
 	// action is Destroy, Move or Forget.
 	action diff.Action

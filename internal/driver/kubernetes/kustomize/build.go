@@ -22,7 +22,7 @@ import (
 // Version is the release of the kustomize command that corresponds to the library.
 const Version = "v5.8.1"
 
-// A Request says what to build.
+// A Request holds the inputs of Build.
 type Request struct {
 	// Root and Dir are the absolute directories of the repository and the kustomization, without symbolic links.
 	Root, Dir string

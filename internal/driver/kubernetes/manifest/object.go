@@ -35,7 +35,7 @@ func (o Objects) Check(allowSecrets bool) error {
 		first[object.ID] = object.Place
 		if object.IsSecret() && !allowSecrets {
 			return &driver.Error{Op: object.Place, Pointer: "/materialize/allowSecrets",
-				Detail: object.Place + " holds " + object.String() + ", which everybody could read who reads the desired ref",
+				Detail: object.Place + " holds " + object.String() + ", which would be visible to all readers of the desired branch",
 				Fix:    "let the cluster fetch the secret (External Secrets, Sealed Secrets), or set materialize.allowSecrets to true if it is not sensitive"}
 		}
 	}
