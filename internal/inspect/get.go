@@ -215,7 +215,7 @@ func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word
 	}
 	leases, err := g.reader.Environments.OpenLeases(g.project, t.environment.Name, t.refs)
 	if err != nil || leases == nil {
-		return nil, nil //nolint:nilerr // a lease branch that cannot be is told by what works on it
+		return nil, nil //nolint:nilerr // commands that take leases report an invalid lease branch
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
 		Configuration: t.environment, Refs: t.refs, Leases: leases}

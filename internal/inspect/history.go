@@ -90,7 +90,7 @@ func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name s
 	unknown := view.UnknownUnit(name, view.State.Names())
 	events, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
 	if err != nil || len(events) == 0 {
-		return unknown //nolint:nilerr // what the history lacks is no better an answer
+		return unknown //nolint:nilerr // the history only adds detail to this error
 	}
 	return fmt.Errorf("%w; it was deleted by %s (%s), see: gitopsctr history %s --environment %s", unknown,
 		events[0].Revision[:12], events[0].What, name, view.Environment)

@@ -8,12 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The functions here tell of a JSON Pointer, before there is any document to follow it in, whether it can lead to a value
-// at all. The shapes of the documents decide; where a shape leaves everything open, everything is reachable. The error is
-// a *document.PointerError that names what is known at the place where the pointer goes wrong.
+// These functions check a JSON Pointer against the shape of a document that does not exist yet. They return a *document.PointerError that
+// lists the valid names.
 
-// CheckResultPointer checks a pointer into status.result of the Receipts of a Unit kind: what the kind can leave and, where
-// the producer's authored spec is known, what that says that it leaves. A nil spec leaves it at the kind.
+// CheckResultPointer checks a pointer into the Receipt's status.result, against the kind and, unless nil, the producer's spec.
 func CheckResultPointer(kind string, spec *document.Node, pointer string) error {
 	if err := shapesOf(kind).result.reach(pointer); err != nil {
 		return err
@@ -24,7 +22,7 @@ func CheckResultPointer(kind string, spec *document.Node, pointer string) error 
 	return nil
 }
 
-// CheckArtifactPointer checks a pointer into the artifacts of a type, which a Unit of a kind makes, in the same way.
+// CheckArtifactPointer is CheckResultPointer for an artifact.
 func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer string) error {
 	shape, ok := artifactShapes[gvk.Kind]
 	if !ok || gvk.APIVersion != ArtifactAPI {
@@ -110,7 +108,7 @@ func nothingThere(known []string) string {
 	return "is not there; available keys: " + strings.Join(slices.Compact(known), ", ")
 }
 
-// isIndex tells whether a reference token can be a list index.
+// isIndex reports whether a reference token can be a list index.
 func isIndex(token string) bool {
 	if token == "" || len(token) > 1 && token[0] == '0' {
 		return false

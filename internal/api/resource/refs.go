@@ -66,7 +66,7 @@ func expand(template, environment string) string {
 }
 
 // CanonicalRef returns the short branch name of a ref that is read and written: without refs/heads/, valid for Git, not
-// reserved (chapters A 5 and F 2.1).
+// reserved (docs/spec/a-documents.md, section 5).
 func CanonicalRef(name string) (string, error) {
 	short := strings.TrimPrefix(name, "refs/heads/")
 	switch {

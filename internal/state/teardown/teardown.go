@@ -17,9 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers are what keeps a marked Unit from being torn down: the Units that read from it in any environment, deleting or not, and every
-// opaque cleanup root, which may read from anything (docs/spec/d-reconcile.md, section 7.3 step 3); sorted. Who reads from those need not
-// be asked: they stand before it as long as they are there.
+// Blockers returns the sorted dependents that block a Unit's teardown: its direct consumers in any environment, marked or not, and
+// all opaque cleanup roots, whose inputs are unknown (docs/spec/d-reconcile.md, section 7.3 step 3).
 func Blockers(state *observed.State, name string) []string {
 	out := slices.Clone(state.External().Consumers[name])
 	for _, other := range state.Consumers(name) {
