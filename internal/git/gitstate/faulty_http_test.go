@@ -48,7 +48,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 		"silent":                         {answer: silent, read: transport.Timeout, publish: transport.Timeout, says: []string{"was silent for 300ms"}},
 		"429 once":                       {answer: status(429, "Retry-After", "1"), times: 1},
 		"403 with a rate limit once":     {answer: status(403, "Retry-After", "1"), times: 1},
-		"403 that says rate limit":       {answer: status(403), read: transport.Limited, publish: transport.Limited, says: []string{"secondary rate limit", "limits how often", "asks to wait 1m0s"}},
+		"403 that says rate limit":       {answer: status(403), read: transport.Limited, publish: transport.Limited, says: []string{"secondary rate limit", "rate limit is exceeded", "asks to wait 1m0s"}},
 		"429 for an hour":                {answer: status(429, "Retry-After", "3600"), read: transport.Limited, publish: transport.Limited, says: []string{"asks to wait 1h0m0s"}},
 		"413":                            {answer: status(413), read: transport.Quota, publish: transport.Quota, says: []string{"request is too large", "client_max_body_size"}},
 		"a login page":                   {answer: page, read: transport.NotGit, publish: transport.NotGit, says: []string{`"Sign in to go on"`, "instead of Git's protocol", "login page"}},
