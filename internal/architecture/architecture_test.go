@@ -40,6 +40,7 @@ var layers = []string{
 	"state",
 	"deploy",
 	"inspect",
+	"notify",
 	"engine",
 	"cmd/params", "cmd/cli", "cmd/action", "cmd/app",
 	"main",

@@ -52,7 +52,7 @@ func (j pullRequestJob) runIn(ctx context.Context, run report.Run, err error) in
 	process := Process{
 		Getenv: func(key string) string { return j.env[key] }, Dir: "/repo", Stdout: &j.log,
 		Pause: func(context.Context, time.Duration) error { return nil },
-		Forge: func(api, repository, token string) (Forge, error) {
+		Forge: func(api, repository, token string) (*forge.Repository, error) {
 			return forge.Open(forge.Options{APIURL: api, Repository: repository, Token: token, Sleep: func(context.Context, time.Duration) error { return nil }})
 		},
 	}

@@ -29,7 +29,7 @@ func verifyOf(outcome report.Outcome, unit string) report.Run {
 func TestDriftIssue(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
-	server.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "forged", Body: driftMark("dev .") + "x", Author: "mallory"})
+	server.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "forged", Body: devMark + "x", Author: "mallory"})
 	for _, step := range []struct {
 		run  report.Run
 		want []string // state and the Unit that the issue is about
@@ -79,7 +79,7 @@ func TestDriftIssueRemembers(t *testing.T) {
 	}
 	server := forgetest.New(t)
 	since := "<!-- gitopsctr:since a=2020-01-02T03%3A04%3A05Z&gone=2020-01-01T00%3A00%3A00Z -->\n"
-	server.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "Drift in dev", Body: driftMark("dev .") + since + "x", Author: "github-actions[bot]"})
+	server.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "Drift in dev", Body: devMark + since + "x", Author: "github-actions[bot]"})
 	j := newPullRequestJob(t, server, "dev", 10, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_OPERATION": "verify", "INPUT_DRIFT-ISSUE": "true", "GITHUB_WORKSPACE": workspace})
 	j.run(verifyOf(report.Drifted, "a"), nil)
 	body := server.Issues()[0].Body
@@ -106,7 +106,7 @@ func TestOneDriftIssue(t *testing.T) {
 	t.Parallel()
 	for name, failure := range map[string]forgetest.Failure{
 		"another run was faster": {Method: "POST", Path: "/issues", Before: func(s *forgetest.Server) {
-			s.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "Drift in dev", Body: driftMark("dev .") + "x", Author: "github-actions[bot]"})
+			s.AddIssue(forgetest.Issue{Number: 1, State: "open", Title: "Drift in dev", Body: devMark + "x", Author: "github-actions[bot]"})
 		}},
 		"the answer was lost": {Method: "POST", Path: "/issues", Status: 502, Done: true},
 	} {
@@ -147,3 +147,6 @@ func TestDriftIssueListsRepairs(t *testing.T) {
 		}
 	}
 }
+
+// devMark identifies the drift issue of dev, also in earlier releases.
+const devMark = "<!-- gitopsctr:drift key=dev+. -->\n"

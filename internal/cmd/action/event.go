@@ -44,7 +44,7 @@ type Event struct {
 	// DefaultBranch is the repository's, "" when the payload does not say.
 	DefaultBranch string
 
-	unasked error // why the forge could not be asked for the Proposal
+	lookupErr error // why the forge could not be asked for the Proposal
 }
 
 // A WorkflowRun is a run of another workflow and the commit that it ran on, as the forge says.
@@ -57,12 +57,12 @@ type WorkflowRun struct {
 	Event string
 }
 
-// runURL is the page of the workflow's run, "" when it is not known.
-func (e Event) runURL() string {
-	if e.ServerURL == "" || e.Repository == "" || e.RunID == 0 {
-		return ""
+// deployedBranch is the branch whose pull requests the event delivers.
+func (e Event) deployedBranch() string {
+	if branch, ok := strings.CutPrefix(e.Ref, "refs/heads/"); ok {
+		return branch
 	}
-	return fmt.Sprintf("%s/%s/actions/runs/%d", e.ServerURL, e.Repository, e.RunID)
+	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
 // behind says that a pull request lacks what its base branch got since, where the forge makes no commit that merges the two, as Gitea and

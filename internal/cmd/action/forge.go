@@ -1,28 +1,109 @@
 package action
 
 import (
+	"cmp"
 	"context"
-	"time"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Forge is what the action does on the forge.
-type Forge interface {
-	comments.Forge
-	comments.EditHistory
-	// PullRequestAt is the open pull request whose head is this commit of an owner's branch, 0 for none.
-	PullRequestAt(ctx context.Context, owner, branch, sha string) (int, error)
-	// MergedPullRequest is the pull request that brought a commit into a branch, 0 for none.
-	MergedPullRequest(ctx context.Context, sha, branch string) (int, error)
-	// PullRequest says where a pull request comes from and at which commit it is.
-	PullRequest(ctx context.Context, number int) (forge.Proposal, error)
-	OpenIssues(ctx context.Context) ([]forge.Issue, error)
-	CreateIssue(ctx context.Context, title, body string) (forge.Issue, error)
-	UpdateIssue(ctx context.Context, number int, title, body string) (forge.Issue, error)
-	CloseIssue(ctx context.Context, number int, body string) (forge.Issue, error)
+// openForge opens the job's repository on the forge.
+func (s *step) openForge() (*forge.Repository, error) {
+	if !s.hasForge() {
+		return nil, errors.New("there is no forge to ask: GITHUB_REPOSITORY is not set")
+	}
+	return s.process.Forge(s.event.APIURL, s.event.Repository, s.gh.GetInput("github-token"))
 }
 
-// forgeTimeout bounds what a step spends on the forge after its work is done.
-const forgeTimeout = 3 * time.Minute
+func (s *step) hasForge() bool { return s.process.Forge != nil && s.event.Repository != "" }
+
+func (s *step) notifier(req Request) notify.Notifier {
+	directory, err := filepath.Rel(s.process.Dir, req.Directory)
+	if err != nil {
+		directory = req.Directory
+	}
+	return notify.Notifier{
+		Open: s.openForge, ServerURL: s.event.ServerURL, APIURL: s.event.APIURL, Repository: s.event.Repository,
+		Environment: req.Environment, Directory: filepath.ToSlash(directory), RunID: s.event.RunID, Attempt: s.event.Attempt,
+		Recreate: req.CommentMode == "recreate", Pause: s.process.Pause, Log: s.say,
+	}
+}
+
+// beginComment starts the comment of a plan, or returns nil if it gets none.
+func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanComment {
+	e := s.event
+	if req.Operation != params.Plan || e.PullRequest == 0 || req.CommentMode == "off" || !s.hasForge() {
+		return nil
+	}
+	comment, err := s.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
+		Base: cmp.Or(e.MergeBase, e.Candidate.Base), BaseRef: e.Candidate.BaseRef})
+	s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	return comment
+}
+
+func (s *step) postsOutcome(req Request) bool {
+	return req.Operation == params.Converge && req.CommentMode != "off" && s.hasForge() && req.Token != "" &&
+		(!s.event.isPullRequest() || s.event.Proposal.Merged)
+}
+
+// post reports a result on the forge. A failure is only a warning, because the job summary has the same report.
+func (s *step) post(ctx context.Context, req Request, comment *notify.PlanComment, done Result) {
+	var err error
+	switch e := s.event; {
+	case comment != nil:
+		s.tally.commentURL, err = comment.Finish(ctx, done.Run)
+		s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	case ctx.Err() != nil:
+	case s.postsOutcome(req) && hasOutcome(done.Run):
+		branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
+		d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits}
+		if e.Closed && e.Proposal.Merged {
+			d.Merged = e.PullRequest
+		}
+		s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
+		s.warnOf(err, "cannot add the outcome to its pull request")
+	case req.DriftIssue && s.hasForge():
+		call, _ := req.Call.(*engine.VerifyRequest)
+		check := notify.DriftCheck{Run: done.Run, Workspace: s.gh.Getenv("GITHUB_WORKSPACE"),
+			Partial: call != nil && len(call.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""}
+		if len(s.repair.Repaired) > 0 {
+			check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
+		}
+		s.warnOf(s.notifier(req).UpdateDriftIssue(ctx, check), "the drift issue of "+req.Environment+" is not up to date")
+	}
+}
+
+// hasOutcome reports whether a converge changed something or left work undone.
+func hasOutcome(run report.Run) bool {
+	return moved(run) || run.Result != report.RunClean && run.Result != report.RunUnchanged
+}
+
+// maxDelivered limits the search for pull requests that one run delivered, in commits per branch.
+const maxDelivered = 30
+
+// listCommits sets r.Commits. A failure only makes a warning, because the deployment is done.
+func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
+	list := func(revision string) []string {
+		if revision == "" || !hasOutcome(r.Run) || r.Run.Result == report.RunStale || ctx.Err() != nil {
+			return nil
+		}
+		commits, err := e.Checkout.FirstParents(ctx, revision, maxDelivered)
+		if err != nil {
+			r.Run.Problems = append(r.Run.Problems, report.Problem{Severity: report.Warning,
+				Message: "cannot find all pull requests of this deployment: " + err.Error()})
+		}
+		return commits
+	}
+	if r.Commits.Source = list(r.Run.SourceRevision); r.Gated {
+		r.Commits.Desired = list(r.Run.DesiredBefore)
+	}
+}

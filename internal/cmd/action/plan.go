@@ -2,12 +2,13 @@ package action
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -38,7 +39,7 @@ func (s *step) planFiles(req Request, run report.Run) string {
 	dir := absolute(req.Directory, req.ReportDir)
 	name := string(req.Operation) + "-" + req.Environment
 	if err := writePlanFiles(filepath.Join(dir, name), run, req.Directory, s.gh.Getenv("GITHUB_WORKSPACE")); err != nil {
-		s.warn(fmt.Sprintf("the report directory has no plan: %s", err))
+		s.warnOf(err, "the report directory has no plan")
 		return ""
 	}
 	file := filepath.Join(dir, name+".json")
@@ -60,4 +61,15 @@ func writePlanFiles(stem string, run report.Run, trees ...string) error {
 		outfile.Write(stem+".json", []byte(data.String()), 0o644, trees...),
 		outfile.Write(stem+".md", []byte(page), 0o644, trees...),
 	)
+}
+
+// keepRecord stores the record of a plan in the file of plan-out and in the comment, which may be nil.
+func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result) (err error) {
+	if req.PlanOut != "" {
+		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
+	}
+	if err != nil || comment == nil || done.Record == nil {
+		return err
+	}
+	return comment.Attach(done.Record, &done.Run)
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
 // A Request is one validated operation of a step.
@@ -48,7 +49,7 @@ type Result struct {
 	// Text is the answer of a Get for people, JSON that of a Status or a Get for programs.
 	Text, JSON string
 	// Commits are the recent commits that a converge may have delivered.
-	Commits RecentCommits
+	Commits notify.RecentCommits
 }
 
 // Job is what the inputs and the event of a step ask for: Requests in order. A failure skips the rest, except a drift check.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
 // The commit under review. On pull_request it is the one that the workflow runs on. On pull_request_target, issue_comment and
@@ -26,7 +27,7 @@ func (e Event) review() (engine.Review, error) {
 	case e.Name == "pull_request_target" && e.Proposal.SHA == "":
 		return engine.Review{}, errors.New("the event pull_request_target does not say at which commit its pull request is")
 	case e.Name == "issue_comment" && e.PullRequest != 0 && e.Proposal.SHA == "":
-		return engine.Review{}, cmp.Or(e.unasked, errors.New("the pull request's head commit is unknown"))
+		return engine.Review{}, cmp.Or(e.lookupErr, errors.New("the pull request's head commit is unknown"))
 	case e.Name == "pull_request_target", e.Name == "issue_comment" && e.PullRequest != 0:
 		return engine.Review{PullRequest: e.PullRequest, Head: e.Proposal.SHA, Merge: e.Proposal.Merge}, nil
 	case e.Name == "workflow_run" && e.Run.HeadSHA == "":
@@ -44,7 +45,7 @@ func (p *parser) review(op params.Operation, req *engine.ApplyRequest) (u underR
 		return u
 	}
 	var err error
-	if u.Review, err = p.event.review(); err != nil && p.event.unasked != nil {
+	if u.Review, err = p.event.review(); err != nil && p.event.lookupErr != nil {
 		// A workflow that answers to comments has checked out what it wants a plan of. Nobody vouches for that, so no driver runs.
 		req.SourceRevision = "HEAD"
 		p.warnings = append(p.warnings, fmt.Sprintf("the commit of pull request #%d is not known: %s; this plan is of the commit that is checked out, whatever that is",
@@ -61,33 +62,25 @@ func (p *parser) review(op params.Operation, req *engine.ApplyRequest) (u underR
 	return u
 }
 
-// ask completes an event that names a pull request and not its commit, by asking the forge.
-func (s *step) ask(ctx context.Context, p Process, event Event) Event {
-	if event.Name != "issue_comment" || event.PullRequest == 0 || s.gh.GetInput("source-revision") != "" ||
-		params.Operation(s.gh.GetInput("operation")) != params.Plan {
-		return event
+// lookUpPullRequest completes a comment event, which names a pull request but not its commit.
+func (s *step) lookUpPullRequest(ctx context.Context) error {
+	e := &s.event
+	if e.Name != "issue_comment" || e.PullRequest == 0 || s.gh.GetInput("source-revision") != "" ||
+		s.gh.GetInput("operation") != string(params.Plan) {
+		return nil
 	}
-	if p.Forge == nil || event.Repository == "" {
-		event.unasked = errors.New("there is no forge to ask: GITHUB_REPOSITORY is not set")
-		return event
-	}
-	ctx, cancel := context.WithTimeout(ctx, forgeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, notify.Timeout)
 	defer cancel()
-	f, err := p.Forge(event.APIURL, event.Repository, s.gh.GetInput("github-token"))
+	f, err := s.openForge()
 	if err != nil {
-		event.unasked = err
-		return event
+		return err
 	}
-	found, err := f.PullRequest(ctx, event.PullRequest)
+	found, err := f.PullRequest(ctx, e.PullRequest)
 	if err != nil {
-		event.unasked = err
-		return event
+		return err
 	}
-	event.Proposal = Proposal{
-		Head: found.HeadRepository, Base: found.BaseRepository, Ref: found.HeadRef, SHA: found.HeadSHA,
-		Merge: found.Merge, Merged: found.Merged,
-	}
-	event.Closed = event.Closed || found.Closed
-	event.HeadSHA = event.Proposal.SHA
-	return event
+	e.Proposal = Proposal{Head: found.HeadRepository, Base: found.BaseRepository, Ref: found.HeadRef, SHA: found.HeadSHA,
+		Merge: found.Merge, Merged: found.Merged}
+	e.Closed, e.HeadSHA = e.Closed || found.Closed, found.HeadSHA
+	return nil
 }

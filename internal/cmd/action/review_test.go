@@ -35,7 +35,7 @@ func TestCommitUnderReview(t *testing.T) {
 		"target, unknown":          {Event{Name: "pull_request_target", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the event pull_request_target does not say at which commit its pull request is" + fix}},
 		"comment":                  {Event{Name: "issue_comment", PullRequest: 7, Proposal: own}, "", want{Review: merged, Configured: true}},
 		"comment, unknown":         {Event{Name: "issue_comment", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the pull request's head commit is unknown" + fix}},
-		"comment, silent forge":    {Event{Name: "issue_comment", PullRequest: 7, unasked: errors.New("no answer")}, "", want{Source: "HEAD", Configured: true}},
+		"comment, silent forge":    {Event{Name: "issue_comment", PullRequest: 7, lookupErr: errors.New("no answer")}, "", want{Source: "HEAD", Configured: true}},
 		"comment on an issue":      {Event{Name: "issue_comment"}, "", want{Source: "abc"}},
 		"after another run":        {Event{Name: "workflow_run", Run: WorkflowRun{HeadSHA: "run"}}, "", want{Review: engine.Review{Head: "run"}, Configured: true}},
 		"after another, unknown":   {Event{Name: "workflow_run"}, "", want{Configured: true, Err: unknown + "the event workflow_run does not say for which commit its run was" + fix}},

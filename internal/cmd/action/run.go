@@ -18,7 +18,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -51,7 +54,7 @@ type Process struct {
 	// Stdout is the stream that the runner reads. Nothing else may write to it, or to stderr, meanwhile.
 	Stdout io.Writer
 	// Forge opens a repository of the forge at an API address; nil when there is none.
-	Forge func(api, repository, token string) (Forge, error)
+	Forge func(api, repository, token string) (*forge.Repository, error)
 	// Pause waits before a comment is looked at again; nil waits for real.
 	Pause func(context.Context, time.Duration) error
 }
@@ -60,13 +63,13 @@ type Process struct {
 // failed or ended as fail-on forbids, 2 when an input is wrong.
 func Run(ctx context.Context, p Process, ops Operations) int {
 	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(silent{p.Stdout}))
-	s := &step{gh: gh, log: newWorkflow(gh, silent{p.Stdout}), pause: p.Pause}
-	if s.pause == nil {
-		s.pause = pause.For
+	s := &step{gh: gh, log: newWorkflow(gh, silent{p.Stdout}), process: p}
+	if s.process.Pause == nil {
+		s.process.Pause = pause.For
 	}
 	s.log.mask(gh.GetInput("github-token"))
 	s.all.Environment = gh.GetInput("environment")
-	code := s.run(ctx, p, ops)
+	code := s.run(ctx, ops)
 	for _, a := range export.Annotations(s.all) {
 		s.log.annotate(a)
 	}
@@ -75,35 +78,37 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 
 // A step is one run of the Action.
 type step struct {
-	gh  *githubactions.Action
-	log *workflow
+	process Process
+	event   Event
+	gh      *githubactions.Action
+	log     *workflow
 	// all gathers what every operation of the step has to say to people, for annotations: the runner limits these by step.
 	all   report.Run
 	tally tally
 	// repair is the result of the step's drift repair, if it made one.
 	repair Result
-	// pause waits for a moment.
-	pause func(context.Context, time.Duration) error
 }
 
-func (s *step) run(ctx context.Context, p Process, ops Operations) int {
+func (s *step) run(ctx context.Context, ops Operations) int {
 	event, err := readEvent(s.gh)
 	if err == nil {
-		err = misspelt(p.Environ)
+		err = misspelt(s.process.Environ)
 	}
 	if err != nil {
-		return s.refuse(err)
+		return s.end(report.RunFailed, err)
 	}
-	event = s.ask(ctx, p, event)
-	job, err := Parse(s.gh.GetInput, event, p.Dir)
+	s.event = event
+	s.event.lookupErr = s.lookUpPullRequest(ctx)
+	job, err := Parse(s.gh.GetInput, s.event, s.process.Dir)
 	for _, w := range job.Warnings {
 		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: w})
 	}
 	if err != nil {
-		return s.refuse(err)
+		return s.end(report.RunFailed, err)
 	}
 	if job.Idle != "" {
-		return s.rest(job.Idle)
+		s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + job.Idle})
+		return s.end(report.RunUnchanged, nil)
 	}
 	code := exitOK
 	for _, req := range job.Requests {
@@ -112,7 +117,7 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 			break
 		}
 		s.all.Environment = req.Environment
-		result := s.do(ctx, p, req, event, len(job.Requests), ops)
+		result := s.do(ctx, req, len(job.Requests), ops)
 		code = max(code, result)
 		if (req.Operation == params.Rollback || req.Operation == params.Delete) && s.tally.result == report.RunProposed { // to be merged first
 			break
@@ -122,18 +127,21 @@ func (s *step) run(ctx context.Context, p Process, ops Operations) int {
 }
 
 // do has one Request done and writes what became of it.
-func (s *step) do(ctx context.Context, p Process, req Request, event Event, of int, ops Operations) int {
+func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int {
+	if req.Operation == params.Comment {
+		url, err := s.commentFromFile(ctx, req)
+		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
+	}
 	sink := newSink(s.log)
 	bus := report.Serial(sink)
-	if req.Operation == params.Comment {
-		return s.doComment(ctx, p, req, event, bus)
-	}
-	comment := s.openComment(ctx, p, req, event)
+	comment := s.beginComment(ctx, req)
 	stop := bus.Heartbeat(ctx, heartbeat)
-	req.Review.PullRequests = reviewedPlans(p, req, event)
-	req.ListCommits = commentsOnOutcome(p, req, event)
+	if req.Review.Mode != review.Off {
+		req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
+	}
+	req.ListCommits = s.postsOutcome(req)
 	done, err := s.runOnce(ctx, req, bus, ops)
-	err = errors.Join(err, keepRecord(p, req, comment, &done))
+	err = errors.Join(err, s.keepRecord(req, comment, &done))
 	run := done.Run
 	s.tally.changed = union(s.tally.changed, done.Publication.Units)
 	s.tally.reconciled = s.tally.reconciled || done.Reconciled != nil && *done.Reconciled
@@ -143,7 +151,7 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 		run.Operation, run.Environment = string(req.Operation), req.Environment
 	}
 
-	if text := event.behind(); text != "" && req.Operation == params.Plan {
+	if text := s.event.behind(); text != "" && req.Operation == params.Plan {
 		behind := report.Problem{Severity: report.Warning, Message: text}
 		run.Problems = append(run.Problems, behind)
 		bus.Event(behind)
@@ -164,49 +172,21 @@ func (s *step) do(ctx context.Context, p Process, req Request, event Event, of i
 	done.Run = run
 	s.tally.add(run)
 	s.tally.planJSON = s.planFiles(req, run)
-	s.tally.commentURL = s.closeComment(ctx, comment, run, event.PullRequest) + s.commentOutcome(ctx, p, req, done, event)
-	s.driftIssue(ctx, p, req, run, event)
+	s.post(ctx, req, comment, done)
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
-	s.summarize(req, done, event, of)
+	s.summarize(req, done, of)
 	return code
 }
 
-// doComment posts a plan from a file and writes where it is.
-func (s *step) doComment(ctx context.Context, p Process, req Request, event Event, bus *report.Bus) int {
-	code := exitOK
-	s.tally.result = report.RunPublished
-	err := s.commentFromFile(ctx, p, req, event)
+// end finishes a step that did not open the engine. An error replaces the result.
+func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) int {
+	bus, code := report.Serial(newSink(s.log)), exitOK
 	if err != nil {
-		s.tally.result, code = report.RunFailed, s.fail(bus, err)
+		result, outputs, code = report.RunFailed, nil, s.fail(bus, err)
 	}
-	outputs := outputsOf(Result{}, s.tally)
-	if err == nil {
-		outputs = append(outputs, stepfile.Output{Name: "comment-url", Value: s.tally.commentURL})
-	}
-	if err := s.files().Outputs(outputs); err != nil {
-		return max(code, s.fail(bus, err))
-	}
-	return code
-}
-
-// rest ends a step that has nothing to do on its event, and says why.
-func (s *step) rest(why string) int {
-	s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + why})
-	s.tally.result = report.RunUnchanged
-	if err := s.files().Outputs(outputsOf(Result{}, s.tally)); err != nil {
-		return s.fail(report.Serial(newSink(s.log)), err)
-	}
-	return exitOK
-}
-
-// refuse ends a step that does nothing, as its inputs or its event cannot be right.
-func (s *step) refuse(err error) int {
-	bus := report.Serial(newSink(s.log))
-	code := s.fail(bus, err)
-	s.tally.result = report.RunFailed
-	if err := s.files().Outputs(outputsOf(Result{}, s.tally)); err != nil {
+	if err := s.files().Outputs(append(outputsOf(Result{}, tally{result: result}), outputs...)); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
 	return code
@@ -247,7 +227,7 @@ func (s *step) answer(text string) {
 }
 
 // summarize adds to the job summary. That this fails is worth a warning, never a failed deployment.
-func (s *step) summarize(req Request, done Result, event Event, of int) {
+func (s *step) summarize(req Request, done Result, of int) {
 	text := ""
 	if done.Promotion != nil {
 		text = done.Promotion.Summary
@@ -255,7 +235,7 @@ func (s *step) summarize(req Request, done Result, event Event, of int) {
 	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
 		drawn, size := dependencyGraph(done.Run)
 		text += markdown.Summary(done.Run, markdown.SummaryOptions{
-			ServerURL: event.ServerURL, Repository: event.Repository, Graph: drawn, GraphSize: size,
+			ServerURL: s.event.ServerURL, Repository: s.event.Repository, Graph: drawn, GraphSize: size,
 			Limit: max(1000, markdown.SummaryLimit/of-len(text)-1),
 		})
 	}
@@ -279,4 +259,31 @@ type silent struct{ w io.Writer }
 func (s silent) Write(p []byte) (int, error) {
 	_, _ = s.w.Write(p)
 	return len(p), nil
+}
+
+// runOnce runs a request. The drift check after a repair reuses the checks of the repair.
+func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
+	if req.Operation == params.Verify && s.repair.Drift != nil {
+		done.Run = *s.repair.Drift
+		return done, nil
+	}
+	if done, err = ops.Run(ctx, req, sink); done.Drift != nil {
+		s.repair = done
+	}
+	return done, err
+}
+
+// warnOf adds a warning annotation if err is not nil.
+func (s *step) warnOf(err error, consequence string) {
+	if err != nil {
+		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: consequence + ": " + err.Error()})
+	}
+}
+
+// say writes one line into the log.
+func (s *step) say(text string) {
+	s.log.resume()
+	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
+		s.log.say(line)
+	}
 }

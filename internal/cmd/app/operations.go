@@ -27,7 +27,7 @@ func runAction(ctx context.Context, s *cli.IO) int {
 	defer stop()
 	defer restoreMountOwners(s, time.Now())
 	return action.Run(ctx, action.Process{Getenv: s.Getenv, Environ: s.Environ, Dir: dir, Stdout: s.Out,
-		Forge: openForge(s)}, action.Engine{Open: openFor(s)})
+		Forge: tokenScopeOf(s).Open}, action.Engine{Open: openFor(s)})
 }
 
 // openFor builds the engine of one Request of the Action.
@@ -39,16 +39,5 @@ func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*eng
 			req.Terraform = cmp.Or(req.Terraform, s.Getenv("GITOPSCTR_TERRAFORM"))
 		}
 		return OpenEngine(ctx, &there, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink})
-	}
-}
-
-// openForge opens the repository on the forge of the job, when the token belongs to it.
-func openForge(s *cli.IO) func(api, repository, token string) (action.Forge, error) {
-	return func(api, repository, token string) (action.Forge, error) {
-		r, err := tokenScopeOf(s).Open(api, repository, token)
-		if err != nil {
-			return nil, err
-		}
-		return r, nil
 	}
 }

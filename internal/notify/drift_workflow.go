@@ -1,4 +1,4 @@
-package action
+package notify
 
 import (
 	"bytes"
@@ -11,10 +11,9 @@ import (
 
 var workflowName = regexp.MustCompile(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
 
-// reapplies finds a workflow of the repository that runs a Unit again when somebody starts it by hand, as our example does, and the
-// address of its page; both are "" when there is none. workspace is the repository's worktree.
-func reapplies(workspace string, event Event) (name, address string) {
-	if workspace == "" || event.ServerURL == "" || event.Repository == "" {
+// reapplyWorkflow returns the name and URL of a manual workflow that reapplies a Unit, or empty strings.
+func (n Notifier) reapplyWorkflow(workspace string) (name, address string) {
+	if workspace == "" || n.ServerURL == "" || n.Repository == "" {
 		return "", ""
 	}
 	root, err := os.OpenRoot(workspace)
@@ -37,10 +36,10 @@ func reapplies(workspace string, event Event) (name, address string) {
 				name = strings.TrimSpace(string(m[1]))
 			}
 			page := "/actions/workflows/" + f.Name()
-			if strings.HasSuffix(event.APIURL, "/api/v1") { // Gitea and Forgejo
+			if strings.HasSuffix(n.APIURL, "/api/v1") { // Gitea and Forgejo
 				page = "/actions?workflow=" + f.Name()
 			}
-			return name, event.ServerURL + "/" + event.Repository + page
+			return name, n.ServerURL + "/" + n.Repository + page
 		}
 	}
 	return "", ""

@@ -1,0 +1,62 @@
+// Package notify reports runs on the forge: plan comments with their review records, deployment outcomes and drift issues.
+// It knows nothing about Action inputs or event payloads. The caller decides what to report, and whether an error fails the job.
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// Timeout limits the time that one report spends on the forge.
+const Timeout = 3 * time.Minute
+
+// A Notifier reports one workflow run for one environment.
+type Notifier struct {
+	// Open returns the repository on the forge. It makes no request.
+	Open func() (*forge.Repository, error)
+	// ServerURL, APIURL and Repository ("owner/name") are used for links.
+	ServerURL, APIURL, Repository string
+	// Environment and Directory, the Project's path in the workspace, identify the comment and the issue.
+	Environment, Directory string
+	RunID, Attempt         int64
+	// Recreate posts each plan as a new comment instead of editing the last one.
+	Recreate bool
+	// Pause waits between requests.
+	Pause func(context.Context, time.Duration) error
+	// Log receives messages that are not warnings.
+	Log func(message string)
+}
+
+func (n Notifier) key() string { return n.Environment + " " + n.Directory }
+
+func (n Notifier) runAt(commit string) comments.Run {
+	return comments.Run{SHA: commit, ID: n.RunID, Attempt: n.Attempt}
+}
+
+// page returns the options for rendering at most limit bytes with links to the run.
+func (n Notifier) page(limit int) markdown.CommentOptions {
+	page := markdown.CommentOptions{ServerURL: n.ServerURL, Repository: n.Repository, Limit: limit}
+	if n.ServerURL != "" && n.Repository != "" && n.RunID != 0 {
+		page.FullText = fmt.Sprintf("%s/%s/actions/runs/%d", n.ServerURL, n.Repository, n.RunID)
+	}
+	return page
+}
+
+// denied reports whether the token lacks a permission. Forges also answer that with "not found".
+func denied(err error) bool {
+	return errors.Is(err, forge.ErrForbidden) || errors.Is(err, forge.ErrNotFound)
+}
+
+// needsPermission adds the remedy to an error about a missing permission.
+func needsPermission(err error, permission string) error {
+	if errors.Is(err, forge.ErrForbidden) {
+		return fmt.Errorf("%w; give the job %s", err, permission)
+	}
+	return err
+}

@@ -1,0 +1,113 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// A Deployment is a finished converge and the changes that it may have delivered.
+type Deployment struct {
+	Run report.Run
+	// Commit and Branch are those of the workflow. Pushed reports that their push started it.
+	Commit, Branch string
+	Pushed         bool
+	// Merged is the pull request whose merge started the workflow, or 0.
+	Merged int
+	Recent RecentCommits
+}
+
+// RecentCommits are first-parent histories, newest first. Desired is set only behind a change gate.
+type RecentCommits struct{ Source, Desired []string }
+
+// PostOutcome adds the outcome of a deployment to the pull requests that it delivered, and returns the first comment's URL.
+// A token without access to them is not an error: deployments do not need it.
+func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	f, err := n.Open()
+	if err != nil {
+		return "", nil // the token belongs to another forge
+	}
+	d := &delivery{notifier: n, forge: f, seen: map[int]bool{}, text: comments.Text{
+		Key: n.key(), By: n.runAt(deployed.Commit), Line: markdown.OutcomeHeadline(deployed.Run),
+		Body: func(limit int) string { return markdown.OutcomePage(deployed.Run, n.page(limit)) },
+	}}
+	if err := d.announce(ctx, deployed); !denied(err) {
+		return d.url, err
+	}
+	return d.url, nil
+}
+
+// A delivery posts one outcome on pull requests.
+type delivery struct {
+	notifier Notifier
+	forge    *forge.Repository
+	text     comments.Text
+	seen     map[int]bool
+	url      string
+}
+
+// announce posts on the pull request whose merge started the run, then on earlier ones.
+func (d *delivery) announce(ctx context.Context, deployed Deployment) (err error) {
+	number := deployed.Merged
+	if deployed.Pushed {
+		if number, err = d.forge.MergedPullRequest(ctx, deployed.Commit, deployed.Branch); err != nil {
+			return nil //nolint:nilerr // no pull request is known to miss the outcome
+		}
+	}
+	if d.seen[number] = true; number != 0 {
+		if err := d.post(ctx, d.thread(number)); err != nil {
+			return err
+		}
+	}
+	if err := d.catchUp(ctx, deployed.Branch, deployed.Recent.Source); err != nil {
+		return err
+	}
+	return d.catchUp(ctx, deployed.Run.DesiredRef, deployed.Recent.Desired)
+}
+
+// catchUp posts on pull requests whose plan has changes but no outcome, because their run was skipped or cancelled. A success
+// also replaces earlier failures. Any other outcome of an earlier run ends the search.
+func (d *delivery) catchUp(ctx context.Context, branch string, commits []string) error {
+	for _, commit := range commits {
+		number, err := d.forge.MergedPullRequest(ctx, commit, branch)
+		if err != nil {
+			return nil //nolint:nilerr // no pull request is known to miss the outcome
+		}
+		if number == 0 || d.seen[number] {
+			continue
+		}
+		d.seen[number] = true
+		thread := d.thread(number)
+		status, err := thread.Status(ctx, d.text.Key)
+		switch settled := markdown.Settled(status.Line); {
+		case err != nil:
+			return err
+		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !markdown.Settled(d.text.Line)):
+			return nil
+		case status.HasOutcome, status.Line != "" && !settled:
+			if err := d.post(ctx, thread); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (d *delivery) thread(number int) *comments.Thread {
+	return &comments.Thread{Forge: d.forge, Number: number, Pause: d.notifier.Pause}
+}
+
+func (d *delivery) post(ctx context.Context, thread *comments.Thread) error {
+	url, err := thread.PutOutcome(ctx, d.text)
+	if d.url = cmp.Or(d.url, url); errors.As(err, new(*comments.OutdatedError)) {
+		return nil
+	}
+	return err
+}
