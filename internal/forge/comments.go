@@ -3,6 +3,7 @@ package forge
 import (
 	"context"
 	"fmt"
+	"net/url"
 
 	"github.com/google/go-github/v88/github"
 )
@@ -18,38 +19,15 @@ type Comment struct {
 	Bot    bool
 }
 
-const pageSize = 100
-
 // Comments lists all comments of a pull request or an issue, oldest first.
 func (r *Repository) Comments(ctx context.Context, number int) ([]Comment, error) {
 	var out []Comment
-	options := &github.IssueListCommentsOptions{ListOptions: github.ListOptions{PerPage: pageSize, Page: 1}}
-	seen := map[int64]bool{}
-	for {
-		var found []*github.IssueComment
-		var next int
-		err := r.do(ctx, fmt.Sprintf("list the comments of #%d", number), again, func() (*github.Response, error) {
-			page, resp, err := r.client.Issues.ListComments(ctx, r.owner, r.name, number, options)
-			if err == nil {
-				found, next = page, resp.NextPage
-			}
-			return resp, err
+	err := list(ctx, r, fmt.Sprintf("list the comments of #%d", number), fmt.Sprintf("issues/%d/comments", number), url.Values{},
+		(*github.IssueComment).GetID, func(c *github.IssueComment) bool {
+			out = append(out, commentOf(c))
+			return true
 		})
-		if err != nil {
-			return nil, err
-		}
-		added := false
-		for _, c := range found {
-			if !seen[c.GetID()] { // a forge without pages returns the same list for each
-				seen[c.GetID()], added = true, true
-				out = append(out, commentOf(c))
-			}
-		}
-		if next == 0 || !added {
-			return out, nil
-		}
-		options.Page = next
-	}
+	return out, err
 }
 
 // CreateComment adds a comment. After a failure of the forge it may exist nevertheless.

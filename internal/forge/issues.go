@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 
 	"github.com/google/go-github/v88/github"
 )
@@ -38,36 +39,20 @@ func (i issueJSON) issue() Issue {
 // OpenIssues lists all open issues, newest first; pull requests are none.
 func (r *Repository) OpenIssues(ctx context.Context) ([]Issue, error) {
 	var out []Issue
-	page := 1
-	seen := map[int]bool{}
-	for {
-		var found []issueJSON
-		next, err := r.issues(ctx, "list issues", again, http.MethodGet,
-			fmt.Sprintf("?state=open&per_page=%d&page=%d", pageSize, page), nil, &found)
-		if err != nil {
-			return nil, err
-		}
-		added := false
-		for _, i := range found {
-			if seen[i.Number] {
-				continue
-			}
-			seen[i.Number], added = true, true
+	err := list(ctx, r, "list issues", "issues", url.Values{"state": {"open"}}, func(i issueJSON) int { return i.Number },
+		func(i issueJSON) bool {
 			if i.PullRequest == nil {
 				out = append(out, i.issue())
 			}
-		}
-		if next == 0 || !added {
-			return out, nil
-		}
-		page = next
-	}
+			return true
+		})
+	return out, err
 }
 
 // CreateIssue opens an issue.
 func (r *Repository) CreateIssue(ctx context.Context, title, body string) (Issue, error) {
 	var i issueJSON
-	_, err := r.issues(ctx, "open an issue", once, http.MethodPost, "", &github.IssueRequest{Title: &title, Body: &body}, &i)
+	_, err := r.request(ctx, "open an issue", http.MethodPost, "issues", &github.IssueRequest{Title: &title, Body: &body}, &i)
 	return i.issue(), err
 }
 
@@ -84,23 +69,6 @@ func (r *Repository) CloseIssue(ctx context.Context, number int, body string) (I
 
 func (r *Repository) editIssue(ctx context.Context, number int, op string, change *github.IssueRequest) (Issue, error) {
 	var i issueJSON
-	_, err := r.issues(ctx, op, again, http.MethodPatch, fmt.Sprintf("/%d", number), change, &i)
+	_, err := r.request(ctx, op, http.MethodPatch, fmt.Sprintf("issues/%d", number), change, &i)
 	return i.issue(), err
-}
-
-// issues makes a request below the repository's issues and decodes the answer into a pointer. It returns the number of the
-// list's next page, 0 for none.
-func (r *Repository) issues(ctx context.Context, op string, repeat safety, method, rest string, body, into any) (next int, err error) {
-	err = r.do(ctx, op, repeat, func() (*github.Response, error) {
-		req, err := r.client.NewRequest(ctx, method, fmt.Sprintf("repos/%s/%s/issues%s", r.owner, r.name, rest), body)
-		if err != nil {
-			return nil, err
-		}
-		resp, err := r.client.Do(req, into)
-		if err == nil {
-			next = resp.NextPage
-		}
-		return resp, err
-	})
-	return next, err
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"net/url"
 
 	"github.com/google/go-github/v88/github"
 )
@@ -60,15 +60,8 @@ func (r *Repository) MergedPullRequest(ctx context.Context, sha, branch string) 
 		return resp, err
 	})
 	if errors.Is(err, ErrNotFound) { // Gitea and Forgejo know one
-		var one *github.PullRequest
-		err = r.do(ctx, "find the pull request of a commit", again, func() (*github.Response, error) {
-			req, err := r.client.NewRequest(ctx, http.MethodGet, fmt.Sprintf("repos/%s/%s/commits/%s/pull", r.owner, r.name, sha), nil)
-			if err != nil {
-				return nil, err
-			}
-			one = &github.PullRequest{}
-			return r.client.Do(req, one)
-		})
+		one := &github.PullRequest{}
+		_, err = r.get(ctx, "find the pull request of a commit", "commits/"+sha+"/pull", one)
 		if errors.Is(err, ErrNotFound) {
 			return 0, nil
 		}
@@ -87,7 +80,7 @@ func (r *Repository) MergedPullRequest(ctx context.Context, sha, branch string) 
 
 // FindPullRequest returns the open pull request of two branches of this repository, or nil.
 func (r *Repository) FindPullRequest(ctx context.Context, head, base string) (*PullRequest, error) {
-	return r.findPullRequest(ctx, github.PullRequestListOptions{Head: r.owner + ":" + head, Base: base}, func(p *github.PullRequest) bool {
+	return r.findPullRequest(ctx, url.Values{"head": {r.owner + ":" + head}, "base": {base}}, func(p *github.PullRequest) bool {
 		return p.GetHead().GetRef() == head && p.GetBase().GetRef() == base &&
 			p.GetHead().GetRepo().GetFullName() == p.GetBase().GetRepo().GetFullName()
 	})
@@ -98,7 +91,7 @@ func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha strin
 	if owner == "" || branch == "" || sha == "" {
 		return 0, nil
 	}
-	p, err := r.findPullRequest(ctx, github.PullRequestListOptions{Head: owner + ":" + branch}, func(p *github.PullRequest) bool {
+	p, err := r.findPullRequest(ctx, url.Values{"head": {owner + ":" + branch}}, func(p *github.PullRequest) bool {
 		return p.GetHead().GetSHA() == sha && p.GetHead().GetRef() == branch
 	})
 	if p == nil || err != nil {
@@ -107,38 +100,16 @@ func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha strin
 	return p.Number, nil
 }
 
-// findPullRequest returns the first open pull request that is wanted. Some forges ignore the filters of the options.
-func (r *Repository) findPullRequest(ctx context.Context, options github.PullRequestListOptions,
-	wanted func(*github.PullRequest) bool) (*PullRequest, error) {
-	options.State, options.ListOptions = "open", github.ListOptions{PerPage: pageSize, Page: 1}
-	seen := map[int]bool{}
-	for {
-		var found []*github.PullRequest
-		var next int
-		err := r.do(ctx, "list pull requests", again, func() (*github.Response, error) {
-			page, resp, err := r.client.PullRequests.List(ctx, r.owner, r.name, &options)
-			if err == nil {
-				found, next = page, resp.NextPage
-			}
-			return resp, err
-		})
-		if err != nil {
-			return nil, err
+// findPullRequest returns the first open pull request that is wanted. Some forges ignore the filter.
+func (r *Repository) findPullRequest(ctx context.Context, filter url.Values, wanted func(*github.PullRequest) bool) (found *PullRequest, err error) {
+	filter.Set("state", "open")
+	err = list(ctx, r, "list pull requests", "pulls", filter, (*github.PullRequest).GetNumber, func(p *github.PullRequest) bool {
+		if wanted(p) {
+			found = pullRequestOf(p)
 		}
-		added := false
-		for _, p := range found {
-			if wanted(p) {
-				return pullRequestOf(p), nil
-			}
-			if !seen[p.GetNumber()] {
-				seen[p.GetNumber()], added = true, true
-			}
-		}
-		if next == 0 || !added {
-			return nil, nil
-		}
-		options.Page = next
-	}
+		return found == nil
+	})
+	return found, err
 }
 
 // EnsurePullRequest returns the open pull request from p.Head into p.Base, and whether it had to be created; the title and the

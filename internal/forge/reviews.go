@@ -3,7 +3,7 @@ package forge
 import (
 	"context"
 	"fmt"
-	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"unicode"
@@ -40,7 +40,7 @@ func (v *Review) Clear() bool {
 // the reviews of each that is no draft. What the base branch requires is asked for where the answer can matter.
 func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (map[string]Review, error) {
 	found := map[string]*github.PullRequest{}
-	_, err := r.findPullRequest(ctx, github.PullRequestListOptions{Base: base}, func(p *github.PullRequest) bool {
+	_, err := r.findPullRequest(ctx, url.Values{"base": {base}}, func(p *github.PullRequest) bool {
 		head := p.GetHead().GetRef()
 		if p.GetBase().GetRef() == base && p.GetHead().GetRepo().GetFullName() == p.GetBase().GetRepo().GetFullName() &&
 			slices.Contains(heads, head) {
@@ -170,22 +170,6 @@ func (r *Repository) verdicts(ctx context.Context, number int) (verdicts, error)
 		}
 		page = next
 	}
-}
-
-// get reads what lies at a path of the repository into out. next is the page after this one, 0 for none.
-func (r *Repository) get(ctx context.Context, op, path string, out any) (next int, err error) {
-	err = r.do(ctx, op, again, func() (*github.Response, error) {
-		request, err := r.client.NewRequest(ctx, http.MethodGet, fmt.Sprintf("repos/%s/%s/%s", r.owner, r.name, path), nil)
-		if err != nil {
-			return nil, err
-		}
-		resp, err := r.client.Do(request, out)
-		if err == nil {
-			next = resp.NextPage
-		}
-		return resp, err
-	})
-	return next, err
 }
 
 // plain is a text without control characters, and without those that turn the direction of what follows.

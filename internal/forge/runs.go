@@ -3,7 +3,6 @@ package forge
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/google/go-github/v88/github"
@@ -33,14 +32,7 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 		Updated   *time.Time `json:"updated_at"`
 		Completed *time.Time `json:"completed_at"`
 	}
-	path := fmt.Sprintf("repos/%s/%s/actions/runs/%d", r.owner, r.name, run)
-	err := r.do(ctx, "look at a workflow run", again, func() (*github.Response, error) {
-		request, err := r.client.NewRequest(ctx, http.MethodGet, path, nil)
-		if err != nil {
-			return nil, err
-		}
-		return r.client.Do(request, &found)
-	})
+	_, err := r.get(ctx, "look at a workflow run", fmt.Sprintf("actions/runs/%d", run), &found)
 	if err != nil {
 		return Run{}, err
 	}
@@ -59,11 +51,10 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 
 // ranOnGitHub tells whether every job of an attempt ran on a machine of GitHub's; false when nobody says so.
 func (r *Repository) ranOnGitHub(ctx context.Context, run int64, attempt int) bool {
-	const most = 100
 	var jobs *github.Jobs
 	err := r.do(ctx, "look at the jobs of a workflow run", again, func() (resp *github.Response, err error) {
 		jobs, resp, err = r.client.Actions.ListWorkflowJobsAttempt(ctx, r.owner, r.name, run, int64(attempt),
-			&github.ListOptions{PerPage: most})
+			&github.ListOptions{PerPage: pageSize})
 		return resp, err
 	})
 	if err != nil || jobs.GetTotalCount() == 0 || jobs.GetTotalCount() != len(jobs.Jobs) {

@@ -33,14 +33,6 @@ func (in inputs) failOn() (f FailOn) {
 	return f
 }
 
-// verdict is the exit code that an operation deserves (chapters D 8.3 and 9.1).
-func verdict(done Result, failOn FailOn) int {
-	if done.Run.Result == report.RunFailed || len(forbidden(done, failOn)) > 0 {
-		return exitFailed
-	}
-	return exitOK
-}
-
 // forbidden says why a Run that did not fail fails the step nevertheless.
 func forbidden(done Result, failOn FailOn) []report.Problem {
 	run := done.Run

@@ -158,13 +158,15 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 	}
 	s.all.Problems = append(s.all.Problems, run.Problems...)
 	s.all.Units = append(s.all.Units, run.Units...)
-	code := verdict(done, req.FailOn)
+	code := exitOK
 	if err != nil {
 		run.Result, done = report.RunFailed, Result{}
 		run.Problems = append(run.Problems, problemsOf(err)...)
 		code = s.fail(bus, err)
-	} else if code != exitOK && run.Result != report.RunFailed {
-		problems := forbidden(done, req.FailOn)
+	} else if run.Result == report.RunFailed {
+		code = exitFailed
+	} else if problems := forbidden(done, req.FailOn); len(problems) > 0 {
+		code = exitFailed
 		run.Problems = append(run.Problems, problems...)
 		s.raise(bus, problems...)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -148,14 +147,12 @@ func familyApart(args []string) []string {
 
 // getArgs takes a selector that exists, and names.
 func getArgs(c *cobra.Command, args []string) error {
-	usage := func(message string) error { return usageError(c, message) }
-	switch {
-	case len(args) == 0:
-		return usage("specify a resource type: one of " + strings.Join(inspect.Selectors(), ", "))
+	if len(args) == 0 {
+		return usageError(c, "specify a resource type: one of "+strings.Join(inspect.Selectors(), ", "))
 	}
 	selector, _, _ := strings.Cut(args[0], "/")
 	if err := inspect.CheckSelector(selector); err != nil {
-		return usage(err.Error())
+		return usageError(c, err.Error())
 	}
 	return nil
 }
@@ -207,31 +204,4 @@ func chosenEnvironment(c *cobra.Command, q inspect.Query) string {
 // offlineFlag adds --offline.
 func (o *globalOptions) offlineFlag(c *cobra.Command) {
 	c.Flags().BoolVar(&o.offline, "offline", false, "use the branches that this clone last fetched")
-}
-
-// withEngine opens an engine for a command that only reads and prints by itself.
-func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context, e *engine.Engine) error) (err error) {
-	o.started = true
-	if err := o.checkOutput(); err != nil {
-		return err
-	}
-	e, done, err := o.open(c.Context(), o.io, Settings{Settings: params.Settings{Directory: o.settings.Directory}, Remote: o.remote, Offline: o.offline})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, done()) }()
-	if err := onlyEnvironment(c, e); err != nil {
-		return err
-	}
-	_, err = e.Redact(report.Run{}, op(c.Context(), e))
-	return err
-}
-
-// absolute is a path as given on the command line, from the directory that the command was called in.
-func (o *globalOptions) absolute(path string) (string, error) {
-	if filepath.IsAbs(path) {
-		return filepath.Clean(path), nil
-	}
-	dir, err := o.io.Getwd()
-	return filepath.Join(dir, path), err
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -207,4 +208,31 @@ func streamKind(w io.Writer) (isTerminal, isRegular bool) {
 	}
 	info, err := f.Stat()
 	return term.IsTerminal(int(f.Fd())), err == nil && info.Mode().IsRegular()
+}
+
+// withEngine opens an engine for a command that only reads and prints by itself.
+func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context, e *engine.Engine) error) (err error) {
+	o.started = true
+	if err := o.checkOutput(); err != nil {
+		return err
+	}
+	e, done, err := o.open(c.Context(), o.io, Settings{Settings: params.Settings{Directory: o.settings.Directory}, Remote: o.remote, Offline: o.offline})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, done()) }()
+	if err := onlyEnvironment(c, e); err != nil {
+		return err
+	}
+	_, err = e.Redact(report.Run{}, op(c.Context(), e))
+	return err
+}
+
+// absolute is a path as given on the command line, from the directory that the command was called in.
+func (o *globalOptions) absolute(path string) (string, error) {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path), nil
+	}
+	dir, err := o.io.Getwd()
+	return filepath.Join(dir, path), err
 }

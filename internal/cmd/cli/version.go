@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"runtime"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 )
 
 // A build tells which program this is.
@@ -68,23 +66,13 @@ func newVersion(o *globalOptions) *cobra.Command {
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.started = true
-			text := thisBuild().String() + "\n"
-			if o.forPrograms() {
-				data, err := json.MarshalIndent(thisBuild(), "", "  ")
-				if err == nil && o.output == "yaml" {
-					data, err = yaml.JSONToYAML(data)
-				}
-				if err != nil {
-					return fmt.Errorf("print the version: %w", err)
-				}
-				text = string(data) + "\n"
-				if o.output == "yaml" {
-					text = string(data)
-				}
-			} else if o.output != "text" {
-				return mistake(c, fmt.Sprintf("--output must be text, json or yaml, not %q", o.output))
+			if err := o.checkOutput(); err != nil {
+				return err
 			}
-			_, err := fmt.Fprint(o.io.Out, text)
+			if o.forPrograms() {
+				return o.printValue(thisBuild(), func(s string) string { return s })
+			}
+			_, err := fmt.Fprintln(o.io.Out, thisBuild())
 			return err
 		},
 	}

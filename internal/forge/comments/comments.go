@@ -15,7 +15,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -298,45 +297,6 @@ func (t *Thread) createdFirst(notes []note, by Run) []note {
 // madeBy are the comments that this job created and that still say what its run said.
 func (t *Thread) madeBy(notes []note, by Run) []note {
 	return slices.DeleteFunc(slices.Clone(notes), func(n note) bool { return n.by != by || !t.isCreated(n.ID) })
-}
-
-// keepIndex makes the index say what the comments say, and leaves the oldest one only.
-func (t *Thread) keepIndex(ctx context.Context, p page) error {
-	if !t.waited { // the last one of several jobs writes it for all
-		t.waited = true
-		return t.moment(ctx)
-	}
-	t.waited = false
-	if len(p.indexes) == 0 {
-		return t.create(ctx, p.index())
-	}
-	if !p.trueIndex() {
-		written, err := t.Forge.UpdateComment(ctx, p.indexes[0].ID, p.index())
-		if err == nil {
-			t.index, t.indexed = written, time.Now()
-			if t.isCreated(written.ID) {
-				t.created[written.ID] = written
-			}
-		}
-		return err
-	}
-	for _, spare := range p.indexes[1:] {
-		if err := t.delete(ctx, spare.ID); err != nil && !errors.Is(err, forge.ErrNotFound) {
-			return err
-		}
-	}
-	return nil
-}
-
-// shows tells whether a list has the index that this job has just written, so that it can be judged by it.
-func (t *Thread) shows(p page) bool {
-	return time.Since(t.indexed) >= Lag || slices.ContainsFunc(p.indexes, func(c forge.Comment) bool {
-		return c.ID == t.index.ID && normal(c.Body) == normal(t.index.Body)
-	})
-}
-
-func (t *Thread) moment(ctx context.Context) error {
-	return t.Pause(ctx, time.Duration(rand.Int64N(int64(Lag)))) //nolint:gosec // no secret
 }
 
 // read lists the comments of ours, by our mark and by who wrote them: anybody may write the mark.

@@ -125,36 +125,3 @@ func (p page) of(key string) []note {
 func (p page) current() []note {
 	return slices.CompactFunc(slices.Clone(p.notes), func(a, b note) bool { return a.key == b.key })
 }
-
-// indexed tells whether the index is as it should be. A single environment needs none.
-func (p page) indexed() bool {
-	if len(p.indexes) == 0 {
-		return len(p.current()) < 2
-	}
-	return len(p.indexes) == 1 && p.trueIndex()
-}
-
-// trueIndex tells whether the oldest index says what the comments say.
-func (p page) trueIndex() bool {
-	head, _, _ := strings.Cut(p.index(), "\n")
-	return strings.HasPrefix(normal(p.indexes[0].Body), head+"\n")
-}
-
-// index is the text of the index: a line an environment, as far as a comment goes.
-func (p page) index() string {
-	var b strings.Builder
-	b.WriteString("### Environments\n\n")
-	current := p.current()
-	for i, n := range current {
-		row := "- " + n.line
-		if n.URL != "" {
-			row += " · [details](" + n.URL + ")"
-		}
-		if b.Len()+len(row) > Limit-reserve {
-			fmt.Fprintf(&b, "- and %d more\n", len(current)-i)
-			break
-		}
-		b.WriteString(row + "\n")
-	}
-	return indexMark + digest(b.String()) + markSuffix + b.String()
-}

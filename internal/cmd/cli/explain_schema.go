@@ -1,0 +1,255 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A schemaNode is a place in a JSON Schema.
+type schemaNode struct {
+	root, node map[string]any
+	// when is the condition under which the node counts, as "mode: direct"; "" for always.
+	when string
+}
+
+// resolved follows a $ref, and keeps what stands beside it.
+func (s schemaNode) resolved() schemaNode {
+	for {
+		ref, ok := s.node["$ref"].(string)
+		if !ok {
+			return s
+		}
+		target := s.root
+		for part := range strings.SplitSeq(strings.TrimPrefix(ref, "#/"), "/") {
+			next, isMap := target[part].(map[string]any)
+			if !isMap {
+				return s
+			}
+			target = next
+		}
+		merged := maps.Clone(target)
+		for key, value := range s.node {
+			if key != "$ref" {
+				merged[key] = value
+			}
+		}
+		s.node = merged
+	}
+}
+
+// variants are the node and all that it may be besides, as its conditions and unions have it.
+func (s schemaNode) variants() []schemaNode {
+	s = s.resolved()
+	out := []schemaNode{s}
+	for _, key := range []string{"allOf", "anyOf", "oneOf"} {
+		members, _ := s.node[key].([]any)
+		for _, member := range members {
+			if node, ok := member.(map[string]any); ok {
+				out = append(out, schemaNode{root: s.root, node: node}.variants()...)
+			}
+		}
+	}
+	for _, key := range []string{"then", "else"} {
+		if node, ok := s.node[key].(map[string]any); ok {
+			when := ""
+			if key == "then" {
+				when = condition(s.node["if"])
+			}
+			out = append(out, schemaNode{s.root, node, when}.variants()...)
+		}
+	}
+	for i := range out {
+		out[i].when = cmp.Or(out[i].when, s.when)
+	}
+	return out
+}
+
+// condition words an if that asks for the value of one field, "" for others.
+func condition(schema any) string {
+	node, _ := schema.(map[string]any)
+	properties, _ := node["properties"].(map[string]any)
+	if len(properties) != 1 {
+		return ""
+	}
+	for name, field := range properties {
+		if field, ok := field.(map[string]any); ok && field["const"] != nil {
+			return fmt.Sprintf("%s: %v", name, field["const"])
+		}
+	}
+	return ""
+}
+
+// fields are those of the value, else of the items of a list or of the values of a mapping, which of then tells.
+func (s schemaNode) fields() (fields map[string]schemaNode, of string) {
+	variants := s.variants()
+	if fields = ownFields(variants); len(fields) > 0 {
+		return fields, ""
+	}
+	for _, inner := range []struct{ key, of string }{{"items", "item"}, {"additionalProperties", "value"}} {
+		for _, v := range variants {
+			if node, ok := v.node[inner.key].(map[string]any); ok {
+				if fields = ownFields(schemaNode{root: s.root, node: node}.variants()); len(fields) > 0 {
+					return fields, inner.of
+				}
+			}
+		}
+	}
+	return nil, ""
+}
+
+func ownFields(variants []schemaNode) map[string]schemaNode {
+	out := map[string]schemaNode{}
+	for _, v := range variants {
+		properties, _ := v.node["properties"].(map[string]any)
+		for name, value := range properties {
+			node, ok := value.(map[string]any)
+			if !ok || name == "$schema" {
+				continue
+			}
+			field := schemaNode{v.root, node, v.when}
+			if strings.HasPrefix(v.when, name+": ") {
+				field.when = "" // what decides is always there
+			}
+			if known, twice := out[name]; twice {
+				field = known.or(field)
+			}
+			out[name] = field
+		}
+	}
+	for name, field := range out {
+		decides, _, _ := strings.Cut(field.when, ": ")
+		if n := len(out[decides].values()); n > 0 && n == 1+strings.Count(field.when, " or ") {
+			field.when = "" // whatever the value is
+			out[name] = field
+		}
+	}
+	return out
+}
+
+// or joins what two variants say of one field: it may have the values of both, and the first one's words count.
+func (s schemaNode) or(other schemaNode) schemaNode {
+	node := maps.Clone(other.resolved().node)
+	maps.Copy(node, s.resolved().node)
+	delete(node, "const")
+	delete(node, "enum")
+	if mine, others := s.values(), other.values(); mine != nil && others != nil {
+		var enum []any
+		for _, value := range slices.Concat(mine, others) {
+			if !slices.Contains(enum, value) {
+				enum = append(enum, value)
+			}
+		}
+		node["enum"] = enum
+		if one, two := s.text(), other.text(); one != two && one != "" { // each tells of its value
+			node["description"] = strings.TrimSpace(one + " " + two)
+		}
+	}
+	joined := schemaNode{root: s.root, node: node}
+	if s.when != "" && other.when != "" {
+		joined.when = s.when + " or " + other.when
+	}
+	return joined
+}
+
+// values are the only ones that a field may have, nil when there are others.
+func (s schemaNode) values() []any {
+	node := s.resolved().node
+	if value, ok := node["const"]; ok {
+		return []any{value}
+	}
+	values, _ := node["enum"].([]any)
+	return values
+}
+
+// requires tells whether a field must be there in each variant that has it.
+func (s schemaNode) requires(name string) bool {
+	variants := s.variants()
+	if _, of := s.fields(); of != "" {
+		key := map[string]string{"item": "items", "value": "additionalProperties"}[of]
+		for _, v := range variants {
+			if node, ok := v.node[key].(map[string]any); ok {
+				variants = schemaNode{root: s.root, node: node}.variants()
+				break
+			}
+		}
+	}
+	always := true
+	for i, v := range variants {
+		required, _ := v.node["required"].([]any)
+		has := slices.Contains(required, any(name))
+		if i == 0 && has {
+			return true
+		}
+		if properties, _ := v.node["properties"].(map[string]any); properties[name] != nil {
+			always = always && has
+		}
+	}
+	return always
+}
+
+func (s schemaNode) explain(name string, required bool) explainedField {
+	return explainedField{Name: name, Type: s.typeName(), Required: required, When: s.when, Description: s.text()}
+}
+
+// text is what the schema says of the node, or of the first variant that it says something of.
+func (s schemaNode) text() string {
+	for _, v := range s.variants() {
+		if text, _ := v.node["description"].(string); text != "" {
+			return text
+		}
+	}
+	return ""
+}
+
+// typeName words what the value may be, as people write it.
+func (s schemaNode) typeName() string {
+	var out []string
+	for _, v := range s.variants() {
+		for _, name := range v.typeNames() {
+			if !slices.Contains(out, name) {
+				out = append(out, name)
+			}
+		}
+	}
+	if len(out) == 0 {
+		return "any"
+	}
+	if i := slices.Index(out, "null"); i >= 0 { // last, whatever the schema's order is
+		out = append(slices.Delete(out, i, i+1), "null")
+	}
+	return strings.Join(out, "|")
+}
+
+// typeNames are those that the node itself names, without its variants.
+func (s schemaNode) typeNames() []string {
+	var out []string
+	if values := s.values(); values != nil {
+		for _, v := range values {
+			if v == nil {
+				v = "null"
+			}
+			out = append(out, fmt.Sprint(v))
+		}
+		return out
+	}
+	types, isList := s.node["type"].([]any)
+	if !isList && s.node["type"] != nil {
+		types = []any{s.node["type"]}
+	}
+	for _, t := range types {
+		name := fmt.Sprint(t)
+		switch items, ok := s.node["items"].(map[string]any); {
+		case name == "object":
+			name = "mapping"
+		case name == "array" && ok:
+			name = "list of " + schemaNode{root: s.root, node: items}.typeName()
+		case name == "array":
+			name = "list"
+		}
+		out = append(out, name)
+	}
+	return out
+}
