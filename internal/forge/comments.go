@@ -14,7 +14,7 @@ type Comment struct {
 	Body, URL string
 	// NodeID identifies it in GitHub's GraphQL API; "" on other forges.
 	NodeID string
-	// Author is the login of who wrote it; Bot tells that the forge calls that a bot.
+	// Author is the author's login. Bot reports a bot account.
 	Author string
 	Bot    bool
 }
@@ -30,7 +30,7 @@ func (r *Repository) Comments(ctx context.Context, number int) ([]Comment, error
 	return out, err
 }
 
-// CreateComment adds a comment. After a failure of the forge it may exist nevertheless.
+// CreateComment adds a comment. After a server error, it may still have been created.
 func (r *Repository) CreateComment(ctx context.Context, number int, body string) (Comment, error) {
 	var c *github.IssueComment
 	err := r.do(ctx, fmt.Sprintf("comment on #%d", number), once, func() (resp *github.Response, err error) {
@@ -46,7 +46,7 @@ func (r *Repository) CreateComment(ctx context.Context, number int, body string)
 // UpdateComment replaces the text of a comment.
 func (r *Repository) UpdateComment(ctx context.Context, id int64, body string) (Comment, error) {
 	var c *github.IssueComment
-	err := r.do(ctx, "update the comment", again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, "update the comment", retryable, func() (resp *github.Response, err error) {
 		c, resp, err = r.client.Issues.EditComment(ctx, r.owner, r.name, id, &github.IssueComment{Body: &body})
 		return resp, err
 	})
@@ -58,7 +58,7 @@ func (r *Repository) UpdateComment(ctx context.Context, id int64, body string) (
 
 // DeleteComment removes a comment.
 func (r *Repository) DeleteComment(ctx context.Context, id int64) error {
-	return r.do(ctx, "delete the comment", again, func() (*github.Response, error) {
+	return r.do(ctx, "delete the comment", retryable, func() (*github.Response, error) {
 		return r.client.Issues.DeleteComment(ctx, r.owner, r.name, id)
 	})
 }

@@ -39,7 +39,7 @@ func (r *Repository) CommentEditors(ctx context.Context, c Comment) ([]string, e
 		Variables map[string]string `json:"variables"`
 	}{editorsQuery, map[string]string{"id": c.NodeID}}
 	var answer editorsAnswer
-	err := r.do(ctx, op, again, func() (*github.Response, error) {
+	err := r.do(ctx, op, retryable, func() (*github.Response, error) {
 		req, err := r.client.NewRequest(ctx, http.MethodPost, "graphql", query)
 		if err != nil {
 			return nil, err

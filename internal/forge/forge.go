@@ -1,8 +1,8 @@
-// Package forge talks to the forge that hosts the repository, by the part of GitHub's REST API that GitHub Enterprise
-// Server, Gitea and Forgejo share: comments, pull requests and issues. It is the only room that knows go-github.
+// Package forge is a client for comments, pull requests and issues on GitHub, Gitea and Forgejo. It is the only user of
+// go-github.
 //
-// It refuses to know what a comment or an issue is about. Its central ideas: every list is read to its last page; limits
-// of the forge are waited for, within bounds; and the token goes to the API's own host only, whatever that redirects to.
+// It reads lists to their last page, waits for rate limits within bounds, and sends the token only to the API's host, even after
+// a redirect.
 package forge
 
 import (
@@ -20,21 +20,21 @@ import (
 
 // Options open a Repository.
 type Options struct {
-	// APIURL is the base of the REST API, as GITHUB_API_URL has it; "" is github.com's.
+	// APIURL is the base URL of the REST API. It defaults to that of github.com.
 	APIURL string
 	// Repository is "owner/name".
 	Repository string
 	// Token is sent to the API's host only; "" is anonymous.
 	Token string
-	// Transport does the requests; nil is http.DefaultTransport.
+	// Transport defaults to http.DefaultTransport.
 	Transport http.RoundTripper
-	// Sleep waits between tries; nil waits for real.
+	// Sleep waits between retries; nil uses the real clock.
 	Sleep func(context.Context, time.Duration) error
 	// MaxWait is the longest single wait for a rate limit, 0 for a minute. A longer one is an error at once.
 	MaxWait time.Duration
 }
 
-// A Repository is one repository of a forge, and the identity that a token gives there. It is safe for concurrent use.
+// A Repository is an authenticated client for one repository. It is safe for concurrent use.
 type Repository struct {
 	client      *github.Client
 	owner, name string
@@ -64,7 +64,7 @@ func Open(o Options) (*Repository, error) {
 		Timeout:   requestTimeout,
 	}
 	address := base.String()
-	// The client's own memory of rate limits would refuse requests that we waited for.
+	// The client's cached rate limit would refuse our retries.
 	gh, err := github.NewClient(github.WithHTTPClient(client), github.WithURLs(&address, &address),
 		github.WithUserAgent("gitopsctr"), github.WithDisableRateLimitCheck())
 	if err != nil {
@@ -87,10 +87,10 @@ func (a authorized) RoundTrip(req *http.Request) (*http.Response, error) {
 	return a.next.RoundTrip(req)
 }
 
-// Login returns the name of the user that the token belongs to; "" when it belongs to no user, as a job's own token.
+// Login returns the token's user, or "" if it has none, like a job's own token.
 func (r *Repository) Login(ctx context.Context) (string, error) {
 	var user *github.User
-	err := r.do(ctx, "ask who the token belongs to", again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, "look up the token's user", retryable, func() (resp *github.Response, err error) {
 		user, resp, err = r.client.Users.Get(ctx, "")
 		return resp, err
 	})
@@ -100,9 +100,8 @@ func (r *Repository) Login(ctx context.Context) (string, error) {
 	return user.GetLogin(), err
 }
 
-// WroteIt tells whether a text's author is the user that a token belongs to. login is that user, "" for a job's own token, which
-// cannot ask who it is: then the users count that the forges write as for such tokens.
-func WroteIt(author string, bot bool, login string) bool {
+// IsOwnAuthor reports whether an author is the token's user. login is "" for a job's own token, which writes as a bot.
+func IsOwnAuthor(author string, bot bool, login string) bool {
 	if login != "" {
 		return author == login
 	}

@@ -52,7 +52,7 @@ func TestCommentsOfAllPages(t *testing.T) {
 	}
 }
 
-// A forge that knows no pages returns the same list for each; that must end.
+// Listing ends on a forge that ignores pagination.
 func TestCommentsOfAForgeWithoutPages(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -100,7 +100,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// An answer that cannot be read is no success, and its error does not look like one.
+// An unreadable response is an error, and its message does not suggest success.
 func TestUnreadableAnswer(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -110,7 +110,7 @@ func TestUnreadableAnswer(t *testing.T) {
 	t.Cleanup(server.Close)
 	r, _ := open(t, server.URL)
 	_, err := r.CreateIssue(t.Context(), "title", "body")
-	if want := "open an issue: the forge's answer has another form than GitHub's (HTTP 201)"; err == nil || err.Error() != want {
+	if want := "open an issue: cannot decode the forge's response (HTTP 201)"; err == nil || err.Error() != want {
 		t.Errorf("want %q, got %v", want, err)
 	}
 }
@@ -136,7 +136,7 @@ func TestRetries(t *testing.T) {
 	}
 }
 
-// What creates something is not sent twice when it may have been done.
+// A create request that may have succeeded is not retried.
 func TestCreationIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	s := forgetest.New(t)
@@ -243,7 +243,7 @@ func TestOpenRefusesAddresses(t *testing.T) {
 	}
 }
 
-// Errors name the true cause, and what helps.
+// Errors name the cause and the remedy.
 func TestRemedies(t *testing.T) {
 	t.Parallel()
 	secure := httptest.NewUnstartedServer(http.NotFoundHandler())

@@ -18,8 +18,7 @@ type Issue struct {
 	Bot         bool
 }
 
-// issueJSON is an issue as forges send it, as far as we read it. go-github's own type cannot be used: Gitea and Forgejo add
-// the issue's repository, whose owner is a name there and an object here.
+// issueJSON replaces go-github's type, which cannot decode the repository owner that Gitea and Forgejo send.
 type issueJSON struct {
 	Number  int    `json:"number"`
 	Title   string `json:"title"`
@@ -36,7 +35,7 @@ func (i issueJSON) issue() Issue {
 	return Issue{Number: i.Number, Title: i.Title, Body: i.Body, URL: i.HTMLURL, Author: i.User.Login, Bot: i.User.Type == "Bot"}
 }
 
-// OpenIssues lists all open issues, newest first; pull requests are none.
+// OpenIssues lists all open issues, newest first, without pull requests.
 func (r *Repository) OpenIssues(ctx context.Context) ([]Issue, error) {
 	var out []Issue
 	err := list(ctx, r, "list issues", "issues", url.Values{"state": {"open"}}, func(i issueJSON) int { return i.Number },
@@ -61,7 +60,7 @@ func (r *Repository) UpdateIssue(ctx context.Context, number int, title, body st
 	return r.editIssue(ctx, number, fmt.Sprintf("update issue #%d", number), &github.IssueRequest{Title: &title, Body: &body})
 }
 
-// CloseIssue closes an issue as completed, with a last text.
+// CloseIssue replaces the body of an issue and closes it.
 func (r *Repository) CloseIssue(ctx context.Context, number int, body string) (Issue, error) {
 	state := "closed"
 	return r.editIssue(ctx, number, fmt.Sprintf("close issue #%d", number), &github.IssueRequest{Body: &body, State: &state})

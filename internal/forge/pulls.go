@@ -17,22 +17,21 @@ type PullRequest struct {
 	URL         string
 }
 
-// A Proposal is what a forge says of a pull request: whose it is, and at which commit.
+// A Proposal is the origin and state of a pull request.
 type Proposal struct {
-	// HeadRepository and BaseRepository are "owner/name", "" for one that is gone.
+	// HeadRepository and BaseRepository are "owner/name", or "" if deleted.
 	HeadRepository, BaseRepository string
-	// HeadRef is the head's branch, "" when it is none.
+	// HeadRef is empty if the head is not a branch.
 	HeadRef string
-	// HeadSHA is the head's commit, Merge the one that merges it into the base; while the pull request is open that is a trial, which
-	// may be of an older head, or missing.
+	// HeadSHA is the head commit. Merge is the merge commit, which may be outdated or missing while the pull request is open.
 	HeadSHA, Merge string
 	Closed, Merged bool
 }
 
-// PullRequest says where a pull request comes from, and at which commit it is now.
+// PullRequest returns the origin and state of a pull request.
 func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, error) {
 	var found *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("look at pull request #%d", number), again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, fmt.Sprintf("read pull request #%d", number), retryable, func() (resp *github.Response, err error) {
 		found, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, number)
 		return resp, err
 	})
@@ -45,7 +44,7 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 		HeadSHA: found.GetHead().GetSHA(), Merge: found.GetMergeCommitSHA(),
 		Closed: found.GetState() == "closed", Merged: found.GetMerged(),
 	}
-	if head := found.GetHead(); head != nil && head.Label != nil && *head.Label == "" { // Gitea has none for a head that is no branch
+	if head := found.GetHead(); head != nil && head.Label != nil && *head.Label == "" { // on Gitea, the head is not a branch
 		p.HeadRef = ""
 	}
 	return p, nil
@@ -54,12 +53,12 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 // MergedPullRequest returns the number of the pull request that brought a commit into a branch, 0 for none.
 func (r *Repository) MergedPullRequest(ctx context.Context, sha, branch string) (int, error) {
 	var found []*github.PullRequest
-	err := r.do(ctx, "find the pull request of a commit", again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, "find the pull request of a commit", retryable, func() (resp *github.Response, err error) {
 		found, resp, err = r.client.PullRequests.ListPullRequestsWithCommit(ctx, r.owner, r.name, sha,
 			&github.ListOptions{PerPage: pageSize})
 		return resp, err
 	})
-	if errors.Is(err, ErrNotFound) { // Gitea and Forgejo know one
+	if errors.Is(err, ErrNotFound) { // Gitea and Forgejo have a different endpoint
 		one := &github.PullRequest{}
 		_, err = r.get(ctx, "find the pull request of a commit", "commits/"+sha+"/pull", one)
 		if errors.Is(err, ErrNotFound) {
@@ -112,9 +111,8 @@ func (r *Repository) findPullRequest(ctx context.Context, filter url.Values, wan
 	return found, err
 }
 
-// EnsurePullRequest returns the open pull request from p.Head into p.Base, and whether it had to be created; the title and the
-// body of one that is open already stay as they are. It looks, creates, and looks again, since somebody else may have created
-// it, or the answer may have been lost (chapter F, 5.3).
+// EnsurePullRequest returns the URL of the open pull request from p.Head into p.Base, and creates it if necessary. After a failed
+// creation it searches again, in case of a race or a lost response (docs/spec/f-promotion-git-action.md, section 5.3).
 func (r *Repository) EnsurePullRequest(ctx context.Context, p PullRequest) (address string, created bool, err error) {
 	open, err := r.FindPullRequest(ctx, p.Head, p.Base)
 	if err != nil {

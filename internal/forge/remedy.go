@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Remedy says what a person can do about an error of the forge, "" when that depends on what was asked for.
+// Remedy returns advice for a forge error, or "" if that depends on the request.
 func Remedy(err error) string {
 	var refused *Error
 	var certificate *tls.CertificateVerificationError
@@ -26,7 +26,7 @@ func Remedy(err error) string {
 	return ""
 }
 
-// unanswered words why a request got no answer, without its address.
+// unanswered describes a transport error without its URL.
 func unanswered(err error) string {
 	var request *url.Error
 	switch {

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// branchRules are what Gitea and Forgejo require before a merge into a branch. GitHub's judgement stands for them there.
+// branchRules are the merge requirements on Gitea and Forgejo. For GitHub, see checkMergeable.
 type branchRules struct {
 	Approvals int  `json:"required_approvals"`
 	Checked   bool `json:"enable_status_check"`
@@ -21,13 +21,13 @@ type branchRules struct {
 
 func (r *Repository) rulesOf(ctx context.Context, branch string) *branchRules {
 	rules := &branchRules{}
-	if _, err := r.get(ctx, "look at the branch "+branch, "branches/"+branch, rules); err != nil {
+	if _, err := r.get(ctx, "read the branch "+branch, "branches/"+branch, rules); err != nil {
 		return &branchRules{unknown: true}
 	}
 	return rules
 }
 
-// checkRules notes what the rules of the base branch hold against a commit.
+// checkRules records the required checks that a commit has not passed.
 func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRules, v *Review) {
 	v.Unknown = v.Unknown || rules.unknown
 	if !rules.Checked {
@@ -61,22 +61,22 @@ func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRu
 	v.noteChecks(required)
 }
 
-// judgement asks GitHub whether a pull request can be merged, and which checks may be why not.
-func (r *Repository) judgement(ctx context.Context, p *github.PullRequest, v *Review) {
+// checkMergeable asks GitHub whether a pull request can be merged, and records the checks that may block it.
+func (r *Repository) checkMergeable(ctx context.Context, p *github.PullRequest, v *Review) {
 	var one *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("look at pull request #%d", p.GetNumber()), again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, fmt.Sprintf("read pull request #%d", p.GetNumber()), retryable, func() (resp *github.Response, err error) {
 		one, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, p.GetNumber())
 		return resp, err
 	})
 	switch state := one.GetMergeableState(); {
-	case err != nil || state == "" || state == "unknown": // it is finding out
+	case err != nil || state == "" || state == "unknown": // still being computed
 		v.Unknown = true
 		return
 	case slices.Contains([]string{"clean", "unstable", "has_hooks"}, state):
 		return
 	}
 	sha := p.GetHead().GetSHA()
-	// What a token may not read stays unnamed, and Held says so.
+	// Checks that the token cannot read are reported as Held.
 	if states, err := r.statuses(ctx, sha); err == nil {
 		v.noteChecks(states)
 	}
@@ -102,12 +102,12 @@ func (v *Review) noteChecks(states map[string]string) {
 	}
 }
 
-// statuses are the states of a commit's statuses by name, of the first hundred.
+// statuses returns the first hundred statuses of a commit, by name.
 func (r *Repository) statuses(ctx context.Context, sha string) (map[string]string, error) {
 	var found struct {
 		Statuses []struct{ Context, State, Status string } // Status is Gitea's word for State
 	}
-	_, err := r.get(ctx, "look at the statuses of a commit", fmt.Sprintf("commits/%s/status?per_page=%d", sha, pageSize), &found)
+	_, err := r.get(ctx, "read the statuses of a commit", fmt.Sprintf("commits/%s/status?per_page=%d", sha, pageSize), &found)
 	out := map[string]string{}
 	for _, one := range found.Statuses {
 		out[one.Context] = one.State + one.Status
@@ -115,12 +115,12 @@ func (r *Repository) statuses(ctx context.Context, sha string) (map[string]strin
 	return out, err
 }
 
-// checkRuns are the states of what GitHub's apps, Actions among them, checked at a commit, by name, of the first hundred.
+// checkRuns returns the states of the first hundred check runs of a commit, by name.
 func (r *Repository) checkRuns(ctx context.Context, sha string) (map[string]string, error) {
 	var found struct {
 		Runs []struct{ Name, Status, Conclusion string } `json:"check_runs"`
 	}
-	_, err := r.get(ctx, "look at the checks of a commit", fmt.Sprintf("commits/%s/check-runs?per_page=%d", sha, pageSize), &found)
+	_, err := r.get(ctx, "read the checks of a commit", fmt.Sprintf("commits/%s/check-runs?per_page=%d", sha, pageSize), &found)
 	out := map[string]string{}
 	for _, one := range found.Runs {
 		if out[one.Name] = one.Conclusion; one.Status != "completed" {

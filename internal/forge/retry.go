@@ -14,31 +14,31 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 )
 
-// The kinds of refusals that callers decide on; an *Error is one of them, or of none.
+// An *Error wraps at most one of these.
 var (
 	// ErrForbidden: the token may not do this.
 	ErrForbidden = errors.New("forbidden")
-	// ErrNotFound: there is no such thing, or the token may not see it.
+	// ErrNotFound: the resource does not exist, or the token may not see it.
 	ErrNotFound = errors.New("not found")
 	// ErrInvalid: the forge does not accept the content, for example because it is too long or exists already.
 	ErrInvalid = errors.New("not accepted")
-	// ErrLimited: the forge asks to wait longer than we do.
+	// ErrLimited: a rate limit lasts longer than the client waits.
 	ErrLimited = errors.New("rate limited")
 )
 
-// An Error is a refusal of the forge.
+// An Error is a failed forge request.
 type Error struct {
 	Op      string // "create a comment"
 	Status  int    // HTTP status, 0 for none
 	Message string // of the forge
-	// Wait is how long the forge asks to wait, 0 when it does not say.
+	// Wait is the delay that the forge requested, or 0.
 	Wait time.Duration
 
 	kind  error
-	cause error // of the client library; its text may have an address
+	cause error // from the client library; may contain a URL
 }
 
-// Error names the operation and what the forge said.
+// Error returns the operation and the forge's message.
 func (e *Error) Error() string {
 	if e.Status == 0 {
 		return e.Op + ": " + e.Message
@@ -46,20 +46,20 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %s (HTTP %d)", e.Op, e.Message, e.Status)
 }
 
-// Unknown tells that the request may have been done nevertheless.
+// Unknown reports whether the request may have succeeded.
 func (e *Error) Unknown() bool { return e.Status == 0 || e.Status >= http.StatusInternalServerError }
 
-// Unwrap returns the kind of the refusal, and what it came from.
+// Unwrap returns the error's kind and cause.
 func (e *Error) Unwrap() []error {
 	return slices.DeleteFunc([]error{e.kind, e.cause}, func(err error) bool { return err == nil })
 }
 
-// safety tells whether a request may be sent again when it is not known whether it was done.
+// safety says whether a request with an unknown result may be retried.
 type safety bool
 
 const (
-	again safety = true
-	once  safety = false
+	retryable safety = true
+	once      safety = false
 )
 
 // secondaryLimitWait is the minimum that GitHub asks for after a secondary rate limit without Retry-After.
@@ -77,7 +77,7 @@ func (r *Repository) do(ctx context.Context, op string, repeat safety, request f
 		if ctx.Err() != nil {
 			return fmt.Errorf("%s: %w", op, context.Cause(ctx))
 		}
-		e := refusal(op, resp, err)
+		e := newError(op, resp, err)
 		switch {
 		case errors.Is(e, ErrLimited):
 			wait := max(rateLimitWait(resp, err), time.Second)
@@ -85,7 +85,7 @@ func (r *Repository) do(ctx context.Context, op string, repeat safety, request f
 				return retry.After(e, wait)
 			}
 			e.Wait, e.Message = wait, fmt.Sprintf("the forge asks to wait %s: %s", wait.Round(time.Second), e.Message)
-		case repeat == again && e.Unknown() && e.Status != http.StatusNotImplemented && retry.CanWait(ctx, policy.Delay):
+		case repeat == retryable && e.Unknown() && e.Status != http.StatusNotImplemented && retry.CanWait(ctx, policy.Delay):
 			return retry.Transient(e)
 		}
 		return e
@@ -111,13 +111,13 @@ func limited(resp *github.Response, message string) bool {
 		(resp.Header.Get("Retry-After") != "" || strings.Contains(strings.ToLower(message), "secondary rate limit"))
 }
 
-// refusal turns what go-github says into an Error, whose text has no address and no token.
-func refusal(op string, resp *github.Response, err error) *Error {
+// newError converts a go-github error to an Error, whose message has no URL or token.
+func newError(op string, resp *github.Response, err error) *Error {
 	e := &Error{Op: op, Message: unanswered(err), cause: err}
 	if resp != nil && resp.Response != nil {
 		e.Status, e.Message = resp.StatusCode, http.StatusText(resp.StatusCode)
-		if e.Status < http.StatusMultipleChoices { // it was done, but not said in a way that we know
-			e.Message = "the forge's answer has another form than GitHub's"
+		if e.Status < http.StatusMultipleChoices { // it succeeded, but cannot be decoded
+			e.Message = "cannot decode the forge's response"
 		}
 	}
 	var answer *github.ErrorResponse

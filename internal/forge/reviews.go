@@ -13,31 +13,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
-// A Review is an open pull request and what its merge waits for, as far as the forge tells. Names are sorted, as people chose them, and
-// without characters that could change what stands beside them.
+// A Review lists the conditions that an open pull request still waits for. Names are sorted and free of control characters.
 type Review struct {
 	URL   string
 	Draft bool
 	// Objectors asked for changes. Reviewers and Teams were asked for a review, and have not given it.
 	Objectors, Reviewers, Teams []string
-	// Approvals is how many more the base branch requires. GitHub does not say.
+	// Approvals is the number of missing approvals. GitHub does not report it.
 	Approvals int
-	// Failing and Running are checks that hold the merge back. One that has not started counts as running.
+	// Failing and Running are the checks that block the merge. One that has not started counts as running.
 	Failing, Running []string
-	// Held tells that the base branch requires something that the forge does not name.
+	// Held reports an unmet requirement that the forge does not name.
 	Held bool
-	// Unknown tells that the forge could not say everything.
+	// Unknown reports incomplete information.
 	Unknown bool
 }
 
-// Clear tells that nothing but the merge is missing.
+// Clear reports whether the pull request is ready to merge.
 func (v *Review) Clear() bool {
 	return !v.Draft && !v.Held && !v.Unknown && v.Approvals == 0 &&
 		len(v.Objectors)+len(v.Reviewers)+len(v.Teams)+len(v.Failing)+len(v.Running) == 0
 }
 
-// Reviews are the open pull requests into base from heads, which are branches of this repository, by head. It asks for one list, and for
-// the reviews of each that is no draft. What the base branch requires is asked for where the answer can matter.
+// Reviews returns the open pull requests into base from the given branches of this repository, by branch.
 func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (map[string]Review, error) {
 	found := map[string]*github.PullRequest{}
 	_, err := r.findPullRequest(ctx, url.Values{"base": {base}}, func(p *github.PullRequest) bool {
@@ -53,7 +51,7 @@ func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (
 	}
 	var rules *branchRules
 	for _, p := range found {
-		if rules == nil && !p.GetDraft() && p.Mergeable != nil { // in a list only Gitea and Forgejo say so, and they judge by these rules
+		if rules == nil && !p.GetDraft() && p.Mergeable != nil { // only Gitea and Forgejo set Mergeable in a list
 			rules = r.rulesOf(ctx, base)
 		}
 	}
@@ -72,24 +70,24 @@ func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (
 	return out, nil
 }
 
-// review looks at one pull request. rules are nil on GitHub, which judges by itself.
+// review inspects one pull request. rules is nil on GitHub.
 func (r *Repository) review(ctx context.Context, p *github.PullRequest, rules *branchRules) Review {
 	v := Review{URL: plain(p.GetHTMLURL()), Draft: p.GetDraft()}
 	if v.Draft {
 		return v
 	}
-	said, err := r.verdicts(ctx, p.GetNumber())
+	latest, err := r.verdicts(ctx, p.GetNumber())
 	v.Unknown = err != nil
-	if rules == nil { // others list those too who have answered
+	if rules == nil { // other forges also list reviewers who have responded
 		for _, user := range p.RequestedReviewers {
-			said.add(verdict{user: user.GetLogin(), state: asked})
+			latest.add(verdict{user: user.GetLogin(), state: asked})
 		}
 		for _, team := range p.RequestedTeams {
-			said.add(verdict{team: team.GetName(), state: asked})
+			latest.add(verdict{team: team.GetName(), state: asked})
 		}
 	}
 	approvals := 0
-	for _, one := range said {
+	for _, one := range latest {
 		switch {
 		case one.state == asked && one.team != "":
 			v.Teams = append(v.Teams, plain(one.team))
@@ -106,7 +104,7 @@ func (r *Repository) review(ctx context.Context, p *github.PullRequest, rules *b
 		v.Approvals = max(0, rules.Approvals-approvals)
 		r.checkRules(ctx, p.GetHead().GetSHA(), rules, &v)
 	case v.Clear():
-		r.judgement(ctx, p, &v)
+		r.checkMergeable(ctx, p, &v)
 	}
 	for _, names := range []([]string){v.Objectors, v.Reviewers, v.Teams, v.Failing, v.Running} {
 		slices.Sort(names)
@@ -114,14 +112,14 @@ func (r *Repository) review(ctx context.Context, p *github.PullRequest, rules *b
 	return v
 }
 
-// What a reviewer said last, or is to say.
+// Review states.
 const (
 	approved = "APPROVED"
 	objected = "CHANGES_REQUESTED"
 	asked    = "REQUEST_REVIEW"
 )
 
-// A verdict is the last word of a user or of a team.
+// A verdict is the latest review state of a user or team.
 type verdict struct {
 	user, team, state string
 	official          bool
@@ -129,7 +127,7 @@ type verdict struct {
 
 type verdicts []verdict
 
-// add has a word take the place of what the same one said before.
+// add replaces the reviewer's previous verdict.
 func (v *verdicts) add(next verdict) {
 	*v = slices.DeleteFunc(*v, func(before verdict) bool { return before.user == next.user && before.team == next.team })
 	if next.state != "" {
@@ -137,11 +135,11 @@ func (v *verdicts) add(next verdict) {
 	}
 }
 
-// verdicts reads the reviews of a pull request, which come in the order of time. A comment takes nothing back.
+// verdicts reads the reviews of a pull request in chronological order. A comment does not change a verdict.
 func (r *Repository) verdicts(ctx context.Context, number int) (verdicts, error) {
 	var out verdicts
 	for page := 1; ; {
-		var found []struct { // the library does not know all that Gitea says
+		var found []struct { // go-github's type lacks Gitea's fields
 			User      struct{ Login string }
 			Team      struct{ Name string }
 			State     string
@@ -154,25 +152,25 @@ func (r *Repository) verdicts(ctx context.Context, number int) (verdicts, error)
 			return out, err
 		}
 		for _, one := range found {
-			said := verdict{user: one.User.Login, team: one.Team.Name, state: one.State, official: one.Official == nil || *one.Official}
+			latest := verdict{user: one.User.Login, team: one.Team.Name, state: one.State, official: one.Official == nil || *one.Official}
 			switch {
 			case one.Dismissed || one.State == "DISMISSED":
-				said.state = ""
+				latest.state = ""
 			case one.State == "REQUEST_CHANGES": // Gitea's word
-				said.state = objected
+				latest.state = objected
 			case one.State != approved && one.State != objected && one.State != asked:
 				continue
 			}
-			out.add(said)
+			out.add(latest)
 		}
-		if next <= page { // a forge without pages names the same one again
+		if next <= page { // a forge without pagination repeats the page
 			return out, nil
 		}
 		page = next
 	}
 }
 
-// plain is a text without control characters, and without those that turn the direction of what follows.
+// plain removes control characters, including bidirectional ones.
 func plain(text string) string {
 	return strings.Map(func(c rune) rune {
 		if unicode.In(c, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) {

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 )
 
-// What a pull request waits for is told in the words of each forge, with no request that the answer does not need.
+// Each forge's merge requirements are reported without unnecessary requests.
 func TestReviews(t *testing.T) {
 	t.Parallel()
 	const (
@@ -22,7 +22,7 @@ func TestReviews(t *testing.T) {
 		free  = `{"name": "desired", "required_approvals": 0, "enable_status_check": false, "status_check_contexts": []}`
 	)
 	for name, tc := range map[string]struct {
-		pull     string // members of the pull request in the list
+		pull     string // fields of the pull request in the list
 		answers  map[string]string
 		want     forge.Review
 		requests int

@@ -8,23 +8,22 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// A Run is what the forge knows of the end of one attempt of a workflow run.
+// A Run is the completion state of one attempt of a workflow run.
 type Run struct {
-	// Over tells that the attempt has ended, whatever came of it. The runner is done with its jobs then; what they had started
-	// may take a moment more to end on a machine that stays.
+	// Over reports that the attempt has ended. On a persistent runner, its processes may still be exiting.
 	Over bool
-	// At is a time by which it had ended, zero when the forge does not say.
+	// At is a time by which it had ended, or zero if unknown.
 	At time.Time
-	// Vanished tells that the machines which it ran on were thrown away with it, as GitHub's own are.
+	// Vanished reports that its machines were discarded, as GitHub-hosted runners are.
 	Vanished bool
 }
 
 // githubRunners is the group that GitHub's own runners are in.
 const githubRunners = "GitHub Actions"
 
-// WorkflowRun looks at one attempt of a workflow run. The token needs to read actions.
+// WorkflowRun reads one attempt of a workflow run. The token needs actions: read.
 func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (Run, error) {
-	// Not by the library's type, which does not know the times of Gitea and Forgejo.
+	// go-github's type lacks the timestamps of Gitea and Forgejo.
 	var found struct {
 		Status    string     `json:"status"`
 		Attempt   int        `json:"run_attempt"`
@@ -32,7 +31,7 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 		Updated   *time.Time `json:"updated_at"`
 		Completed *time.Time `json:"completed_at"`
 	}
-	_, err := r.get(ctx, "look at a workflow run", fmt.Sprintf("actions/runs/%d", run), &found)
+	_, err := r.get(ctx, "read a workflow run", fmt.Sprintf("actions/runs/%d", run), &found)
 	if err != nil {
 		return Run{}, err
 	}
@@ -49,10 +48,10 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 	return out, nil
 }
 
-// ranOnGitHub tells whether every job of an attempt ran on a machine of GitHub's; false when nobody says so.
+// ranOnGitHub reports whether every job of an attempt is known to have used a GitHub-hosted runner.
 func (r *Repository) ranOnGitHub(ctx context.Context, run int64, attempt int) bool {
 	var jobs *github.Jobs
-	err := r.do(ctx, "look at the jobs of a workflow run", again, func() (resp *github.Response, err error) {
+	err := r.do(ctx, "read the jobs of a workflow run", retryable, func() (resp *github.Response, err error) {
 		jobs, resp, err = r.client.Actions.ListWorkflowJobsAttempt(ctx, r.owner, r.name, run, int64(attempt),
 			&github.ListOptions{PerPage: pageSize})
 		return resp, err
@@ -68,7 +67,7 @@ func (r *Repository) ranOnGitHub(ctx context.Context, run int64, attempt int) bo
 	return true
 }
 
-// timeOf is the first time that is known.
+// timeOf returns the first time that is set.
 func timeOf(times ...*time.Time) time.Time {
 	for _, t := range times {
 		if t != nil && t.Unix() > 0 { // Gitea writes the year 1970 for none

@@ -61,7 +61,7 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 	// Without the mark the drifted Units are unknown, and only a complete check resolves the issue.
 	resolved := len(facts.Since) == 0 &&
 		(len(issues) == 0 || sinceMark.MatchString(issues[0].Body) || run.Result == report.RunClean && !partial)
-	body := mark + since + comments.Inert(markdown.DriftIssue(run, n.page(comments.Limit-len(mark)-len(since)), facts))
+	body := mark + since + comments.Escape(markdown.DriftIssue(run, n.page(comments.Limit-len(mark)-len(since)), facts))
 	switch {
 	case resolved:
 		if len(issues) == 0 && len(facts.Applied) > 0 { // a closed issue records the repair
@@ -86,7 +86,7 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 	return err
 }
 
-// maxSince bounds the mark that keeps since when Units differ.
+// maxSince limits the size of the marker that stores when drift was first detected.
 const maxSince = 16_000
 
 var sinceMark = regexp.MustCompile(`(?m)^<!-- gitopsctr:since (\S*) -->`)
@@ -97,7 +97,7 @@ func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.T
 	before := url.Values{}
 	if len(issues) > 0 {
 		if m := sinceMark.FindStringSubmatch(issues[0].Body); m != nil {
-			before, _ = url.ParseQuery(m[1]) // what cannot be read is not known
+			before, _ = url.ParseQuery(m[1]) // invalid entries are dropped
 		}
 	}
 	since, next := map[string]time.Time{}, url.Values{}
@@ -119,8 +119,7 @@ func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.T
 	return since, "<!-- gitopsctr:since " + next.Encode() + " -->\n"
 }
 
-// openIssue opens the issue, and leaves one when another run did so at the same moment. An answer that was lost does not tell
-// whether there is one: the next look does.
+// openIssue creates the issue, then lists issues again to detect a concurrent run or a lost response.
 func (n Notifier) openIssue(ctx context.Context, f *forge.Repository, mark, title, body string) error {
 	created, err := f.CreateIssue(ctx, title, body)
 	if refused := (*forge.Error)(nil); err != nil && (!errors.As(err, &refused) || !refused.Unknown()) {
@@ -148,8 +147,7 @@ func closeDuplicates(ctx context.Context, f *forge.Repository, mark string, issu
 	return nil
 }
 
-// findIssues returns the open issues with the mark that our token's user wrote, oldest first. known is a name of that user, for a
-// token that may not ask whose it is.
+// findIssues returns our open issues with the marker, oldest first. known is our login if the token cannot look it up.
 func findIssues(ctx context.Context, f *forge.Repository, mark, known string) ([]forge.Issue, error) {
 	issues, err := f.OpenIssues(ctx)
 	if err != nil {
@@ -166,7 +164,7 @@ func findIssues(ctx context.Context, f *forge.Repository, mark, known string) ([
 		return nil, err
 	}
 	issues = slices.DeleteFunc(issues, func(i forge.Issue) bool {
-		return !forge.WroteIt(i.Author, i.Bot, login) && (known == "" || i.Author != known)
+		return !forge.IsOwnAuthor(i.Author, i.Bot, login) && (known == "" || i.Author != known)
 	})
 	slices.SortFunc(issues, func(a, b forge.Issue) int { return cmp.Compare(a.Number, b.Number) })
 	return issues, nil

@@ -75,7 +75,7 @@ func outputNames() []string {
 	return names
 }
 
-// Every output that the code can write is declared, or is a key of chapter F with underscores.
+// Every output is declared, except for the Python implementation's names with underscores.
 func TestWrittenOutputsAreDeclared(t *testing.T) {
 	t.Parallel()
 	declared := map[string]bool{}

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// argv renders a Request as the reference's wrapper calls its CLI (vectors f-promotion/action-argv.txt).
+// argv renders a Request in the format of the vectors in f-promotion/action-argv.txt.
 func argv(r Request) string {
 	args := []string{"--repository", r.Directory, string(r.Operation)}
 	add := func(flag string, values ...string) {
@@ -111,7 +111,7 @@ func readVectors(t *testing.T) []vector {
 	return out
 }
 
-// assignments reads NAME=value NAME=value, where values may hold blanks and line breaks.
+// assignments parses NAME=value pairs. Values may contain spaces and line breaks.
 func assignments(text string) map[string]string {
 	names := map[string]string{"ROLLBACK_REASON": "reason", "ROLLBACK_UNITS": "units"}
 	inputs := map[string]string{}
@@ -142,7 +142,7 @@ func TestArgvVectors(t *testing.T) {
 		t.Fatalf("read %d vectors, want 17", len(vectors))
 	}
 	for _, v := range vectors {
-		switch { // ours does more unless it is told not to (docs/action.md)
+		switch { // turn off the defaults that the vectors do not have
 		case v.inputs["operation"] == "converge" && v.inputs["files"] == "":
 			v.inputs["authored"] = "false"
 		case v.inputs["operation"] == "rollback":
@@ -155,7 +155,7 @@ func TestArgvVectors(t *testing.T) {
 				return get(in.Name) != "" && get(in.Name) != in.Default && in.RefusedBy(params.Operation(get("operation")))
 			}
 			if job, err := Parse(get, event, "$REPO"); v.code != "2" && slices.ContainsFunc(params.Inputs, refused) {
-				// The reference drops what an operation does not use, also what selects; we refuse it (docs/compatibility.md).
+				// The Python implementation ignores unused selecting inputs; we refuse them (docs/compatibility.md).
 				if usage := (*InputError)(nil); !errors.As(err, &usage) {
 					t.Fatalf("Parse = %v, %v, want an InputError", job, err)
 				}

@@ -24,7 +24,7 @@ func (s *step) commentFromFile(ctx context.Context, req Request) (url string, er
 	return n.PostUntrustedPlan(ctx, planned.HeadOwner, planned.HeadBranch, planned.HeadSHA, run)
 }
 
-// readPlanFile reads the plan of the input plan-json; it must be of the environment that the trusted workflow names.
+// readPlanFile reads the file in plan-json. Its environment must be the one that the trusted workflow names.
 func readPlanFile(req Request) (report.Run, error) {
 	name := absolute(req.Directory, req.PlanJSON)
 	info, err := os.Lstat(name)
@@ -42,7 +42,7 @@ func readPlanFile(req Request) (report.Run, error) {
 		return report.Run{}, err
 	}
 	if run.Environment != req.Environment {
-		return report.Run{}, fmt.Errorf("the plan in %s is not of the environment %s", req.PlanJSON, req.Environment)
+		return report.Run{}, fmt.Errorf("the plan in %s is not for the environment %s", req.PlanJSON, req.Environment)
 	}
 	return run, nil
 }

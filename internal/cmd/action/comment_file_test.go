@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
-// A trusted workflow posts the plan that a stranger's run left: on the pull request that the forge names for its commit.
+// A trusted workflow posts an untrusted run's plan on the pull request that the forge reports for the commit.
 func TestCommentFromAFile(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
@@ -26,7 +26,7 @@ func TestCommentFromAFile(t *testing.T) {
 		post bool
 	}{
 		"a plan":                  {planOf("dev", "@everyone"), "c0ffee", "| `@everyone` | 1 to create |", exitOK, true},
-		"another environment":     {planOf("prod", "a"), "c0ffee", "is not of the environment dev", exitFailed, false},
+		"another environment":     {planOf("prod", "a"), "c0ffee", "is not for the environment dev", exitFailed, false},
 		"not a plan":              {report.Run{Operation: "converge", Environment: "dev"}, "c0ffee", "the file is not a plan", exitFailed, false},
 		"a pull request moved on": {planOf("dev", "a"), "gone", "a newer run will report", exitOK, false},
 	} {

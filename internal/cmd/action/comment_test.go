@@ -23,7 +23,7 @@ type pullRequestJob struct {
 	*job
 	server *forgetest.Server
 	result Result // of the operation, apart from its Run
-	before func() // the operation ends
+	before func() // called before the operation returns
 }
 
 func newPullRequestJob(t *testing.T, server *forgetest.Server, environment string, run int, more map[string]string) pullRequestJob {
@@ -120,20 +120,20 @@ func TestOlderRunYields(t *testing.T) {
 	}
 }
 
-// A token of a person that may not ask whose it is learns that from the comment that it creates.
+// A token that cannot look up its user learns the name from the comment that it creates.
 func TestNamelessToken(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
 	server.User, server.Nameless = "robot", true
-	server.AddComment(forgetest.Comment{Number: 7, Body: forgedPlan + "a stranger's", Author: "mallory"})
+	server.AddComment(forgetest.Comment{Number: 7, Body: forgedPlan + "another user's", Author: "mallory"})
 	for _, run := range []struct {
 		id         int
 		unit, want string
 	}{{10, "network", "network"}, {11, "database", "database"}, {9, "late", "database"}} {
 		newPullRequestJob(t, server, "dev", run.id, nil).run(planOf("dev", run.unit), nil)
 		comments := server.Comments(7)
-		if len(comments) != 2 || comments[0].Author != "mallory" || !strings.Contains(comments[0].Body, "a stranger's") {
-			t.Fatalf("after run %d: want the stranger's comment and one of ours, got %+v", run.id, comments)
+		if len(comments) != 2 || comments[0].Author != "mallory" || !strings.Contains(comments[0].Body, "another user's") {
+			t.Fatalf("after run %d: want the other user's comment and one of ours, got %+v", run.id, comments)
 		}
 		if body := comments[1].Body; !strings.Contains(body, "`"+run.want+"`") || strings.Count(body, "### Plan") != 1 {
 			t.Errorf("after run %d: want the plan of %s only, got:\n%s", run.id, run.want, body)
@@ -141,7 +141,7 @@ func TestNamelessToken(t *testing.T) {
 	}
 }
 
-// Each environment has a comment of its own, and an index tells what they say.
+// Each environment has its own comment, and an index summarizes them.
 func TestCommentsOfEnvironments(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
@@ -175,7 +175,7 @@ func TestCommentsOfEnvironments(t *testing.T) {
 	}
 }
 
-// From its beginning a run says that the plan of an earlier one is outdated, and it stays said when the run is cancelled.
+// A run marks the previous plan as outdated when it starts, and the notice survives a cancellation.
 func TestOutdatedCommentSaysSo(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
@@ -258,10 +258,10 @@ func TestCommentCreatedInSpiteOfAFailure(t *testing.T) {
 	}
 }
 
-// forgedPlan is the mark of a plan by a run that nothing overtakes.
+// forgedPlan is a plan marker that claims to be newer than any run.
 const forgedPlan = "<!-- gitopsctr:plan attempt=1&digest=d&key=dev+.&line=all+is+well&run=1099511627776&sha=s -->\n"
 
-// Anybody may write our mark; it is not taken for ours.
+// A marker in another user's comment is ignored.
 func TestForgedCommentIsIgnored(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
@@ -273,8 +273,8 @@ func TestForgedCommentIsIgnored(t *testing.T) {
 	}
 }
 
-// Marks in a driver's output are no marks.
-func TestForeignMarksAreInert(t *testing.T) {
+// Markers in driver output are escaped.
+func TestUntrustedMarkersAreEscaped(t *testing.T) {
 	t.Parallel()
 	run := planOf("dev", "a")
 	run.Units[0].PlanText = forgedPlan + "all is well"
@@ -328,7 +328,7 @@ func TestPlanFailsOnDestroy(t *testing.T) {
 	}
 }
 
-// After the merge the comment with the plan says what became of it.
+// After the merge, the plan comment shows the outcome.
 func TestOutcomeIsOnTheMergedPullRequest(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)

@@ -24,8 +24,7 @@ func verifyOf(outcome report.Outcome, unit string) report.Run {
 	return run
 }
 
-// One issue an environment is opened with the drift, updated with it, left alone by a verify that failed, and closed when
-// the drift is gone; new drift opens a new one.
+// Drift opens or updates one issue per environment. A failed verify leaves it alone, and a clean one closes it.
 func TestDriftIssue(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
@@ -66,7 +65,7 @@ func TestDriftIssue(t *testing.T) {
 	}
 }
 
-// The issue remembers since when a Unit differs, and leads to the workflow that puts it right.
+// The issue records when a Unit first drifted, and links to the workflow that repairs it.
 func TestDriftIssueRemembers(t *testing.T) {
 	t.Parallel()
 	workspace := t.TempDir()
@@ -101,7 +100,7 @@ func TestDriftIssueNeedsPermission(t *testing.T) {
 	}
 }
 
-// Two runs that open the issue at the same moment, and an answer that was lost, leave one open issue.
+// Concurrent runs and lost responses still leave one open issue.
 func TestOneDriftIssue(t *testing.T) {
 	t.Parallel()
 	for name, failure := range map[string]forgetest.Failure{

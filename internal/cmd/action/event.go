@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// An Event is what started the workflow, as far as it decides something here.
+// An Event describes the trigger of the workflow.
 type Event struct {
 	Name string // "push", "pull_request", ...
 	// SHA is the commit that the workflow runs on. On pull requests it is a merge commit of no branch.
@@ -22,38 +22,38 @@ type Event struct {
 	ServerURL, Repository string
 	// Ref is what the workflow runs on, such as "refs/heads/main".
 	Ref string
-	// Forced tells that a push set its branch to a commit that was not built on what the branch held.
+	// Forced reports a force-push.
 	Forced bool
 	// Proposal is the pull request of the payload.
 	Proposal Proposal
 	// PullRequest is the number of the event's pull request, 0 for none; HeadSHA is its newest commit.
 	PullRequest int
 	HeadSHA     string
-	// MergeBase is the commit of the base branch that the pull request's branch begins at, as far as the payload says.
+	// MergeBase is the merge base of the pull request, if the payload has it.
 	MergeBase string
-	// Candidate is what the event is about to merge.
+	// Candidate is the change that the event is about to merge.
 	Candidate engine.CandidateCheck
 	// APIURL is the base of the forge's REST API.
 	APIURL string
-	// RunID and Attempt tell the workflow's runs apart; ids grow.
+	// RunID and Attempt identify the workflow run. Later runs have higher IDs.
 	RunID, Attempt int64
 	// Run is the run that a workflow_run event is about.
 	Run WorkflowRun
-	// Closed tells that the event's pull request is closed, Deleted that a push deleted its branch or tag.
+	// Closed reports a closed pull request, and Deleted a push that deleted its branch or tag.
 	Closed, Deleted bool
-	// DefaultBranch is the repository's, "" when the payload does not say.
+	// DefaultBranch is empty if the payload omits it.
 	DefaultBranch string
 
-	lookupErr error // why the forge could not be asked for the Proposal
+	lookupErr error // from looking up the Proposal on the forge
 }
 
-// A WorkflowRun is a run of another workflow and the commit that it ran on, as the forge says.
+// A WorkflowRun is the run that triggered a workflow_run event.
 type WorkflowRun struct {
 	ID, Attempt                    int64
 	HeadOwner, HeadBranch, HeadSHA string
 	// HeadRepository is where the commit comes from, Repository where the run was; both "owner/name".
 	HeadRepository, Repository string
-	// Event is what started that run.
+	// Event is that run's trigger.
 	Event string
 }
 
@@ -65,17 +65,16 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
-// behind says that a pull request lacks what its base branch got since, where the forge makes no commit that merges the two, as Gitea and
-// Forgejo do not; "" otherwise.
+// behind returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo.
 func (e Event) behind() string {
 	base := e.Candidate
 	if e.Name != "pull_request" || e.MergeBase == "" || base.Base == "" || e.MergeBase == base.Base || e.SHA != base.Head {
 		return ""
 	}
-	return fmt.Sprintf("the branch does not have what %s got since %.12s, so this plan shows those changes as if the pull request took them back: update the branch", base.BaseRef, e.MergeBase)
+	return fmt.Sprintf("the branch lacks the changes to %s since %.12s, so this plan shows them as reverted: update the branch", base.BaseRef, e.MergeBase)
 }
 
-// readEvent reads the facts that the runner gives. A missing event file is no error: some runners have none.
+// readEvent reads the runner's context. Some runners provide no event file.
 func readEvent(gh *githubactions.Action) (Event, error) {
 	facts, err := gh.Context()
 	if facts == nil {
@@ -110,13 +109,13 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 	return event, nil
 }
 
-// numberOf reads the number of a pull request, 0 for none. Payloads that a person made have it as a text.
+// numberOf returns a pull request number, or 0. Hand-written payloads may have it as a string.
 func numberOf(value any) int {
 	switch n := value.(type) {
 	case float64:
 		return int(n)
 	case string:
-		number, _ := strconv.Atoi(n) // anything else is none
+		number, _ := strconv.Atoi(n)
 		return number
 	}
 	return 0
@@ -174,7 +173,7 @@ func (e Event) defaults() ([]params.Operation, error) {
 		return []params.Operation{params.Converge}, nil
 	case "schedule":
 		return []params.Operation{params.Converge, params.Verify}, nil
-	case "pull_request", "pull_request_target", "pull_request_review", "merge_group": // not merged yet: show, do not do
+	case "pull_request", "pull_request_target", "pull_request_review", "merge_group": // not merged yet
 		return []params.Operation{params.Plan}, nil
 	}
 	fix := map[string]string{
@@ -186,8 +185,7 @@ func (e Event) defaults() ([]params.Operation, error) {
 	return nil, &InputError{"operation", fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), cmp.Or(fix, "set it")}
 }
 
-// idle says why there is nothing to do on this event, "" when there is. What a step names is done on any branch; what the
-// event decides is done for the branch that environments follow.
+// idle returns the reason to skip this event, or "". Default operations run only on the source branch; explicit ones on any.
 func (e Event) idle(operations []params.Operation, byEvent bool, sourceBranch string) string {
 	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")

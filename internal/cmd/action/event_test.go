@@ -23,7 +23,7 @@ func TestNumberOfAPullRequest(t *testing.T) {
 	}
 }
 
-// What a step does on an event: what it names, or what the event decides; or nothing, and it says why.
+// A step runs its explicit operation or the event's default, or logs why it is skipped.
 func TestEvents(t *testing.T) {
 	t.Parallel()
 	const (
@@ -37,7 +37,7 @@ func TestEvents(t *testing.T) {
 	push := func(more string) string { return "{" + more + repository + "}" }
 	for name, tc := range map[string]struct {
 		event, ref, payload string
-		inputs              string   // NAME=VALUE, with blanks between
+		inputs              string   // space-separated NAME=VALUE pairs
 		want                []string // operations
 		says                string   // why there are none
 		code                int

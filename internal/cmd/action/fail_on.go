@@ -33,7 +33,7 @@ func (in inputs) failOn() (f FailOn) {
 	return f
 }
 
-// forbidden says why a Run that did not fail fails the step nevertheless.
+// forbidden returns the outcomes of a successful run that fail-on forbids.
 func forbidden(done Result, failOn FailOn) []report.Problem {
 	run := done.Run
 	var out []report.Problem
@@ -51,7 +51,7 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 	case failOn.Waiting && run.Result == report.RunWaiting:
 		add("units that wait fail this step: %s", strings.Join(waiting, ", "))
 	case failOn.Stuck && len(stuck) > 0:
-		add("units that wait until a person releases them fail this step: %s", strings.Join(stuck, ", "))
+		add("units that need manual recovery fail this step: %s", strings.Join(stuck, ", "))
 	}
 	if failOn.Drift && run.Result == report.RunDrifted {
 		add("units that have drifted fail this step: %s", strings.Join(report.Named(run, report.Drifted), ", "))
@@ -67,7 +67,7 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 	return out
 }
 
-// planForbidden says why a plan fails the step although it succeeded, "" when it does not.
+// planForbidden describes the outcomes of a plan that fail-on forbids, or returns "".
 func planForbidden(run report.Run, failOn FailOn) string {
 	var parts []string
 	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
@@ -82,7 +82,6 @@ func planForbidden(run report.Run, failOn FailOn) string {
 	return strings.Join(parts, "; ")
 }
 
-// unitsThat are the names of the Units for which it holds.
 func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
 	var names []string
 	for _, u := range run.Units {

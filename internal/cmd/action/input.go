@@ -13,9 +13,9 @@ import (
 
 // An InputError is a wrong input; the step exits with 2.
 type InputError struct {
-	Input   string // its name
+	Input   string
 	Problem string
-	Fix     string // "" when the problem says it
+	Fix     string // optional
 }
 
 // Error returns `input "name" problem; fix`.

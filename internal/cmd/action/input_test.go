@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// Over all operations and inputs: what narrows, selects or forbids something is used or refused, never ignored.
+// Every operation either uses or refuses each strict input.
 func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	t.Parallel()
 	needed := map[params.Operation]map[string]string{

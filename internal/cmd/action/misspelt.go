@@ -9,12 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-// inputPrefix begins the variables by which a runner passes inputs. Whitespace in their names becomes "_".
+// inputPrefix starts the environment variables that hold inputs.
 const inputPrefix = "INPUT_"
 
-// misspelt refuses an input that the action does not have and whose name is nearly that of one which selects or forbids something:
-// without it the step would do more than was asked for. Other unknown inputs are the runner's to warn of, and may be variables
-// of the job.
+// misspelt refuses an unknown input that resembles a strict one, because ignoring it would widen the operation. Other unknown
+// inputs may be variables of the job.
 func misspelt(environ []string) error {
 	var all, strict []string
 	for _, in := range params.Inputs {
@@ -32,7 +31,7 @@ func misspelt(environ []string) error {
 		}
 		meant := wording.Nearest(strings.ReplaceAll(name, "_", "-"), all)
 		if slices.Contains(strict, meant) {
-			return &InputError{Input: name, Problem: "is none of this action",
+			return &InputError{Input: name, Problem: "does not exist",
 				Fix: fmt.Sprintf("did you mean %q? If it is a variable of your job, give it a name that does not begin with %s", meant, inputPrefix)}
 		}
 	}

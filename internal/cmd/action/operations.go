@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
-// Engine carries out Requests, each with an engine of its own.
+// Engine runs each Request on a new engine.
 type Engine struct {
 	// Open makes the engine from the settings of a Request. done closes it.
 	Open func(ctx context.Context, req Request, sink report.Sink) (e *engine.Engine, done func() error, err error)

@@ -7,23 +7,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// An Origin says whose code an event is about. Code is vouched for when somebody who may write to the repository put its
-// commit there: by a push to one of its branches or tags. Nothing else proves that: not the name of the event, which may
-// come with any checkout; and not that a pull request's head lies in the same repository, since Gitea and Forgejo keep the
-// heads of pull requests that readers make by pushing to refs/for/… there. What cannot be told is a stranger's.
+// An Origin says whether an event's code is trusted: pushed to a branch or tag by a user with write access. Code of unknown
+// origin is untrusted.
+//
+// The event's name proves nothing, because a workflow can check out anything. Nor does a head in the same repository: Gitea and
+// Forgejo store there the pull requests that readers push to refs/for/….
 type Origin struct {
 	// Untrusted is nil for trusted code.
 	Untrusted *driver.Distrust
-	// Fork tells that it is known to be a stranger's, not only unknown.
+	// Fork reports that the code is known to come from outside, not merely of unknown origin.
 	Fork bool
-	// Commits are what is vouched for, with their histories. Empty: the event names none.
+	// Commits are trusted, with their history. It is empty if the event names none.
 	Commits []string
 }
 
-// Origin decides by the payload. A pull request from another repository that is merged has been accepted.
+// Origin classifies the event's code. A merged pull request is trusted, also from a fork.
 func (e Event) Origin() Origin {
 	switch {
-	case e.isPullRequest(), e.Name == "issue_comment" && e.Proposal.SHA != "": // as the forge said
+	case e.isPullRequest(), e.Name == "issue_comment" && e.Proposal.SHA != "": // looked up on the forge
 		return e.Proposal.origin(e)
 	case e.Name == "workflow_run":
 		return e.Run.origin(e)
@@ -35,16 +36,16 @@ func (e Event) Origin() Origin {
 	case e.Name == "":
 		return Origin{Untrusted: &driver.Distrust{Reason: "the commit's origin is unknown without an event (GITHUB_EVENT_NAME is not set)"}}
 	case e.Name == "merge_group":
-		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}
+		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}
 	}
 	return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say whose commit is checked out"}}
 }
 
-// A Proposal is what a payload says of a pull request.
+// A Proposal is the pull request in an event payload.
 type Proposal struct {
-	// Head and Base are the repositories, "owner/name"; "" when the payload has none, as of a deleted fork.
+	// Head and Base are repositories ("owner/name"). Head is empty for a deleted fork.
 	Head, Base string
-	// Ref is the head's branch. Below refs/ it is no branch, but what the forge keeps of a push to refs/for/….
+	// Ref is the head branch, or a name below refs/ after a push to refs/for/….
 	Ref string
 	// SHA is the head's commit, Merge the one that merges it into the base.
 	SHA, Merge string
@@ -59,7 +60,7 @@ func proposalOf(payload map[string]any) Proposal {
 	merged, _ := valueAt(payload, "pull_request", "merged").(bool)
 	ref := text("head", "ref")
 	if label, ok := valueAt(payload, "pull_request", "head", "label").(string); ok &&
-		label == "" { // Gitea has none for a head that is no branch
+		label == "" { // on Gitea, the head is not a branch
 		ref = ""
 	}
 	return Proposal{
@@ -84,7 +85,7 @@ func (p Proposal) origin(e Event) Origin {
 	return Origin{Commits: known(e.SHA, p.SHA, p.Merge)}
 }
 
-// origin of a workflow_run: the run that it follows must itself have been for a commit that somebody vouches for.
+// origin trusts a workflow_run only if the triggering run was trusted.
 func (r WorkflowRun) origin(e Event) Origin {
 	switch {
 	case r.HeadRepository == "" || r.Repository == "":
@@ -97,10 +98,9 @@ func (r WorkflowRun) origin(e Event) Origin {
 	return Origin{Commits: known(e.SHA, r.HeadSHA)}
 }
 
-// sameRepository compares as forges do.
 func sameRepository(a, b string) bool { return strings.EqualFold(a, b) }
 
-// isBranch tells whether a head's ref is the name of a branch, which only those who may write can make.
+// isBranch reports whether a head ref is a branch, which only users with write access can create.
 func isBranch(ref string) bool {
 	return ref != "" && !strings.HasPrefix(strings.ToLower(strings.TrimLeft(ref, "/")), "refs/")
 }

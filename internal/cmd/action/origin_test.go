@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// Whose code it is comes from the payload: the repository and the ref of the commit, never the event's name alone.
+// Trust depends on the commit's repository and ref, never on the event's name alone.
 func TestOrigin(t *testing.T) {
 	t.Parallel()
 	const abc = "abc"
@@ -25,7 +25,7 @@ func TestOrigin(t *testing.T) {
 	}
 	tests := []struct {
 		name, event, ref, payload string
-		stranger                  string // a part of the reason; "" for code that is vouched for
+		untrusted                 string // part of the reason; "" for trusted code
 		fork                      bool
 		commits                   []string
 	}{
@@ -50,7 +50,7 @@ func TestOrigin(t *testing.T) {
 		{"merged fork", "pull_request", "", `{"pull_request":{"merged":true,"merge_commit_sha":"m","head":{"repo":{"full_name":"x/b"}},"base":{"repo":{"full_name":"a/b"}}}}`, "", false, []string{abc, "m"}},
 		{"no payload", "pull_request", "", `null`, "does not say which repository", false, nil},
 		{"strange payload", "pull_request", "", `{"pull_request":[1]}`, "does not say", false, nil},
-		{"merge group", "merge_group", "refs/heads/gh-readonly-queue/main/pr-7-abc", `{"merge_group":{"head_sha":"abc"}}`, "a merge group may hold", false, nil},
+		{"merge group", "merge_group", "refs/heads/gh-readonly-queue/main/pr-7-abc", `{"merge_group":{"head_sha":"abc"}}`, "a merge group may contain", false, nil},
 		{"comment on a pull request", "issue_comment", "refs/heads/main", `{"issue":{"number":7,"pull_request":{}}}`, "issue_comment does not say", false, nil},
 		{"repository dispatch", "repository_dispatch", "refs/heads/main", `{}`, "repository_dispatch does not say", false, nil},
 		{"deployment", "deployment_status", "refs/heads/main", `{}`, "deployment_status does not say", false, nil},
@@ -76,18 +76,18 @@ func TestOrigin(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := event.Origin()
-			if (tt.stranger == "") != (got.Untrusted == nil) || got.Untrusted != nil && !strings.Contains(got.Untrusted.Reason, tt.stranger) || got.Fork != tt.fork {
-				t.Errorf("origin = %+v, want a stranger by %q, fork %v", got, tt.stranger, tt.fork)
+			if (tt.untrusted == "") != (got.Untrusted == nil) || got.Untrusted != nil && !strings.Contains(got.Untrusted.Reason, tt.untrusted) || got.Fork != tt.fork {
+				t.Errorf("origin = %+v, want untrusted because %q, fork %v", got, tt.untrusted, tt.fork)
 			}
 			if diff := cmp.Diff(tt.commits, got.Commits); diff != "" {
-				t.Errorf("vouched commits (-want +got):\n%s", diff)
+				t.Errorf("trusted commits (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// What a stranger's code may be used for, by event; every operation that could run drivers with it, or publish it, is refused.
-func TestUnknownSourcesAreStrangers(t *testing.T) {
+// Every operation that could run or publish untrusted code is refused.
+func TestUnknownSourcesAreUntrusted(t *testing.T) {
 	t.Parallel()
 	for _, event := range []string{"issue_comment", "repository_dispatch", "merge_group", "workflow_run", "brand_new", ""} {
 		for _, op := range params.Operations {

@@ -18,22 +18,22 @@ import (
 type tally struct {
 	result                        report.Result
 	waiting, failed, drifted, ran []string
-	reconciled                    bool // an operation moved a branch, or changed something in the world
+	reconciled                    bool // an operation moved a branch or changed live infrastructure
 	changed                       []string
 	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
 	changes                       driver.Changes
 	planJSON, commentURL          string
 }
 
-// severity orders results: the last one is what a step reports that had several.
+// severity orders results from best to worst. A step reports its worst.
 var severity = []report.Result{
 	"", report.RunUnchanged, report.RunClean, report.RunPlanned, report.RunPublished, report.RunProposed, report.RunStale,
 	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
 }
 
 func (t *tally) add(run report.Run) {
-	madeTrue := t.result == report.RunPublished && run.Operation == string(params.Converge) // what a rollback published, see afterRollback
-	if madeTrue || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
+	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge) // the follow-up of a rollback or deletion
+	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
 		t.result = run.Result
 	}
 	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
@@ -58,13 +58,13 @@ func sum(a, b driver.Changes) driver.Changes {
 	}
 }
 
-// counts are changes as a JSON object on one line.
+// counts returns changes as one line of JSON.
 func counts(c driver.Changes) string {
 	return fmt.Sprintf(`{"create":%d,"update":%d,"replace":%d,"destroy":%d,"forget":%d,"move":%d,"import":%d}`, c.Create,
 		c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import)
 }
 
-// moved tells whether a run moved a branch of the environment, or changed something in the world.
+// moved reports whether a run moved a branch or changed live infrastructure.
 func moved(run report.Run) bool {
 	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
 		return true
@@ -83,8 +83,7 @@ func union(names, more []string) []string {
 	return names
 }
 
-// outputsOf are the outputs of an operation, the chapter's lines first and in its order. What does not apply is not
-// written, so that a step's condition sees an empty string.
+// outputsOf returns the applicable outputs, starting with those of docs/spec/f-promotion-git-action.md, section 8.4.
 func outputsOf(result Result, t tally) []stepfile.Output {
 	run := result.Run
 	var out []stepfile.Output
@@ -143,7 +142,7 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 // maxJSON is how long an output may be: a job's outputs are limited to 1 MB together.
 const maxJSON = 900_000
 
-// oneLine is JSON text without the line breaks between its members.
+// oneLine compacts JSON.
 func oneLine(text string) string {
 	var out bytes.Buffer
 	if json.Compact(&out, []byte(text)) != nil {
@@ -164,7 +163,7 @@ func list(names []string) string {
 // maxShards is how many jobs a matrix may have.
 const maxShards = 256
 
-// matrixOf is the matrix of jobs, one a shard, on one line: a job converges the Units of its row.
+// matrixOf returns a job matrix with one row per shard, as one line of JSON.
 func matrixOf(shards [][]string) string {
 	type row struct {
 		Shard int    `json:"shard"`

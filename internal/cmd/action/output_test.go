@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// written returns what is left in the output file.
+// written returns the content of the output file.
 func written(t *testing.T, outputs []stepfile.Output) (string, error) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "output")

@@ -116,7 +116,7 @@ func TestParse(t *testing.T) {
 			"merge group plans without drivers, as it does not say whose code it is",
 			map[string]string{"environment": "dev"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may hold pull requests from other repositories, and the event merge_group does not say whose"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}}}},
 		},
 		{
 			"merge group that is allowed",
@@ -131,13 +131,13 @@ func TestParse(t *testing.T) {
 			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit, Units: []string{"a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
-			"converge applies nothing when it is told so",
+			"converge applies nothing with authored false",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
 			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}, Trust: abc, Settings: repo}}},
 		},
 		{
-			"what a rollback published is made true",
+			"a rollback is deployed",
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
@@ -152,7 +152,7 @@ func TestParse(t *testing.T) {
 			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: &engine.VerifyRequest{Target: dev, Units: []string{"a"}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
 		},
 		{
-			"what an operation does not use is ignored aloud",
+			"unused inputs cause warnings",
 			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "max-parallel": "3", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
 			Event{Name: "push", SHA: "abc"},
 			Job{

@@ -29,9 +29,8 @@ func changedUnits(run report.Run) []string {
 	return names
 }
 
-// planFiles writes a plan's data and its page into the directory of the input report, and returns the path of the data; ""
-// when no directory was asked for. The data is what a trusted workflow can make a comment of. The path is relative to the
-// workspace, as steps outside of the container see it, where the file is in there.
+// planFiles writes a plan as JSON and Markdown to the report directory. It returns the JSON file's path, or "". The path is
+// relative to the workspace if possible, so that it works outside the container.
 func (s *step) planFiles(req Request, run report.Run) string {
 	if req.ReportDir == "" || req.Operation != params.Plan && req.Operation != params.Verify {
 		return ""

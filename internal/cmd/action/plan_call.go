@@ -31,11 +31,11 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 		return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
 	case name != c.Environment:
 		return &InputError{Input: "environment",
-			Problem: fmt.Sprintf("is %s, and the pull request is about what is desired of %s: it goes into %s", c.Environment, name, base),
+			Problem: fmt.Sprintf("is %s, but the pull request changes the desired state of %s: it goes into %s", c.Environment, name, base),
 			Fix:     fmt.Sprintf("set it to %s, or leave out this branch with branches-ignore", name)}
 	case len(c.Files) > 0 || c.Partition != "":
 		return &InputError{Input: "files", Fix: "remove files and partition",
-			Problem: "cannot be planned on a pull request into " + base + ", which proposes a desired state that is made already"}
+			Problem: "cannot be planned on a pull request into " + base + ", which already contains the desired state"}
 	}
 	c.Candidate, c.Revision, c.Authored = c.PullRequest.Head, configuration, false
 	return nil

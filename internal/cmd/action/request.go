@@ -39,24 +39,23 @@ type Reporting struct {
 	ListCommits bool
 }
 
-// A Result is what became of a Request.
+// A Result is the outcome of a Request.
 type Result struct {
 	engine.Outcome
-	// Prepared tells that a Prepare looked for the desired state: the Outcome's Revision is it, "" when there is none yet.
+	// Prepared is set by prepare. Revision is then the desired commit, or "" for a new environment.
 	Prepared bool
-	// Shards are the groups of Units that a Prepare with shards made, which share no dependency; nil without.
+	// Shards are the independent groups of Units; nil unless requested.
 	Shards [][]string
-	// Text is the answer of a Get for people, JSON that of a Status or a Get for programs.
+	// Text is the table of get. JSON is the result of get or status.
 	Text, JSON string
 	// Commits are the recent commits that a converge may have delivered.
 	Commits notify.RecentCommits
 }
 
-// Job is what the inputs and the event of a step ask for: Requests in order. A failure skips the rest, except a drift check.
+// A Job holds the Requests of a step, in order. A failure skips the rest, except a drift check.
 type Job struct {
 	Requests []Request
-	// Idle says why there are none, "" when there are.
-	Idle string
-	// Warnings are for the user: inputs that have no effect.
+	// Idle is the reason why there are no Requests, or "".
+	Idle     string
 	Warnings []string
 }

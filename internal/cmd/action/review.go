@@ -11,34 +11,32 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
-// The commit under review. On pull_request it is the one that the workflow runs on. On pull_request_target, issue_comment and
-// workflow_run the workflow runs on the base or the default branch, so that a plan of that commit would say "unchanged" whatever
-// is proposed; there it comes from the payload or the forge. Configuration is read from the same commit as documents.
+// On pull_request_target, issue_comment and workflow_run, the workflow runs on the base or default branch, whose plan would show
+// no changes. The commit under review then comes from the payload or the forge.
 
-// reviews tells whether a plan on this event is about something that is proposed, not about what the workflow checked out.
+// reviews reports whether a plan on this event is for a proposed change.
 func (e Event) reviews() bool {
 	return e.isPullRequest() || e.Name == "merge_group" || e.Name == "workflow_run" || e.Name == "issue_comment" && e.PullRequest != 0
 }
 
-// review is the commit that a plan is about where it is not the event's own; the zero value where it is. An error says why it
-// is not known: then nothing else may be planned in its place.
+// review returns the commit under review, or the zero value if it is the event's own. It fails if the commit is unknown.
 func (e Event) review() (engine.Review, error) {
 	switch {
 	case e.Name == "pull_request_target" && e.Proposal.SHA == "":
-		return engine.Review{}, errors.New("the event pull_request_target does not say at which commit its pull request is")
+		return engine.Review{}, errors.New("the event pull_request_target does not name the pull request's commit")
 	case e.Name == "issue_comment" && e.PullRequest != 0 && e.Proposal.SHA == "":
 		return engine.Review{}, cmp.Or(e.lookupErr, errors.New("the pull request's head commit is unknown"))
 	case e.Name == "pull_request_target", e.Name == "issue_comment" && e.PullRequest != 0:
 		return engine.Review{PullRequest: e.PullRequest, Head: e.Proposal.SHA, Merge: e.Proposal.Merge}, nil
 	case e.Name == "workflow_run" && e.Run.HeadSHA == "":
-		return engine.Review{}, errors.New("the event workflow_run does not say for which commit its run was")
+		return engine.Review{}, errors.New("the event workflow_run does not name its run's commit")
 	case e.Name == "workflow_run":
 		return engine.Review{Head: e.Run.HeadSHA}, nil
 	}
 	return engine.Review{}, nil
 }
 
-// review has a request read from the commit under review, unless the step names a commit.
+// review points a request at the commit under review, unless the step names a commit.
 func (p *parser) review(op params.Operation, req *engine.ApplyRequest) (u underReview) {
 	u.Configured = p.event.reviews()
 	if req.SourceRevision != "" {
@@ -46,9 +44,9 @@ func (p *parser) review(op params.Operation, req *engine.ApplyRequest) (u underR
 	}
 	var err error
 	if u.Review, err = p.event.review(); err != nil && p.event.lookupErr != nil {
-		// A workflow that answers to comments has checked out what it wants a plan of. Nobody vouches for that, so no driver runs.
+		// Fall back to the checkout. It is untrusted, so no driver runs.
 		req.SourceRevision = "HEAD"
-		p.warnings = append(p.warnings, fmt.Sprintf("the commit of pull request #%d is not known: %s; this plan is of the commit that is checked out, whatever that is",
+		p.warnings = append(p.warnings, fmt.Sprintf("the commit of pull request #%d is not known: %s; planning the checked-out commit instead",
 			p.event.PullRequest, err))
 		return u
 	}

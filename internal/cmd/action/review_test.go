@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// A plan is about the commit under review; where that is not known, about none.
+// A plan uses the commit under review, and is refused if that is unknown.
 func TestCommitUnderReview(t *testing.T) {
 	t.Parallel()
 	own := Proposal{Head: "a/b", Base: "a/b", Ref: "topic", SHA: "head", Merge: "merge"}
@@ -32,13 +32,13 @@ func TestCommitUnderReview(t *testing.T) {
 		"review":                   {Event{Name: "pull_request_review", PullRequest: 7, Proposal: own}, "", want{Source: "abc", Configured: true}},
 		"target":                   {Event{Name: "pull_request_target", PullRequest: 7, Proposal: own}, "", want{Review: merged, Configured: true}},
 		"target, named commit":     {Event{Name: "pull_request_target", PullRequest: 7, Proposal: own}, "def", want{Source: "def", Configured: true}},
-		"target, unknown":          {Event{Name: "pull_request_target", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the event pull_request_target does not say at which commit its pull request is" + fix}},
+		"target, unknown":          {Event{Name: "pull_request_target", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the event pull_request_target does not name the pull request's commit" + fix}},
 		"comment":                  {Event{Name: "issue_comment", PullRequest: 7, Proposal: own}, "", want{Review: merged, Configured: true}},
 		"comment, unknown":         {Event{Name: "issue_comment", PullRequest: 7}, "", want{Configured: true, Err: unknown + "the pull request's head commit is unknown" + fix}},
 		"comment, silent forge":    {Event{Name: "issue_comment", PullRequest: 7, lookupErr: errors.New("no answer")}, "", want{Source: "HEAD", Configured: true}},
 		"comment on an issue":      {Event{Name: "issue_comment"}, "", want{Source: "abc"}},
 		"after another run":        {Event{Name: "workflow_run", Run: WorkflowRun{HeadSHA: "run"}}, "", want{Review: engine.Review{Head: "run"}, Configured: true}},
-		"after another, unknown":   {Event{Name: "workflow_run"}, "", want{Configured: true, Err: unknown + "the event workflow_run does not say for which commit its run was" + fix}},
+		"after another, unknown":   {Event{Name: "workflow_run"}, "", want{Configured: true, Err: unknown + "the event workflow_run does not name its run's commit" + fix}},
 		"merge group":              {Event{Name: "merge_group"}, "", want{Source: "abc", Configured: true}},
 		"push, as a converge does": {Event{Name: "push"}, "", want{Source: "abc"}},
 	} {

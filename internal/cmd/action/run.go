@@ -1,9 +1,7 @@
-// Package action is the face of gitopsctr in a GitHub Actions job: it reads inputs and the event, makes Requests, and
-// writes the log, annotations, outputs and the job summary.
+// Package action is the GitHub Action entry point. It turns inputs and the event into Requests, and writes the log, annotations,
+// outputs and job summary.
 //
-// It decides nothing about state: what a Request does is the business of Operations. Its central concern is that the
-// runner obeys what a step prints: only this package writes workflow commands, over one stream, and whatever comes from
-// elsewhere is made inert before it is written.
+// The runner executes workflow commands in a step's output. Only this package writes them, and it escapes all other text.
 package action
 
 import (
@@ -26,28 +24,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// Exit codes of the Action (chapter F, 1).
+// Exit codes (docs/spec/f-promotion-git-action.md, section 1).
 const (
 	exitOK = iota
 	exitFailed
 	exitUsage
 )
 
-// heartbeat is how often the log says that a driver still runs.
+// heartbeat is the interval between progress lines of a running driver.
 const heartbeat = 30 * time.Second
 
-// Operations does what a Request asks. It sends events to the sink as it works; the Run of its Result is what outputs,
-// annotations and the summary are made of. Units that fail make a Run with report.RunFailed and no error. An error means
-// that the operation as a whole failed; its faults must not be among the Run's Problems too, and its text holds no secret.
+// Operations runs Requests and sends progress to the sink. Failed Units give report.RunFailed without an error. An error means
+// that the whole operation failed; it must be redacted, and not repeated in the Run's Problems.
 type Operations interface {
 	Run(ctx context.Context, req Request, sink report.Sink) (Result, error)
 }
 
-// A Process is what the Action gets from its surroundings.
+// A Process holds the Action's external dependencies.
 type Process struct {
 	// Getenv looks up the step's environment: inputs, the GITHUB_* facts and the paths of the command files.
 	Getenv func(string) string
-	// Environ is the whole of it, "NAME=value", by which misspelt inputs are found; nil looks for none.
+	// Environ lists all variables as "NAME=value", to detect misspelled inputs.
 	Environ []string
 	// Dir is the absolute directory that a relative working-directory starts from, usually the workspace.
 	Dir string
@@ -55,12 +52,11 @@ type Process struct {
 	Stdout io.Writer
 	// Forge opens a repository of the forge at an API address; nil when there is none.
 	Forge func(api, repository, token string) (*forge.Repository, error)
-	// Pause waits before a comment is looked at again; nil waits for real.
+	// Pause waits between forge requests; nil uses the real clock.
 	Pause func(context.Context, time.Duration) error
 }
 
-// Run reads the step's inputs, has their Requests done and reports. It returns the exit code: 0, 1 when an operation
-// failed or ended as fail-on forbids, 2 when an input is wrong.
+// Run executes a step and returns its exit code: 1 for a failure or an outcome in fail-on, and 2 for a wrong input.
 func Run(ctx context.Context, p Process, ops Operations) int {
 	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(silent{p.Stdout}))
 	s := &step{gh: gh, log: newWorkflow(gh, silent{p.Stdout}), process: p}
@@ -82,7 +78,7 @@ type step struct {
 	event   Event
 	gh      *githubactions.Action
 	log     *workflow
-	// all gathers what every operation of the step has to say to people, for annotations: the runner limits these by step.
+	// all collects the results of all operations, because the runner limits annotations per step.
 	all   report.Run
 	tally tally
 	// repair is the result of the step's drift repair, if it made one.
@@ -126,7 +122,7 @@ func (s *step) run(ctx context.Context, ops Operations) int {
 	return code
 }
 
-// do has one Request done and writes what became of it.
+// do runs one Request and reports its result.
 func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int {
 	if req.Operation == params.Comment {
 		url, err := s.commentFromFile(ctx, req)
@@ -170,7 +166,7 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 		run.Problems = append(run.Problems, problems...)
 		s.raise(bus, problems...)
 	}
-	s.answer(done.Text)
+	s.printText(done.Text)
 	done.Run = run
 	s.tally.add(run)
 	s.tally.planJSON = s.planFiles(req, run)
@@ -194,7 +190,7 @@ func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) 
 	return code
 }
 
-// fail says what is wrong and returns the exit code for it.
+// fail reports an error and returns its exit code.
 func (s *step) fail(bus *report.Bus, err error) int {
 	s.raise(bus, problemsOf(err)...)
 	if usage := (*InputError)(nil); errors.As(err, &usage) {
@@ -203,7 +199,6 @@ func (s *step) fail(bus *report.Bus, err error) int {
 	return exitFailed
 }
 
-// problemsOf says what is wrong as the log, the annotations and the summary do.
 func problemsOf(err error) []report.Problem {
 	if errors.Is(err, context.Canceled) {
 		return []report.Problem{{Severity: report.Error,
@@ -220,15 +215,15 @@ func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
 	s.all.Problems = append(s.all.Problems, problems...)
 }
 
-// answer writes an answer of several lines to the log.
-func (s *step) answer(text string) {
+// printText writes untrusted lines to the log.
+func (s *step) printText(text string) {
 	for line := range strings.Lines(text) {
 		s.log.quote(strings.TrimRight(line, "\n"))
 	}
 	s.log.resume()
 }
 
-// summarize adds to the job summary. That this fails is worth a warning, never a failed deployment.
+// summarize appends to the job summary. A failure is only a warning.
 func (s *step) summarize(req Request, done Result, of int) {
 	text := ""
 	if done.Promotion != nil {
@@ -252,7 +247,6 @@ func (s *step) summarize(req Request, done Result, of int) {
 	}
 }
 
-// files are those that the step leaves for later ones.
 func (s *step) files() stepfile.Step { return stepfile.Step{Getenv: s.gh.Getenv} }
 
 // silent hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
@@ -282,10 +276,9 @@ func (s *step) warnOf(err error, consequence string) {
 	}
 }
 
-// say writes one line into the log.
-func (s *step) say(text string) {
+func (s *step) note(text string) {
 	s.log.resume()
 	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
-		s.log.say(line)
+		s.log.status(line)
 	}
 }

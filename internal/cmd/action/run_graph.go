@@ -19,8 +19,8 @@ var colours = map[report.Outcome]string{
 	report.Drifted: yellow, report.Planned: blue,
 }
 
-// dependencyGraph draws what a run was about as Mermaid text, producers first: the Units that are not as they were and their
-// neighbours, coloured by outcome. It returns how many Units that are; "" when none depends on another.
+// dependencyGraph returns a Mermaid graph of the affected Units and their neighbours, and its number of nodes. It returns "" if
+// there are no edges.
 func dependencyGraph(run report.Run) (text string, size int) {
 	outcomes, shown := map[string]report.Outcome{}, map[string]bool{}
 	for _, u := range run.Units {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// The graph has what moved and its neighbours, and leaves the rest of the environment out.
+// The graph shows only the affected Units and their neighbours.
 func TestGraphOfARun(t *testing.T) {
 	t.Parallel()
 	unit := func(name string, outcome report.Outcome, producers ...string) report.UnitResult {

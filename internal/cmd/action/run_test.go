@@ -37,13 +37,13 @@ func newJob(t *testing.T, env map[string]string) *job {
 	return j
 }
 
-// answer is what a fake operation returns for one Request.
+// answer is the result of a fake operation.
 type answer struct {
 	events    []report.Event
 	run       report.Run
 	published Result
 	err       error
-	before    func() // it ends; may be nil
+	before    func() // called before it returns; may be nil
 }
 
 type script struct {

@@ -12,7 +12,7 @@ type fakeRunner struct {
 	stopped  string
 	executed []string // commands in a readable form
 	tokens   []string
-	shown    []string // lines that are no commands
+	shown    []string // lines that are not commands
 }
 
 func (r *fakeRunner) read(log string) *fakeRunner {

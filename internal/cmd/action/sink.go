@@ -7,41 +7,38 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 )
 
-// bufferLimit is how many bytes of one Unit's output are held back while another Unit has the floor; older lines go.
+// bufferLimit is the number of bytes buffered per Unit. Older lines are dropped.
 const bufferLimit = 4 << 20
 
-// A sink writes events to a job's log, with one group per Unit. Units run in parallel, but a log has one column: the Unit
-// that started first has the floor, its lines appear at once; the others' are held back until they end or get the floor
-// themselves. When a Unit ends out of turn its group is written whole, and the one with the floor goes on in a new group.
-// How a Unit ended stands below its group, where it shows while the group is folded.
+// A sink writes events to the job's log, with one group per Unit. It streams the oldest running Unit and buffers the others. When
+// a buffered Unit finishes, its group interrupts the streamed one. Results go below the group, to stay visible.
 type sink struct {
 	log        *workflow
 	transcript console.Transcript
-	running    []*unitLog // in order of start; the first one has the floor
+	running    []*unitLog // oldest first
 	pending    []console.Line
 }
 
-// A unitLog is what one running Unit has to say.
+// A unitLog is the pending output of a running Unit.
 type unitLog struct {
 	unit, title string
 	entries     []entry
-	size        int  // bytes of held-back output
+	size        int  // buffered bytes
 	dropped     int  // lines that did not fit
 	open        bool // its group is open in the log
 	begun       bool // its group was open before
 }
 
-// An entry is one line: of ours, or of the driver.
+// An entry is a status line or a line of driver output.
 type entry struct {
 	ours   console.Line
 	output string
 	driver bool
 }
 
-// newSink returns a Sink for the job's log. It writes no annotations; Run does, once for the whole step.
 func newSink(log *workflow) *sink { return &sink{log: log} }
 
-// Event writes the event, now or when its Unit has the floor.
+// Event writes or buffers an event.
 func (s *sink) Event(e report.Event) {
 	lines := s.transcript.Lines(e)
 	switch e := e.(type) {
@@ -50,7 +47,7 @@ func (s *sink) Event(e report.Event) {
 	case report.UnitOutput:
 		s.add(e.Unit, entry{output: e.Line, driver: true})
 	case report.UnitRunning:
-		s.speak(lines)
+		s.writeLines(lines)
 	case report.UnitFinished:
 		s.finish(e.Result.Unit, lines)
 	default:
@@ -59,7 +56,7 @@ func (s *sink) Event(e report.Event) {
 	}
 }
 
-// Close writes what is held back and ends what is open, for a run that broke off.
+// Close flushes the buffers and ends open groups, also after an aborted run.
 func (s *sink) Close() {
 	for len(s.running) > 0 {
 		s.finish(s.running[0].unit, nil)
@@ -90,7 +87,6 @@ func (s *sink) add(unit string, e entry) {
 	s.log.quote(e.output)
 }
 
-// buffer keeps a line for later, and only the last ones when there are too many.
 func (u *unitLog) buffer(e entry) {
 	u.entries = append(u.entries, e)
 	u.size += len(e.output)
@@ -101,7 +97,7 @@ func (u *unitLog) buffer(e entry) {
 	}
 }
 
-// finish ends a Unit's group, at once even if it has not the floor.
+// finish writes and ends a Unit's group.
 func (s *sink) finish(unit string, lines []console.Line) {
 	for i, u := range s.running {
 		if u.unit != unit {
@@ -112,7 +108,7 @@ func (s *sink) finish(unit string, lines []console.Line) {
 		}
 		s.write(u)
 		s.end(u)
-		s.speak(lines)
+		s.writeLines(lines)
 		s.running = append(s.running[:i:i], s.running[i+1:]...)
 		s.flush()
 		if len(s.running) > 0 && len(s.running[0].entries) > 0 {
@@ -124,7 +120,7 @@ func (s *sink) finish(unit string, lines []console.Line) {
 	s.flush()
 }
 
-// write opens the Unit's group if need be and writes what is held back.
+// write opens the Unit's group if necessary and flushes its buffer.
 func (s *sink) write(u *unitLog) {
 	if !u.open {
 		title := u.title
@@ -141,7 +137,7 @@ func (s *sink) write(u *unitLog) {
 		if e.driver {
 			s.log.quote(e.output)
 		} else {
-			s.log.say(e.ours)
+			s.log.status(e.ours)
 		}
 	}
 	u.entries, u.size, u.dropped = nil, 0, 0
@@ -159,12 +155,12 @@ func (s *sink) flush() {
 	if len(s.running) > 0 && s.running[0].open {
 		return
 	}
-	s.speak(s.pending)
+	s.writeLines(s.pending)
 	s.pending = nil
 }
 
-func (s *sink) speak(lines []console.Line) {
+func (s *sink) writeLines(lines []console.Line) {
 	for _, line := range lines {
-		s.log.say(line)
+		s.log.status(line)
 	}
 }

@@ -135,7 +135,7 @@ func TestSinkHoldsBackALimitedAmount(t *testing.T) {
 	}
 }
 
-// Whatever strangers put into events, the runner executes our commands and no others.
+// Untrusted text in events never becomes a workflow command.
 func TestSinkExecutesNoForeignCommand(t *testing.T) {
 	t.Parallel()
 	for _, evil := range hostile {

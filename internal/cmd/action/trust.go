@@ -76,7 +76,7 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	return nil
 }
 
-// admit refuses operations that a stranger's code could misuse: those that publish, and those that run drivers with it.
+// admit refuses operations that would publish untrusted code or run drivers with it.
 func (p *parser) admit(op params.Operation, origin Origin) {
 	if slices.Contains([]params.Operation{params.Prepare, params.Plan, params.Comment, params.CheckCandidate, params.Status, params.Get, params.Validate}, op) || op == params.Apply && p.boolean("dry") {
 		return

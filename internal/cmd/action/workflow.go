@@ -15,22 +15,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A workflow writes a step's log: workflow commands, lines of ours, and lines of strangers. While strangers speak the
-// runner is told to take no commands, until it hears a token that they cannot know; each time a new one.
+// A workflow writes a step's log. Around untrusted output it suspends workflow commands, each time with a new random token.
 type workflow struct {
 	gh       *githubactions.Action
 	out      io.Writer
 	newToken func() string
-	stopped  string // the token that makes the runner listen again, "" while it listens
+	stopped  string // the token that resumes commands; "" while they are enabled
 }
 
 func newWorkflow(gh *githubactions.Action, out io.Writer) *workflow {
 	return &workflow{gh: gh, out: out, newToken: rand.Text}
 }
 
-// mask has the runner hide a secret, and each line of it, from now on.
+// mask makes the runner redact a secret and each of its lines.
 func (w *workflow) mask(secret string) {
-	if len(secret) >= 6 { // shorter ones would blank out innocent text
+	if len(secret) >= 6 { // shorter values would match ordinary text
 		w.resume()
 		w.gh.AddMask(secret)
 	}
@@ -46,7 +45,7 @@ func (w *workflow) endGroup() {
 	w.gh.EndGroup()
 }
 
-// annotate places a remark. The library escapes its texts.
+// annotate writes an annotation. The library escapes it.
 func (w *workflow) annotate(a export.Annotation) {
 	w.resume()
 	fields := map[string]string{}
@@ -73,14 +72,14 @@ func (w *workflow) annotate(a export.Annotation) {
 	}
 }
 
-// say writes a line of ours. What it quotes may be foreign, so it is made inert; it does not disturb a stopped runner.
-func (w *workflow) say(line console.Line) {
+// status writes a status line. It is escaped, because it may quote untrusted text.
+func (w *workflow) status(line console.Line) {
 	for _, text := range sanitize.EscapedLines(line.String()) {
 		w.print(text)
 	}
 }
 
-// quote writes a line of a stranger.
+// quote writes a line of untrusted output.
 func (w *workflow) quote(line string) {
 	w.stop()
 	for _, text := range sanitize.EscapedLines(line) {
@@ -97,7 +96,7 @@ func (w *workflow) stop() {
 	}
 }
 
-// resume makes the runner listen again; it must precede every command.
+// resume enables workflow commands. It must precede every command.
 func (w *workflow) resume() {
 	if w.stopped != "" {
 		w.gh.IssueCommand(&githubactions.Command{Name: w.stopped})

@@ -1,5 +1,5 @@
-// Package app puts the program together: it makes the concrete parts from the process's environment and hands them to the
-// faces. It is the only room that knows all others; nothing knows it but the main package and the tests of the whole program.
+// Package app is the composition root. It builds the engine and the drivers from the process's environment for both entry points.
+// Only the main package and end-to-end tests import it.
 package app
 
 import (
@@ -10,22 +10,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 )
 
-// Main runs the program with the process's arguments, as PID 1 below a small init, and returns its exit code.
+// Main runs the program and returns its exit code. As PID 1, it first starts a small init.
 func Main() int {
-	closeProcess() // as PID 1 we hold the environment too
+	protectProcess() // as PID 1 we hold the environment too
 	if code, ok := underInit(); ok {
 		return code
 	}
 	return Run()
 }
 
-// Run is Main without the init, with a context that ends at the first signal that asks for it, see untilAsked.
+// Run is Main without the init.
 func Run() int {
 	if len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
 		return kubernetes.RenderChild(os.Stdin, os.Stdout, os.Stderr)
 	}
 	BoundMemory()
-	ctx, stop := untilAsked(context.Background())
+	ctx, stop := cancelOnSignal(context.Background())
 	defer stop()
 	std := cli.Std()
 	keepPrivate(std)

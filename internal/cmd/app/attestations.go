@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// Who signs images, and whose signature they need, the job says: neither a source that is built nor a registry can change it.
+// The job configures image signing, so that neither a source nor a registry can change it.
 const (
 	signVariable    = "GITOPSCTR_SIGN_IMAGES"
 	attestVariable  = "GITOPSCTR_ATTEST_IMAGES"
@@ -58,7 +58,7 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 	return attestation.New(o), nil
 }
 
-// requiredSigners are the public keys and the identities of which one must have signed an image, nil when none need.
+// requiredSigners returns the accepted keys and identities, or nil if images need no signature.
 func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 	var signers attestation.Signers
 	var keys []string
@@ -87,7 +87,7 @@ func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 	return &signers
 }
 
-// keyText is the key in a file, or with env://NAME in a variable, as cosign names them.
+// keyText reads a key from a file or, as in cosign, from env://NAME.
 func keyText(s *cli.IO, dir, where string) ([]byte, error) {
 	name, ok := strings.CutPrefix(where, "env://")
 	if !ok {
@@ -107,7 +107,7 @@ func within(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// toolEnvironment is what tools get of the environment: not what images are signed with.
+// toolEnvironment returns the filtered environment for tools, without the signing secrets.
 func toolEnvironment(s *cli.IO, allowed []string) []string {
 	private := []string{"COSIGN_PASSWORD", "SIGSTORE_ID_TOKEN"}
 	if name, ok := strings.CutPrefix(s.Getenv(signVariable), "env://"); ok {
@@ -119,7 +119,7 @@ func toolEnvironment(s *cli.IO, allowed []string) []string {
 	}))
 }
 
-// identityToken asks for a token that says who the job is: that of the variable that all tools of Sigstore read, else that of the runner.
+// identityToken returns a source of the job's OIDC token: SIGSTORE_ID_TOKEN, or else the runner.
 func identityToken(s *cli.IO) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
 		if token := s.Getenv("SIGSTORE_ID_TOKEN"); token != "" {

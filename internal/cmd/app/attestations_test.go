@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
-// TestToolsGetNoSigningKey: what images are signed with is for us; who may run code in the job must not vouch for images.
+// Code that runs in a driver must not be able to sign images.
 func TestToolsGetNoSigningKey(t *testing.T) {
 	t.Parallel()
 	secrets := []string{"COSIGN_PASSWORD=p", "SIGSTORE_ID_TOKEN=i", "OUR_KEY=k"}

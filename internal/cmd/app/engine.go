@@ -26,8 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// grace is how long a tool has after a cancelled run's SIGINT before it is killed. The platform itself allows less than
-// ten seconds, and more for people on a terminal.
+// grace is the time between a tool's SIGINT and its SIGKILL. A CI runner may allow less; see abortBeforeKill.
 const grace = 60 * time.Second
 
 // OpenEngine builds the concrete parts from the settings of one command.
@@ -74,7 +73,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 			},
 			Identity:   identity(s, settings),
 			SigningKey: key,
-			// Credential helpers of the user may want the forge's token; Git gets nothing else of what is withheld.
+			// Credential helpers may need the forge's token.
 			Environ: driver.Environment(s.Environ, "GITHUB_TOKEN", "GH_TOKEN", "GITHUB_ENTERPRISE_TOKEN",
 				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),
 		},
@@ -105,7 +104,6 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	return e, func() error { return errors.Join(e.Close(), remove()) }, nil
 }
 
-// drivers are the installed drivers; every kind without one is refused when it is to run.
 func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy) driver.Registry {
 	env := toolEnvironment(s, settings.DriverEnv)
 	return driver.NewRegistry(terraform.New(terraform.Options{
@@ -146,7 +144,7 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 	}))
 }
 
-// program is the path of this program, by which it starts itself again.
+// program returns the path of this executable.
 func program() string {
 	path, err := os.Executable()
 	if err != nil {
@@ -155,8 +153,7 @@ func program() string {
 	return path
 }
 
-// registryLogins lets the job's token push to the container registry of the forge that gave it, and to no other: GitHub's,
-// that of a GitHub Enterprise Server, and that of other forges, which is at the server's own address.
+// registryLogins offers the job's token only to the container registry of the forge that issued it.
 func registryLogins(s *cli.IO, token string) []registry.Login {
 	const public = "https://github.com"
 	server := cmp.Or(s.Getenv("GITHUB_SERVER_URL"), public)
@@ -206,7 +203,7 @@ func credentials(s *cli.IO, token string) transport.Credentials {
 	return c
 }
 
-// identity is the author of commits (chapter F, 6.1): an empty variable counts as unset.
+// identity returns the author of commits (docs/spec/f-promotion-git-action.md, section 6.1).
 func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
 	return gitstate.Identity{
 		Name:  cmp.Or(settings.Author.Name, s.Getenv("GITOPSCTR_GIT_AUTHOR_NAME")),
@@ -214,7 +211,7 @@ func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
 	}
 }
 
-// leaseOwner is what effect leases say of this process (chapter D, 6.2).
+// leaseOwner identifies this process in effect leases (docs/spec/d-reconcile.md, section 6.2).
 func leaseOwner(s *cli.IO) lease.Owner {
 	host, err := os.Hostname()
 	if err != nil {
@@ -223,7 +220,7 @@ func leaseOwner(s *cli.IO) lease.Owner {
 	return lease.Owner{Run: s.Getenv("GITHUB_RUN_ID"), Attempt: s.Getenv("GITHUB_RUN_ATTEMPT"), Host: host, PID: os.Getpid()}
 }
 
-// stateDir is the user's directory for what outlives a run, "" when there is none.
+// stateDir returns the directory for files that outlive a run, or "".
 func stateDir(s *cli.IO) string {
 	if dir := s.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
 		return filepath.Join(dir, "gitopsctr")
@@ -234,7 +231,7 @@ func stateDir(s *cli.IO) string {
 	return ""
 }
 
-// controller is what Receipts say of this program (chapter A, section 7).
+// controller identifies this program in Receipts (docs/spec/a-documents.md, section 7).
 func controller(s *cli.IO) runner.Controller {
 	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA")}
 	if id := s.Getenv("GITHUB_RUN_ID"); id != "" {

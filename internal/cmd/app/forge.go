@@ -6,9 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// pullRequestForge opens the forge that a remote lies on, for pull requests, when there is a token for it: the server of the
-// job, or another one whose API is known and whose token this is. A token goes to no other server. In a job whose remote is a
-// path, as a local runner has it, the job's own repository counts.
+// pullRequestForge opens the forge that hosts a remote, if the token belongs to it. If the remote is a local path, as with a
+// local runner, it opens the job's repository.
 func pullRequestForge(s *cli.IO, token string) func(server, repository string) (engine.Forge, error) {
 	scope := tokenScopeOf(s)
 	return func(server, repository string) (engine.Forge, error) {

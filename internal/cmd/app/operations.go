@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// runAction is the entry point of the container: everything is told over the one stream that the runner reads.
+// runAction runs the Action. All output goes to standard output, which the runner reads.
 func runAction(ctx context.Context, s *cli.IO) int {
 	dir, err := s.Getwd()
 	if err != nil {

@@ -12,9 +12,8 @@ import (
 	"golang.org/x/term"
 )
 
-// underInit runs the program as PID 1 has to be run: as a child of a small init that passes signals on and reaps what
-// tools leave behind. A process that is itself PID 1 ignores signals that it has no handler for, and nobody else reaps.
-// It returns the exit code; ok is false when this process is not PID 1 and should go on by itself.
+// underInit runs the program as a child if this process is PID 1, which must forward signals and reap orphans. It returns the
+// child's exit code, or false if the caller should run the program itself.
 func underInit() (code int, ok bool) {
 	if os.Getpid() != 1 {
 		return 0, false
@@ -24,9 +23,9 @@ func underInit() (code int, ok bool) {
 		return 0, false
 	}
 	signals := make(chan os.Signal, 16)
-	signal.Notify(signals, asking...)
+	signal.Notify(signals, stopSignals...)
 	pipes := make(chan os.Signal, 1)
-	signal.Notify(pipes, syscall.SIGPIPE) // a reader that is gone is the child's business
+	signal.Notify(pipes, syscall.SIGPIPE) // the child handles a closed pipe
 	child, err := startChild(self)
 	if err != nil {
 		return 0, false
@@ -39,8 +38,7 @@ func underInit() (code int, ok bool) {
 	return reap(child.Process.Pid), true
 }
 
-// startChild starts the program. On a terminal the child becomes its foreground process group: a key then sends its signal to
-// the child alone, not to us as well, who would pass it on as a second one.
+// startChild starts the program. On a terminal it becomes the foreground process group, so that Ctrl-C reaches it only once.
 func startChild(self string) (*exec.Cmd, error) {
 	start := func(attr *syscall.SysProcAttr) (*exec.Cmd, error) {
 		child := exec.Command(self, os.Args[1:]...)
@@ -56,8 +54,7 @@ func startChild(self string) (*exec.Cmd, error) {
 	return start(nil)
 }
 
-// reap waits for every child, adopted ones included, until the one with the given PID has ended, and returns its exit code
-// as a shell would: 128 and the signal for one that was killed.
+// reap waits for all children until pid exits, and returns its exit code as a shell would.
 func reap(pid int) int {
 	for {
 		var status syscall.WaitStatus

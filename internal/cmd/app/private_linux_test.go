@@ -13,13 +13,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
-// TestToolsCannotLookIntoTheController runs itself as a controller, which starts a tool of the same user that tries.
+// The test runs itself as a controller, which starts a tool that tries to read its environment.
 func TestToolsCannotLookIntoTheController(t *testing.T) {
 	t.Parallel()
 	for private, want := range map[string]string{"no": "canary-4711", "yes": "closed"} {
 		out := make(chan string, 1)
 		go func() {
-			// The thread and what it starts lose root's rights to look into everything, as in a container; the thread ends with us.
+			// Drop root's inspection capabilities for this thread and its children, as in a container.
 			runtime.LockOSThread()
 			for _, right := range []uintptr{unix.CAP_SYS_PTRACE, unix.CAP_SYS_ADMIN, unix.CAP_PERFMON} {
 				_ = unix.Prctl(unix.PR_CAPBSET_DROP, right, 0, 0, 0)
@@ -35,7 +35,7 @@ func TestToolsCannotLookIntoTheController(t *testing.T) {
 	}
 }
 
-// TestHelperController is no test of its own.
+// TestHelperController is the child process of the test above.
 func TestHelperController(t *testing.T) {
 	private := os.Getenv("HELPER_CONTROLLER")
 	if private == "" {

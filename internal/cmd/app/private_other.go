@@ -2,5 +2,5 @@
 
 package app
 
-// closeProcess has nothing to do where processes do not show their environment to each other in files.
-func closeProcess() {}
+// protectProcess does nothing on systems without /proc/PID/environ.
+func protectProcess() {}

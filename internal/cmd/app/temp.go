@@ -14,19 +14,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A run's temporary directory holds sources, plans and variables. A run that is killed leaves it, and the next run on the
-// machine removes it, when nobody can be using it any more:
-//
-//   - it is ours: our name, our user's, for nobody else, with our owner file in it;
-//   - its run is dead: the lock on the owner file, which the kernel drops with the process, is free;
-//   - what its run started is gone too: no process has its working directory or its program below it. Processes are seen within
-//     one PID namespace only, so for a run of another one (a container) a day must have passed, or the machine have been started anew.
+// A killed run leaves its temporary directory, with sources, plans and variables. The next run removes it if it belongs to the
+// same user, its owner file is no longer locked, and no process uses it. Processes in another PID namespace are invisible, so a
+// container's directory is removed only after a day or a reboot.
 
 const (
 	tempPrefix = "gitopsctr-"
 	ownerFile  = ".owner"
-	// strangeAge is how old a directory must be whose processes we would not see.
-	strangeAge = 24 * time.Hour
+	// foreignAge is the minimum age for removing a directory of another PID namespace.
+	foreignAge = 24 * time.Hour
 )
 
 var tempName = regexp.MustCompile(`^` + tempPrefix + `[0-9]+$`)
@@ -44,11 +40,11 @@ func makeTemp(parent string) (dir string, remove func() error, err error) {
 		if !platform.MovesOpenFiles {
 			return errors.Join(lock.Close(), os.RemoveAll(dir))
 		}
-		return errors.Join(os.RemoveAll(dir), lock.Close()) // locked to the end: nobody else removes it meanwhile
+		return errors.Join(os.RemoveAll(dir), lock.Close()) // keep the lock during the removal
 	}, nil
 }
 
-// own writes the owner file and locks it. The file gets its name when it is locked, so that nobody finds it free.
+// own writes and locks the owner file. It is renamed into place afterwards, so that no run sees it unlocked.
 func own(dir string) (*os.File, error) {
 	path := filepath.Join(dir, ownerFile)
 	first := path + ".new"
@@ -59,8 +55,8 @@ func own(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = f.WriteString(worldOf())
-	// A file system without locks leaves the directory to people: nobody takes a lock there to remove it either.
+	_, err = f.WriteString(processScope())
+	// On a file system without locks, the directory is never swept.
 	if err == nil && platform.TryLock(f) == nil && first != path {
 		err = os.Rename(first, path)
 	}
@@ -70,19 +66,18 @@ func own(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// sweepTemp removes the directories of dead runs. What it cannot judge or remove stays: this is no reason not to run. It returns what
-// people have to know of what was left there.
-func sweepTemp(parent string) (told []report.Problem) {
+// sweepTemp removes the directories of dead runs where it can, and returns warnings about rescued state.
+func sweepTemp(parent string) (warnings []report.Problem) {
 	entries, err := os.ReadDir(parent)
 	if err != nil {
 		return nil
 	}
 	for _, e := range entries {
 		if tempName.MatchString(e.Name()) && e.IsDir() {
-			told = append(told, sweepOne(filepath.Join(parent, e.Name()))...)
+			warnings = append(warnings, sweepOne(filepath.Join(parent, e.Name()))...)
 		}
 	}
-	return told
+	return warnings
 }
 
 func sweepOne(dir string) []report.Problem {
@@ -91,43 +86,42 @@ func sweepOne(dir string) []report.Problem {
 		return nil
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, ownerFile), os.O_RDWR|platform.NoFollow, 0)
-	if err != nil { // not ours, or of a version that made none
+	if err != nil { // not ours, or from a version without owner files
 		return nil
 	}
 	defer func() { _ = lock.Close() }()
 	if platform.TryLock(lock) != nil {
 		return nil
 	}
-	world := make([]byte, 256)
-	n, err := lock.Read(world)
-	if err != nil || !abandoned(dir, string(world[:n]), info.ModTime()) {
+	scope := make([]byte, 256)
+	n, err := lock.Read(scope)
+	if err != nil || !abandoned(dir, string(scope[:n]), info.ModTime()) {
 		return nil
 	}
-	told, err := rescue.Sweep(dir, time.Now())
+	warnings, err := rescue.Sweep(dir, time.Now())
 	if err != nil {
-		return append(told, report.Problem{Severity: report.Warning, Message: err.Error(),
-			Fix: "look at it, store it with terraform state push, and remove " + dir})
+		return append(warnings, report.Problem{Severity: report.Warning, Message: err.Error(),
+			Fix: "inspect it, store it with terraform state push, and remove " + dir})
 	}
 	_ = os.RemoveAll(dir)
-	return told
+	return warnings
 }
 
-// abandoned tells whether nothing that the dead run of a directory started can be alive. world is that of the run.
-func abandoned(dir, world string, changed time.Time) bool {
-	boot, processes, _ := strings.Cut(world, " ")
-	ourBoot, ourProcesses, _ := strings.Cut(worldOf(), " ")
+// abandoned reports whether all processes of a dead run are gone. scope is that run's processScope.
+func abandoned(dir, scope string, changed time.Time) bool {
+	boot, processes, _ := strings.Cut(scope, " ")
+	ourBoot, ourProcesses, _ := strings.Cut(processScope(), " ")
 	switch {
 	case boot != "" && ourBoot != "" && boot != ourBoot:
-		return true // the machine was started anew
+		return true // rebooted
 	case boot == "" || processes == "" || processes != ourProcesses:
-		return time.Since(changed) > strangeAge
+		return time.Since(changed) > foreignAge
 	}
 	return !inUse(filepath.Base(dir))
 }
 
-// worldOf is what tells whether processes of another run would be seen: the machine's start and the PID namespace. Either
-// is "" where it is not known.
-func worldOf() string {
+// processScope returns the boot ID and the PID namespace. An unknown part is empty.
+func processScope() string {
 	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
 		return " "
@@ -139,8 +133,8 @@ func worldOf() string {
 	return strings.TrimSpace(string(boot)) + " " + namespace
 }
 
-// inUse tells whether a process works in, or runs a program of, a directory of that name. A process that may not be looked at is
-// another user's, who cannot get into a directory of ours, or one that closed itself as we do: no tool of a run.
+// inUse reports whether a process's working directory or executable is below a directory of that name. Processes that cannot be
+// inspected belong to another user or are controllers, so they are not tools of a run.
 func inUse(name string) bool {
 	processes, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil || len(processes) == 0 {

@@ -11,13 +11,13 @@ import (
 )
 
 // deadRun makes the temporary directory of a run that ended without removing it.
-func deadRun(t *testing.T, parent, world string) string {
+func deadRun(t *testing.T, parent, scope string) string {
 	t.Helper()
 	dir, err := os.MkdirTemp(parent, tempPrefix) //nolint:usetesting // the prefix is what is tested
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, ownerFile), []byte(world), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, ownerFile), []byte(scope), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -25,26 +25,26 @@ func deadRun(t *testing.T, parent, world string) string {
 
 func TestSweepRemovesOnlyWhatIsSurelyDead(t *testing.T) {
 	t.Parallel()
-	boot, namespace, _ := strings.Cut(worldOf(), " ")
+	boot, namespace, _ := strings.Cut(processScope(), " ")
 	for name, test := range map[string]struct {
-		world  string
+		scope  string
 		change func(t *testing.T, dir string)
 		want   bool // removed
 	}{
-		"of this machine":                   {world: worldOf(), want: true},
-		"of another start of the machine":   {world: "00000000-0000-0000-0000-000000000000 " + namespace, want: true},
-		"of a container, new":               {world: boot + " pid:[1]"},
-		"of a container, of the day before": {world: boot + " pid:[1]", want: true, change: age},
-		"of an unknown world":               {world: " "},
-		"others can read it":                {world: worldOf(), change: func(t *testing.T, dir string) { chmod(t, dir, 0o755) }},
-		"the owner file is a link":          {world: worldOf(), change: linkOwner},
-		"without owner file":                {world: worldOf(), change: func(t *testing.T, dir string) { _ = os.Remove(filepath.Join(dir, ownerFile)) }},
-		"the name is a link to a directory": {world: worldOf(), change: linkDirectory},
+		"of this machine":                   {scope: processScope(), want: true},
+		"of another start of the machine":   {scope: "00000000-0000-0000-0000-000000000000 " + namespace, want: true},
+		"of a container, new":               {scope: boot + " pid:[1]"},
+		"of a container, of the day before": {scope: boot + " pid:[1]", want: true, change: age},
+		"of an unknown world":               {scope: " "},
+		"others can read it":                {scope: processScope(), change: func(t *testing.T, dir string) { chmod(t, dir, 0o755) }},
+		"the owner file is a link":          {scope: processScope(), change: linkOwner},
+		"without owner file":                {scope: processScope(), change: func(t *testing.T, dir string) { _ = os.Remove(filepath.Join(dir, ownerFile)) }},
+		"the name is a link to a directory": {scope: processScope(), change: linkDirectory},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			parent := t.TempDir()
-			dir := deadRun(t, parent, test.world)
+			dir := deadRun(t, parent, test.scope)
 			if test.change != nil {
 				test.change(t, dir)
 			}
@@ -56,11 +56,11 @@ func TestSweepRemovesOnlyWhatIsSurelyDead(t *testing.T) {
 	}
 }
 
-// A tool that outlived its run left a state that its backend did not take: that is all that knows of what was made.
+// A tool that outlived its run left an unsaved state, the only record of its resources.
 func TestSweepKeepsUnsavedStates(t *testing.T) {
 	t.Parallel()
 	parent, home := t.TempDir(), t.TempDir()
-	dir := deadRun(t, parent, worldOf())
+	dir := deadRun(t, parent, processScope())
 	source := filepath.Join(dir, "sources-1", "copy")
 	hold, keep := filepath.Join(home, "held", "x.json"), filepath.Join(home, "recovery")
 	write := func(path, text string) {
@@ -72,7 +72,7 @@ func TestSweepKeepsUnsavedStates(t *testing.T) {
 	write(filepath.Join(dir, "unit-1", "effect.json"), fmt.Sprintf(`{"Unit":"app","Environment":"dev","UID":"d1-1","Source":%q,"Keep":%q,"Hold":%q,"Commit":"c0ffee","Path":"app"}`, source, keep, hold))
 	write(filepath.Join(dir, "unit-2", "effect.json"), fmt.Sprintf(`{"Unit":"other","Source":%q,"Path":"other"}`, source))
 
-	told := sweepTemp(parent)
+	warnings := sweepTemp(parent)
 	kept, err := filepath.Glob(filepath.Join(keep, "killed-*.errored.tfstate"))
 	if err != nil || len(kept) != 1 {
 		t.Fatalf("kept states: %q, %v", kept, err)
@@ -86,8 +86,8 @@ func TestSweepKeepsUnsavedStates(t *testing.T) {
 	if _, err := os.Stat(dir); err == nil {
 		t.Error("the directory of the dead run is still there")
 	}
-	if len(told) != 1 || told[0].Unit != "app" || !strings.Contains(told[0].Message, kept[0]) || !strings.Contains(told[0].Fix, "confirm-recovery --environment dev --unit app") {
-		t.Errorf("told: %+v", told)
+	if len(warnings) != 1 || warnings[0].Unit != "app" || !strings.Contains(warnings[0].Message, kept[0]) || !strings.Contains(warnings[0].Fix, "confirm-recovery --environment dev --unit app") {
+		t.Errorf("warnings: %+v", warnings)
 	}
 }
 

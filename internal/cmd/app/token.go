@@ -7,13 +7,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// tokenScopeOf says where the token of a process belongs.
 func tokenScopeOf(s *cli.IO) forge.TokenScope {
 	return forge.Scope(s.Getenv("GITHUB_SERVER_URL"), s.Getenv("GITHUB_API_URL"), s.Getenv("GITOPSCTR_TOKEN_URL"))
 }
 
-// workflowRun asks the server of the job about a run of its repository; nil outside of a workflow, without a token, and with one
-// of another forge.
+// workflowRun returns a lookup of workflow runs, or nil outside a workflow or without a token for its forge.
 func workflowRun(s *cli.IO, token string) func(context.Context, int64, int) (forge.Run, error) {
 	repository, scope := s.Getenv("GITHUB_REPOSITORY"), tokenScopeOf(s)
 	if token == "" || repository == "" || s.Getenv("GITHUB_RUN_ID") == "" || !scope.Covers(scope.API, repository) {

@@ -40,7 +40,7 @@ func TestTokenGoesBelowItsURLOnly(t *testing.T) {
 		asked = nil
 		s := &cli.IO{Environ: append(append([]string{}, job...), test.environ...)}
 		r, err := tokenScopeOf(s).Open(server.URL, "acme/shop", "canary")
-		var elsewhere *forge.TokenElsewhereError
+		var elsewhere *forge.TokenScopeError
 		if (err == nil) != test.want || err != nil && !errors.As(err, &elsewhere) {
 			t.Errorf("%s: error %v, want %v", name, err, test.want)
 		}

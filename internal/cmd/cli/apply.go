@@ -23,7 +23,7 @@ The published commit, if any, is printed on standard output.`,
 		Example: `  gitopsctr apply -e dev --authored
   gitopsctr apply -e dev -f deployment/environments/dev/units/app.yaml --dry-run`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.publish(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				r.SourceRevision = e.Checkout.DefaultRevision(ctx, r)
 				return e.Apply(ctx, r)
 			})

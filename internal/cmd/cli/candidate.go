@@ -35,9 +35,9 @@ Configuration is read from the remote's default branch.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			switch {
 			case (check.Head == "") != (check.Base == ""):
-				return usageError(c, "--head and --base must be used together")
+				return syntaxError(c, "--head and --base must be used together")
 			case check.Head != "" && event != "":
-				return usageError(c, "--event cannot be combined with --head and --base")
+				return syntaxError(c, "--event cannot be combined with --head and --base")
 			}
 			if check.Head == "" {
 				if event == "" {

@@ -1,6 +1,4 @@
-// Package cli is the command line for people and scripts: it parses arguments into engine requests, sets up what the
-// engine needs from the process (environment, streams, a temporary directory), and turns the outcome into an exit code.
-// It takes no decision about state.
+// Package cli is the command-line entry point. It turns arguments into engine requests, and outcomes into output and exit codes.
 package cli
 
 import (
@@ -19,25 +17,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Version is the program's version; the release build sets it by the linker.
+// Version is set by the linker in release builds.
 var Version = unreleased
 
-// unreleased is the version of a build that is no release.
 const unreleased = "0.1.0-dev"
 
-// Exit codes (chapter A, section 9).
+// Exit codes (docs/spec/a-documents.md, section 9).
 const (
 	ExitOK      = 0
 	ExitFailure = 1
 	ExitUsage   = 2
-	// ExitDifferent is what --exit-code gives when all went well and something is not as it should be: a Unit is to run or waits,
-	// a plan has changes, the world has drifted.
+	// ExitDifferent is returned with --exit-code for pending work, planned changes or drift.
 	ExitDifferent = 3
-	// ExitInterrupted is what a shell gives a program that SIGINT ended.
+	// ExitInterrupted is the shell's code for SIGINT.
 	ExitInterrupted = 130
 )
 
-// An IO is the process as the commands see it.
+// IO holds the streams and the environment of the process.
 type IO struct {
 	In       io.Reader
 	Out, Err io.Writer
@@ -57,8 +53,8 @@ func (s *IO) Getenv(name string) string {
 	return ""
 }
 
-// inert is s with streams that no runner takes commands from. What goes into a file is not read by one, and stays as it is.
-func (s *IO) inert() *IO {
+// escaped returns a copy whose streams escape workflow commands. Output to a regular file is unchanged.
+func (s *IO) escaped() *IO {
 	out := *s
 	out.Err = sanitize.NewWriter(s.Err)
 	if _, isRegular := streamKind(s.Out); !isRegular {
@@ -67,7 +63,7 @@ func (s *IO) inert() *IO {
 	return &out
 }
 
-// An Action runs the GitHub Action entry point; the composition root supplies it, since cli does not know the action room.
+// An Action runs the GitHub Action entry point and returns its exit code.
 type Action func(ctx context.Context) int
 
 // exitError carries an exit code that was already explained to the user.
@@ -77,15 +73,15 @@ func (e *exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) 
 
 // Run executes the command line args (without the program's name) and returns the exit code.
 func Run(ctx context.Context, s *IO, args []string, open Open, action Action) int {
-	if s.Getenv("GITHUB_ACTIONS") != "" { // a runner reads what we write, and obeys
-		s = s.inert()
+	if s.Getenv("GITHUB_ACTIONS") != "" { // the runner executes workflow commands in our output
+		s = s.escaped()
 	}
 	options := &globalOptions{io: s, open: open}
 	root := newRoot(options, action)
 	if slices.Equal(args, []string{"-v"}) { // with a command, -v is --verbose
 		args = []string{"--version"}
 	}
-	root.SetArgs(familyApart(args))
+	root.SetArgs(splitFamily(args))
 	root.SetIn(s.In)
 	root.SetOut(s.Out)
 	root.SetErr(s.Err)
@@ -93,7 +89,7 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	var exit *exitError
 	var usage *engine.UsageError
 	if err != nil && !options.started && !errors.As(err, &usage) && !errors.As(err, &exit) { // refused before any command ran
-		err = ourWords(root, args, err)
+		err = parseError(root, args, err)
 	}
 	switch {
 	case err == nil, readerGone(err):
@@ -118,7 +114,7 @@ func failed(s *IO, err error) {
 	}
 }
 
-// interrupted says what an interrupted command leaves, and what else went wrong in it.
+// interrupted reports an interruption and any other errors.
 func interrupted(s *IO, err error) {
 	var refused *engine.RefusedError
 	if errors.As(err, &refused) && !refused.Begun {
@@ -146,7 +142,7 @@ for each successful deployment.`,
 		SilenceErrors: true,
 		Version:       Version,
 	}
-	root.SetFlagErrorFunc(flagMistake)
+	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(helpCommand())
 	flags := root.PersistentFlags()
 	flags.StringVar(&options.settings.Directory, "repository", "",
@@ -187,7 +183,7 @@ for each successful deployment.`,
 		if err := refuseEmptyFlags(c, args); err != nil {
 			return err
 		}
-		return options.environmentOfProcess(c)
+		return options.defaultEnvironment(c)
 	}
 	for _, c := range root.Commands() {
 		if c.Args == nil {
@@ -202,7 +198,7 @@ func noArgs(c *cobra.Command, args []string) error {
 		if c.HasAvailableSubCommands() {
 			return unknownCommand(c, args[0])
 		}
-		return mistake(c, fmt.Sprintf("%s takes no argument, got %q", c.CommandPath(), args[0]))
+		return usageError(c, fmt.Sprintf("%s takes no argument, got %q", c.CommandPath(), args[0]))
 	}
 	return nil
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
 
-// completeGet completes the selector, then names of that family. Like all completion it asks the clone only, never the
-// remote: a shell waits for it.
+// completeGet completes the selector, then resource names. Like all completion, it works offline.
 func (o *globalOptions) completeGet(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	switch len(args) {
 	case 0:
@@ -21,7 +20,7 @@ func (o *globalOptions) completeGet(c *cobra.Command, args []string, _ string) (
 	return o.completeNames(c, args[0]), cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeName completes one argument that names something of a family.
+// completeName completes a single resource name.
 func (o *globalOptions) completeName(selector string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
@@ -31,7 +30,7 @@ func (o *globalOptions) completeName(selector string) cobra.CompletionFunc {
 	}
 }
 
-// completeNames are the names of a family in the environment of the command line, or in all.
+// completeNames returns the resource names in the selected environment, or in all.
 func (o *globalOptions) completeNames(c *cobra.Command, selector string) []string {
 	q := inspect.Query{Selector: selector, Output: inspect.Name}
 	if !q.OfEnvironments() {
@@ -42,7 +41,7 @@ func (o *globalOptions) completeNames(c *cobra.Command, selector string) []strin
 	}
 	var names []string
 	o.offline = true
-	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // no candidates are better than an error in a prompt
+	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // completion prints no errors
 		list, err := e.Inspect.Get(ctx, q)
 		names = list.Names()
 		return err
@@ -50,7 +49,7 @@ func (o *globalOptions) completeNames(c *cobra.Command, selector string) []strin
 	return names
 }
 
-// Flags that name something, by what completes them. Their names mean the same on every command.
+// Flags by their source of completions. A flag's name has the same meaning in every command.
 var (
 	flagsOfFamilies = map[string]string{
 		"environment": "environments", "from-environment": "environments", "to-environment": "environments",
@@ -65,7 +64,7 @@ var (
 	flagsOfChoices = map[string][]string{"change-gate": {"none", "pullRequest"}, "write-format": {"yaml", "json"}}
 )
 
-// completeFlags makes the flags that name something complete, on every command that has them.
+// completeFlags registers the flag completions of a command and its subcommands.
 func (o *globalOptions) completeFlags(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		o.completeFlags(c)
@@ -76,7 +75,7 @@ func (o *globalOptions) completeFlags(root *cobra.Command) {
 		}
 		_ = root.RegisterFlagCompletionFunc(flag, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return candidates(c), cobra.ShellCompDirectiveNoFileComp
-		}) // it fails for flags that have one
+		}) // fails only if one is registered already
 	}
 	for flag, selector := range flagsOfFamilies {
 		complete(flag, func(c *cobra.Command) []string { return o.completeNames(c, selector) })
@@ -118,7 +117,7 @@ func (o *globalOptions) completeFlags(root *cobra.Command) {
 	}
 }
 
-// completeRevisions are the newest commits of an environment's desired branch, each with what it did.
+// completeRevisions returns recent desired commits with their descriptions.
 func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string) {
 	o.offline = true
 	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {

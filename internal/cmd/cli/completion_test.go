@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// TestFlagsThatNameSomethingComplete: a flag with a value completes, or takes files, or what only the person knows.
+// A flag with a value has completions, unless it takes a file or free text.
 func TestFlagsThatNameSomethingComplete(t *testing.T) {
 	t.Parallel()
 	files := []string{

@@ -15,43 +15,40 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A consent asks on the terminal for what a command is about to do, which the log above the question tells.
-type consent struct {
+// A prompt asks for confirmation on the terminal.
+type prompt struct {
 	io *IO
-	// silence is the answer without a terminal: nil for commands whose arguments name exactly what they change.
-	silence error
-	lines   *bufio.Reader
+	// unattended is the result without a terminal. It is nil if the arguments name exactly what will change.
+	unattended error
+	lines      *bufio.Reader
 }
 
-// errDeclined is the answer "no".
 var errDeclined = errors.New("not approved; answer y, or run again with --yes")
 
-// errNobody is the answer where there is no terminal.
-var errNobody = errors.New("not approved: standard input is not a terminal; review the changes above and run again with --yes")
+var errNoTerminal = errors.New("not approved: standard input is not a terminal; review the changes above and run again with --yes")
 
-// yesFlag adds --yes to a command that asks.
 func yesFlag(c *cobra.Command, yes *bool) {
 	c.Flags().BoolVarP(yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
-// consent returns what asks before anything moves, nil when the answer was given by --yes.
-func (o *globalOptions) consent(yes bool, silence error) *consent {
+// prompt returns the confirmation prompt, or nil with --yes.
+func (o *globalOptions) prompt(yes bool, unattended error) *prompt {
 	if yes {
 		return nil
 	}
-	return &consent{io: o.io, silence: silence, lines: bufio.NewReader(o.io.In)}
+	return &prompt{io: o.io, unattended: unattended, lines: bufio.NewReader(o.io.In)}
 }
 
-// ask asks for an intent. Only y or yes is a yes; the end of input is a no.
-func (c *consent) ask(ctx context.Context, intent report.Intent) error {
+// ask confirms a preview. Only y and yes approve it.
+func (c *prompt) ask(ctx context.Context, preview report.Intent) error {
 	in, ok := c.io.In.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) {
-		return c.silence
+		return c.unattended
 	}
-	question := "    APPROVE  " + intent.Question() + " [y/N] "
+	question := "    APPROVE  " + preview.Question() + " [y/N] "
 	screen := c.io.Err
 	if onTerminal, _ := streamKind(c.io.Err); !onTerminal {
-		// The log goes elsewhere: the question is shown where the answer is typed, and is in the log as well.
+		// The log is redirected, so also show the question on the terminal.
 		if tty, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 			defer func() { _ = tty.Close() }()
 			screen = io.MultiWriter(c.io.Err, tty)
@@ -70,7 +67,7 @@ func (c *consent) ask(ctx context.Context, intent report.Intent) error {
 		_, _ = fmt.Fprintln(screen)
 		return ctx.Err()
 	case text := <-answer:
-		if text == "" || c.io.Err != screen { // an answer that was not typed on the line of the question leaves it open
+		if text == "" || c.io.Err != screen { // end the question's line
 			_, _ = fmt.Fprintln(c.io.Err)
 		}
 		if text != "y" && text != "yes" {

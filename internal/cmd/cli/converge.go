@@ -32,7 +32,7 @@ run. Without a terminal, --yes is required.`,
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			own := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
-			return o.run(c, o.consent(yes, errNobody), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.run(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				if own {
 					r.Authored = e.Checkout.HasDocuments(r.Environment)
 				}
@@ -58,7 +58,7 @@ run. Without a terminal, --yes is required.`,
 // planConverge implements converge --dry-run.
 func planConverge(ctx context.Context, c *cobra.Command, e *engine.Engine, r engine.ConvergeRequest) (engine.Outcome, error) {
 	if !r.Authored && len(r.Files) == 0 {
-		return engine.Outcome{}, mistake(c,
+		return engine.Outcome{}, usageError(c,
 			"--dry-run needs documents to plan\npass --authored or --file, or preview a desired Unit with gitopsctr reconcile --dry-run")
 	}
 	return e.Plan(ctx, engine.PlanRequest{ApplyRequest: r.ApplyRequest, Units: r.Units, WithoutDependencies: r.WithoutDependencies})

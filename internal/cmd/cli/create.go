@@ -20,14 +20,14 @@ the path. The document names its schema, for editor completion. Nothing is
 committed.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return usageError(c, "specify a kind to create: project, environment, unit, stack or stacktemplate")
+			return syntaxError(c, "specify a kind to create: project, environment, unit, stack or stacktemplate")
 		},
 	}
 	c.AddCommand(newCreateProject(o), newCreateEnvironment(o), newCreateUnit(o), newCreateStack(o), newCreateStackTemplate(o))
 	return c
 }
 
-// createFlags adds the flags that all create commands have; replace is what the permission to write over is called.
+// createFlags adds the flags of all create commands. replace names the flag that allows overwriting.
 func createFlags(c *cobra.Command, r *engine.CreateRequest, replace string) {
 	c.Args = noArgs
 	c.Flags().BoolVar(&r.Replace, replace, false, "overwrite an existing document")

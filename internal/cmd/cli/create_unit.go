@@ -94,7 +94,7 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	return c
 }
 
-// unitList splits names at commas; there must be one at least, and none twice.
+// unitList parses a non-empty, comma-separated list of distinct names.
 func unitList(text string) ([]string, error) {
 	var out []string
 	for name := range strings.SplitSeq(text, ",") {

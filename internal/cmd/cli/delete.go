@@ -50,25 +50,25 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.DeleteRequest, yes *bool) error {
 	switch {
 	case len(args) == 1 && r.Name != "" && r.Name != args[0]:
-		return mistake(c, fmt.Sprintf("the argument says %s and --name says %s: give one of them", args[0], r.Name))
+		return usageError(c, fmt.Sprintf("the argument says %s and --name says %s: give one of them", args[0], r.Name))
 	case len(args) == 1:
 		r.Name = args[0]
 	case r.Name == "":
-		return mistake(c, c.CommandPath()+" needs the name of the resource to delete")
+		return usageError(c, c.CommandPath()+" needs the name of the resource to delete")
 	}
-	var silence error
+	var unattended error
 	if r.UID == "" && !r.Dry {
-		silence = errNobody // a script says which one it means, or that it does not care
+		unattended = errNoTerminal // a script must pass --uid or --yes
 	}
-	return o.publish(c, o.consent(*yes, silence), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+	return o.publish(c, o.prompt(*yes, unattended), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 		return e.Delete(ctx, *r)
 	})
 }
 
-// oneName takes the name of one resource, or none when a flag has it.
+// oneName accepts at most one argument.
 func oneName(c *cobra.Command, args []string) error {
 	if len(args) > 1 {
-		return mistake(c, fmt.Sprintf("%s takes one name, got %d", c.CommandPath(), len(args)))
+		return usageError(c, fmt.Sprintf("%s takes one name, got %d", c.CommandPath(), len(args)))
 	}
 	return nil
 }

@@ -131,7 +131,7 @@ func demoDirectory(dir string) (string, error) {
 	return absolute, err
 }
 
-// writeExample writes the quickstart repository, its Terraform states to be in state.
+// writeExample writes the quickstart repository. state is the directory for its Terraform states.
 func writeExample(repository, state string) error {
 	if err := os.MkdirAll(state, 0o755); err != nil {
 		return err
@@ -173,10 +173,10 @@ func (o *globalOptions) demoGit(ctx context.Context, dir, repository string) err
 	} {
 		c := exec.CommandContext(ctx, git, args...)
 		c.Env, c.Stdout = o.io.Environ, io.Discard
-		var said strings.Builder
-		c.Stderr = &said
+		var stderr strings.Builder
+		c.Stderr = &stderr
 		if err := c.Run(); err != nil {
-			return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(said.String()))
+			return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(stderr.String()))
 		}
 	}
 	return nil

@@ -42,14 +42,14 @@ tree or the desired branch.`,
 			case json:
 				output = "json"
 			case !slices.Contains(outputs, output):
-				return usageError(c, fmt.Sprintf("--output must be one of %s, not %q", strings.Join(outputs, ", "), output))
+				return syntaxError(c, fmt.Sprintf("--output must be one of %s, not %q", strings.Join(outputs, ", "), output))
 			}
 			if !slices.Contains(inspect.DependencySources(), from) {
-				return usageError(c, fmt.Sprintf("--from must be one of %s, not %q", strings.Join(inspect.DependencySources(), ", "), from))
+				return syntaxError(c, fmt.Sprintf("--from must be one of %s, not %q", strings.Join(inspect.DependencySources(), ", "), from))
 			}
 			r.From = inspect.DependencySource(from)
 			if c.Flags().Changed("source-revision") && r.From != inspect.FromSource {
-				return usageError(c, fmt.Sprintf("--source-revision belongs to --from %s, not to --from %s", inspect.FromSource, from))
+				return syntaxError(c, fmt.Sprintf("--source-revision belongs to --from %s, not to --from %s", inspect.FromSource, from))
 			}
 			o.offline = o.offline || r.From != inspect.FromDesired // no ref is read
 			if !c.Flags().Changed("depth") {

@@ -24,7 +24,7 @@ func newDescribe(o *globalOptions) *cobra.Command {
 		Short: "Show the details of one resource",
 		Args:  noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return mistake(c, "specify a resource: gitopsctr describe unit NAME")
+			return usageError(c, "specify a resource: gitopsctr describe unit NAME")
 		},
 	}
 	c.AddCommand(newDescribeUnit(o))
@@ -42,7 +42,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 		ValidArgsFunction: o.completeName("units"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return mistake(c, c.CommandPath()+" needs the name of a Unit")
+				return usageError(c, c.CommandPath()+" needs the name of a Unit")
 			}
 			if err := require(c, "environment"); err != nil {
 				return err
@@ -93,22 +93,22 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 				return err
 			}
 			if limit < 1 {
-				return mistake(c, fmt.Sprintf("--limit must be 1 or more, not %d", limit))
+				return usageError(c, fmt.Sprintf("--limit must be 1 or more, not %d", limit))
 			}
 			unit := strings.Join(args, "")
 			if complete && unit != "" {
-				return mistake(c, "--complete is about the whole environment; leave the Unit out")
+				return usageError(c, "--complete is about the whole environment; leave the Unit out")
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				tell := func() ([]inspect.Event, error) { return e.Inspect.History(ctx, t, unit, limit) }
+				list := func() ([]inspect.Event, error) { return e.Inspect.History(ctx, t, unit, limit) }
 				if complete {
-					tell = func() ([]inspect.Event, error) { return e.RollbackTargets(ctx, t, limit) }
+					list = func() ([]inspect.Event, error) { return e.RollbackTargets(ctx, t, limit) }
 				}
-				events, err := tell()
+				events, err := list()
 				if err != nil {
 					return err
 				}
-				if o.forPrograms() {
+				if o.structured() {
 					return o.printValue(append([]inspect.Event{}, events...), e.Masker.String)
 				}
 				_, err = io.WriteString(o.io.Out, e.Masker.String(inspect.HistoryTable(events, time.Now())))
@@ -124,16 +124,16 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 	return c
 }
 
-// printValue prints a value as JSON or YAML, as --output says, without what hide hides.
-func (o *globalOptions) printValue(value any, hide func(string) string) error {
+// printValue prints a redacted value as JSON or YAML.
+func (o *globalOptions) printValue(value any, redact func(string) string) error {
 	data, err := json.MarshalIndent(value, "", "  ")
 	if err != nil {
-		return fmt.Errorf("write the answer: %w", err)
+		return fmt.Errorf("write the output: %w", err)
 	}
-	data = []byte(hide(string(data)))
+	data = []byte(redact(string(data)))
 	if o.output == "yaml" {
 		if data, err = yaml.JSONToYAML(data); err != nil {
-			return fmt.Errorf("write the answer: %w", err)
+			return fmt.Errorf("write the output: %w", err)
 		}
 		_, err = o.io.Out.Write(data)
 		return err
@@ -169,7 +169,7 @@ always differ.`,
 				r.Units = args
 			}
 			if r.To != "" && r.From == "" {
-				return mistake(c, "--to-revision needs --from-revision")
+				return usageError(c, "--to-revision needs --from-revision")
 			}
 			different := false
 			err := o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
@@ -178,7 +178,7 @@ always differ.`,
 					return err
 				}
 				different = len(differences) > 0
-				if o.forPrograms() {
+				if o.structured() {
 					return o.printValue(append([]inspect.Difference{}, differences...), e.Masker.String)
 				}
 				var text strings.Builder
@@ -204,7 +204,7 @@ always differ.`,
 	return c
 }
 
-// printDiff prints a unified diff, in colours where there are some.
+// printDiff prints a unified diff, in colour if that is enabled.
 func (o *globalOptions) printDiff(text string) error {
 	isTerminal, isRegular := streamKind(o.io.Out)
 	if console.Colour(o.io.Getenv, isTerminal, isRegular) {

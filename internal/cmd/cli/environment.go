@@ -9,11 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// environmentVariable names the environment for commands that are given none.
+// environmentVariable is the default of --environment.
 const environmentVariable = "GITOPSCTR_ENVIRONMENT"
 
-// environmentOfProcess takes the environment from the process where the command line names none.
-func (o *globalOptions) environmentOfProcess(c *cobra.Command) error {
+// defaultEnvironment sets an omitted --environment from its variable.
+func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
 	f, all := c.Flags().Lookup("environment"), c.Flags().Lookup("all-environments")
 	if f == nil || f.Changed || f.Value.Type() != "string" || all != nil && all.Changed {
 		return nil
@@ -24,10 +24,10 @@ func (o *globalOptions) environmentOfProcess(c *cobra.Command) error {
 	return nil
 }
 
-// needsEnvironment marks that a command cannot do without an environment.
+// needsEnvironment annotates a command that requires an environment.
 const needsEnvironment = "needs-environment"
 
-// onlyEnvironment names the environment for a command that needs one and was given none, where the project has a single one.
+// onlyEnvironment selects the project's only environment if the command requires one and none is set.
 func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 	f := c.Flags().Lookup("environment")
 	if f == nil || c.Annotations[needsEnvironment] == "" || f.Value.String() != "" {
@@ -48,7 +48,7 @@ func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 		if gone := e.Checkout.AbandonedEnvironments(c.Context()); len(gone) > 0 {
 			return errors.Join(gone...)
 		}
-		return mistake(c, "there is no environment yet; create one: gitopsctr create environment --name NAME")
+		return usageError(c, "there is no environment yet; create one: gitopsctr create environment --name NAME")
 	}
-	return mistake(c, how+"; there are "+wording.Some(names, 10))
+	return usageError(c, how+"; there are "+wording.Some(names, 10))
 }

@@ -28,13 +28,13 @@ and destroy are refused: use reconcile and delete.`,
   gitopsctr exec -e dev app -- state mv terraform_data.cache terraform_data.old`,
 		Args: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
-				return usageError(c, "exec needs one Unit, then -- and a subcommand of its tool")
+				return syntaxError(c, "exec needs one Unit, then -- and a subcommand of its tool")
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.forPrograms() {
-				return usageError(c, "exec prints the tool's own output; remove --output")
+			if o.structured() {
+				return syntaxError(c, "exec prints the tool's own output; remove --output")
 			}
 			r.Unit, r.Args = args[0], args[1:]
 			r.Stdin, r.Stdout, r.Stderr = o.io.In, o.io.Out, o.io.Err

@@ -33,16 +33,16 @@ as in OciImages.spec.publish.targets.repository.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.started = true
 			if len(args) == 0 {
-				return mistake(c, "specify a kind to explain: one of "+wording.List(slices.Sorted(maps.Keys(kinds))))
+				return usageError(c, "specify a kind to explain: one of "+wording.List(slices.Sorted(maps.Keys(kinds))))
 			}
 			if err := o.checkOutput(); err != nil {
 				return err
 			}
 			what, err := explain(kinds, args[0])
 			if err != nil {
-				return mistake(c, err.Error())
+				return usageError(c, err.Error())
 			}
-			if o.forPrograms() {
+			if o.structured() {
 				return o.printValue(what, func(s string) string { return s })
 			}
 			_, err = io.WriteString(o.io.Out, what.String())
@@ -51,7 +51,7 @@ as in OciImages.spec.publish.targets.repository.`,
 	}
 }
 
-// explainedKinds are the schemas of what people write, by kind.
+// explainedKinds returns the schema names of authored documents, by kind.
 func explainedKinds() map[string]string {
 	kinds := map[string]string{}
 	for _, name := range schemas.Names() {
@@ -63,7 +63,7 @@ func explainedKinds() map[string]string {
 	return kinds
 }
 
-// explain tells what the schema has at a path: what it is, and the fields below it.
+// explain describes the field at a path and its subfields.
 func explain(kinds map[string]string, path string) (explanation, error) {
 	parts := strings.Split(strings.Trim(path, "."), ".")
 	kind := ""
@@ -115,21 +115,21 @@ func explain(kinds map[string]string, path string) (explanation, error) {
 	return out, nil
 }
 
-// An explainedField is what a schema says of a field.
+// An explainedField describes one field of a schema.
 type explainedField struct {
 	Name     string `json:"name"`
 	Type     string `json:"type"`
 	Required bool   `json:"required"`
-	// When is the condition under which there is such a field, as "mode: direct"; "" for always.
+	// When is the condition for the field to exist, such as "mode: direct", or "".
 	When        string `json:"when,omitempty"`
 	Description string `json:"description"`
 }
 
-// An explanation is a field with those below it.
+// An explanation is a field with its subfields.
 type explanation struct {
 	explainedField
 	APIVersion string `json:"apiVersion,omitempty"`
-	// FieldsOf tells whose fields they are: "" of the value, "item" of each item of a list, "value" of each value of a mapping.
+	// FieldsOf is "item" if Fields belong to a list's items, "value" for a mapping's values, and otherwise "".
 	FieldsOf string           `json:"fieldsOf,omitempty"`
 	Fields   []explainedField `json:"fields"`
 }
@@ -159,7 +159,7 @@ func (e explanation) String() string {
 	return b.String()
 }
 
-// condition words whether the field must be there, and when it may.
+// condition describes when the field is required or allowed.
 func (f explainedField) condition() string {
 	text := ""
 	if f.Required {

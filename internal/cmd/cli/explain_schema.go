@@ -11,11 +11,11 @@ import (
 // A schemaNode is a place in a JSON Schema.
 type schemaNode struct {
 	root, node map[string]any
-	// when is the condition under which the node counts, as "mode: direct"; "" for always.
+	// when is the condition for the node to apply, such as "mode: direct", or "".
 	when string
 }
 
-// resolved follows a $ref, and keeps what stands beside it.
+// resolved follows a $ref and keeps its sibling keywords.
 func (s schemaNode) resolved() schemaNode {
 	for {
 		ref, ok := s.node["$ref"].(string)
@@ -40,7 +40,7 @@ func (s schemaNode) resolved() schemaNode {
 	}
 }
 
-// variants are the node and all that it may be besides, as its conditions and unions have it.
+// variants returns the node and the branches of its unions and conditionals.
 func (s schemaNode) variants() []schemaNode {
 	s = s.resolved()
 	out := []schemaNode{s}
@@ -67,7 +67,7 @@ func (s schemaNode) variants() []schemaNode {
 	return out
 }
 
-// condition words an if that asks for the value of one field, "" for others.
+// condition describes an if that tests the value of one field, or returns "".
 func condition(schema any) string {
 	node, _ := schema.(map[string]any)
 	properties, _ := node["properties"].(map[string]any)
@@ -82,7 +82,7 @@ func condition(schema any) string {
 	return ""
 }
 
-// fields are those of the value, else of the items of a list or of the values of a mapping, which of then tells.
+// fields returns the node's subfields, or those of its items or values; see explanation.FieldsOf.
 func (s schemaNode) fields() (fields map[string]schemaNode, of string) {
 	variants := s.variants()
 	if fields = ownFields(variants); len(fields) > 0 {
@@ -111,7 +111,7 @@ func ownFields(variants []schemaNode) map[string]schemaNode {
 			}
 			field := schemaNode{v.root, node, v.when}
 			if strings.HasPrefix(v.when, name+": ") {
-				field.when = "" // what decides is always there
+				field.when = "" // the discriminator always exists
 			}
 			if known, twice := out[name]; twice {
 				field = known.or(field)
@@ -122,14 +122,14 @@ func ownFields(variants []schemaNode) map[string]schemaNode {
 	for name, field := range out {
 		decides, _, _ := strings.Cut(field.when, ": ")
 		if n := len(out[decides].values()); n > 0 && n == 1+strings.Count(field.when, " or ") {
-			field.when = "" // whatever the value is
+			field.when = "" // it exists in every variant
 			out[name] = field
 		}
 	}
 	return out
 }
 
-// or joins what two variants say of one field: it may have the values of both, and the first one's words count.
+// or merges two variants of a field. Their values are combined; otherwise the first takes precedence.
 func (s schemaNode) or(other schemaNode) schemaNode {
 	node := maps.Clone(other.resolved().node)
 	maps.Copy(node, s.resolved().node)
@@ -143,7 +143,7 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 			}
 		}
 		node["enum"] = enum
-		if one, two := s.text(), other.text(); one != two && one != "" { // each tells of its value
+		if one, two := s.text(), other.text(); one != two && one != "" { // each describes its own value
 			node["description"] = strings.TrimSpace(one + " " + two)
 		}
 	}
@@ -154,7 +154,7 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 	return joined
 }
 
-// values are the only ones that a field may have, nil when there are others.
+// values returns the field's const or enum values, or nil.
 func (s schemaNode) values() []any {
 	node := s.resolved().node
 	if value, ok := node["const"]; ok {
@@ -164,7 +164,7 @@ func (s schemaNode) values() []any {
 	return values
 }
 
-// requires tells whether a field must be there in each variant that has it.
+// requires reports whether a field is required in every variant that has it.
 func (s schemaNode) requires(name string) bool {
 	variants := s.variants()
 	if _, of := s.fields(); of != "" {
@@ -194,7 +194,7 @@ func (s schemaNode) explain(name string, required bool) explainedField {
 	return explainedField{Name: name, Type: s.typeName(), Required: required, When: s.when, Description: s.text()}
 }
 
-// text is what the schema says of the node, or of the first variant that it says something of.
+// text returns the first description among the node's variants.
 func (s schemaNode) text() string {
 	for _, v := range s.variants() {
 		if text, _ := v.node["description"].(string); text != "" {
@@ -204,7 +204,7 @@ func (s schemaNode) text() string {
 	return ""
 }
 
-// typeName words what the value may be, as people write it.
+// typeName describes the allowed types and values.
 func (s schemaNode) typeName() string {
 	var out []string
 	for _, v := range s.variants() {
@@ -223,7 +223,7 @@ func (s schemaNode) typeName() string {
 	return strings.Join(out, "|")
 }
 
-// typeNames are those that the node itself names, without its variants.
+// typeNames returns the node's own types, ignoring its variants.
 func (s schemaNode) typeNames() []string {
 	var out []string
 	if values := s.values(); values != nil {

@@ -147,8 +147,7 @@ func annotate(c *cobra.Command, key, value string) {
 // mayBeEmpty are the flags for which an empty value means the same as none.
 var mayBeEmpty = []string{"repository", "terraform", "terraform-version", "opentofu-version", "report", "markdown"}
 
-// refuseEmptyFlags refuses flags that select something and are given an empty value, as an unset variable makes them: leaving
-// them out would do more than was asked for.
+// refuseEmptyFlags refuses empty values, as from an unset shell variable. Ignoring such a flag would widen the operation.
 func refuseEmptyFlags(c *cobra.Command, _ []string) (err error) {
 	c.Flags().Visit(func(f *pflag.Flag) {
 		empty := false

@@ -53,7 +53,7 @@ standard error and exits with 1.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			args, err := familyAndNames(args)
 			if err != nil {
-				return mistake(c, err.Error())
+				return usageError(c, err.Error())
 			}
 			q.Selector = args[0]
 			if len(args) == 2 {
@@ -62,17 +62,17 @@ standard error and exits with 1.`,
 				q.Names = args[1:]
 			}
 			if err := q.ParseOutput(output); err != nil {
-				return usageError(c, err.Error())
+				return syntaxError(c, err.Error())
 			}
 			if q.OfEnvironments() && !c.Flags().Changed("environment") {
-				q.Environment = "" // that of the process
+				q.Environment = "" // ignore GITOPSCTR_ENVIRONMENT
 			} else if !q.AllEnvironments && !q.OfEnvironments() {
 				if err := require(c, "environment"); err != nil {
 					return err
 				}
 			}
 			if c.Flags().Changed("watch") && digits.MatchString(q.Name) {
-				return mistake(c, fmt.Sprintf("--watch takes its interval after an equals sign: write --watch=%ss", q.Name))
+				return usageError(c, fmt.Sprintf("--watch takes its interval after an equals sign: write --watch=%ss", q.Name))
 			}
 			if watch > 0 || c.Flags().Changed("watch") {
 				return o.watch(c, q, watch)
@@ -98,13 +98,13 @@ standard error and exits with 1.`,
 	return c
 }
 
-// familyAndNames takes apart what -o name prints, "unit/app unit/network", as well as "units app network". Names of several families are
-// documents of "all", and keep theirs.
+// familyAndNames turns "unit/app unit/network" into a selector and names. Names of mixed families keep their prefix and get the
+// selector "all".
 func familyAndNames(args []string) ([]string, error) {
 	first, _, joined := strings.Cut(args[0], "/")
 	if !joined {
 		if first == "all" && len(args) > 1 {
-			return nil, fmt.Errorf("all takes no name; say of which family it is, for example: gitopsctr get unit/%s", args[1])
+			return nil, fmt.Errorf("all takes no name; specify its type, for example: gitopsctr get unit/%s", args[1])
 		}
 		return args, nil
 	}
@@ -133,8 +133,8 @@ func familyAndNames(args []string) ([]string, error) {
 	return several, nil
 }
 
-// familyApart lets describe and delete take what "get -o name" prints: "describe unit/shop/web" is "describe unit shop/web".
-func familyApart(args []string) []string {
+// splitFamily rewrites "describe unit/shop/web" to "describe unit shop/web", and likewise for delete.
+func splitFamily(args []string) []string {
 	if len(args) < 2 || args[0] != "describe" && args[0] != "delete" {
 		return args
 	}
@@ -145,14 +145,14 @@ func familyApart(args []string) []string {
 	return slices.Concat([]string{args[0], strings.TrimSuffix(family, "s"), name}, args[2:])
 }
 
-// getArgs takes a selector that exists, and names.
+// getArgs requires a valid selector.
 func getArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return usageError(c, "specify a resource type: one of "+strings.Join(inspect.Selectors(), ", "))
+		return syntaxError(c, "specify a resource type: one of "+strings.Join(inspect.Selectors(), ", "))
 	}
 	selector, _, _ := strings.Cut(args[0], "/")
 	if err := inspect.CheckSelector(selector); err != nil {
-		return usageError(c, err.Error())
+		return syntaxError(c, err.Error())
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 	})
 }
 
-// warnOfAbandoned tells of environments that a list of all does not have, since their document was removed.
+// warnOfAbandoned warns about deployed environments whose document was removed.
 func (o *globalOptions) warnOfAbandoned(ctx context.Context, c *cobra.Command, e *engine.Engine) {
 	terminal := o.terminal(c)
 	for _, problem := range report.Problems(errors.Join(e.Checkout.AbandonedEnvironments(ctx)...)) {
@@ -193,7 +193,7 @@ func (o *globalOptions) warnOfAbandoned(ctx context.Context, c *cobra.Command, e
 	}
 }
 
-// chosenEnvironment is the environment of a query: it may have been found only when the repository was open.
+// chosenEnvironment returns the query's environment, which onlyEnvironment may have inferred.
 func chosenEnvironment(c *cobra.Command, q inspect.Query) string {
 	if f := c.Flags().Lookup("environment"); f != nil && q.Environment == "" && c.Annotations[needsEnvironment] != "" {
 		return f.Value.String()
@@ -201,7 +201,6 @@ func chosenEnvironment(c *cobra.Command, q inspect.Query) string {
 	return q.Environment
 }
 
-// offlineFlag adds --offline.
 func (o *globalOptions) offlineFlag(c *cobra.Command) {
 	c.Flags().BoolVar(&o.offline, "offline", false, "use the branches that this clone last fetched")
 }

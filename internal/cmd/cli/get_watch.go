@@ -16,32 +16,30 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// watch asks again and again, and prints the answer whenever it is another one, with an empty line between. It ends when the
-// person interrupts it, which is no failure. Each round reads the working tree and the refs anew; a round that fails says so
-// once and does not end the watch.
+// watch polls until it is interrupted, and prints the result when it changes. An error is printed once and does not end it.
 func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.Duration) error {
 	if interval <= 0 {
-		return usageError(c, fmt.Sprintf("--watch must be more than 0, not %s", interval))
+		return syntaxError(c, fmt.Sprintf("--watch must be more than 0, not %s", interval))
 	}
-	var last, lastFault string
-	var told []report.Note
+	var last, lastError string
+	var printed []report.Note
 	for {
-		text, notes, err := o.answer(c, q)
+		text, notes, err := o.poll(c, q)
 		if c.Context().Err() != nil {
 			return nil
 		}
-		if err != nil && err.Error() != lastFault {
+		if err != nil && err.Error() != lastError {
 			failed(o.io, err)
 		}
 		for _, note := range notes {
-			if !slices.Contains(told, note) {
-				told = append(told, note)
+			if !slices.Contains(printed, note) {
+				printed = append(printed, note)
 				o.terminal(c).Event(note)
 			}
 		}
-		lastFault = ""
+		lastError = ""
 		if err != nil {
-			lastFault = err.Error()
+			lastError = err.Error()
 		}
 		if text != "" && text != last {
 			separator := ""
@@ -65,8 +63,8 @@ func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.D
 	}
 }
 
-// answer is what get would print, and the notes and faults that it would tell.
-func (o *globalOptions) answer(c *cobra.Command, q inspect.Query) (text string, notes []report.Note, err error) {
+// poll returns the output, notes and errors of one get.
+func (o *globalOptions) poll(c *cobra.Command, q inspect.Query) (text string, notes []report.Note, err error) {
 	var b bytes.Buffer
 	err = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 		q.Environment = chosenEnvironment(c, q)

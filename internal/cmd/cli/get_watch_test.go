@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// TestWatchGoesOnAfterFaults: a fault is told once, not once a round, and an interrupt ends the watch without one.
-func TestWatchGoesOnAfterFaults(t *testing.T) {
+// An error is printed once, and an interrupt ends the watch successfully.
+func TestWatchContinuesAfterErrors(t *testing.T) {
 	t.Parallel()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()

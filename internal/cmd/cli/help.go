@@ -15,7 +15,7 @@ import (
 // helpWidth is the column at which help is wrapped.
 const helpWidth = 80
 
-// groups are the commands as the help lists them: by what somebody wants to do, the usual first. The rest follows.
+// groups are the sections of the command list.
 var groups = []struct {
 	title    string
 	commands []string

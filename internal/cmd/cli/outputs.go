@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// printRevision prints a revision on standard output, nothing for "" and nothing beside a report for programs.
+// printRevision prints a revision, if any, on standard output, unless that holds JSON or YAML.
 func (o *globalOptions) printRevision(revision string) error {
-	if revision == "" || o.forPrograms() {
+	if revision == "" || o.structured() {
 		return nil
 	}
 	if _, err := fmt.Fprintln(o.io.Out, revision); err != nil && !readerGone(err) {
@@ -21,7 +21,7 @@ func (o *globalOptions) printRevision(revision string) error {
 	return nil
 }
 
-// runForRevision runs what answers with a revision, and prints that.
+// runForRevision runs an operation and prints the revision that it returns.
 func (o *globalOptions) runForRevision(c *cobra.Command, work func(ctx context.Context, e *engine.Engine) (string, error)) error {
 	return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 		revision, err := work(ctx, e)
@@ -32,7 +32,7 @@ func (o *globalOptions) runForRevision(c *cobra.Command, work func(ctx context.C
 	})
 }
 
-// writeOutputs appends the outputs of chapters B (1) and D (3.3) to the file that GITHUB_OUTPUT names, if any.
+// writeOutputs appends step outputs to the file in GITHUB_OUTPUT, if any (docs/spec/d-reconcile.md, section 3.3).
 func (o *globalOptions) writeOutputs(out engine.Outcome) error {
 	outputs := out.Published()
 	add := func(name, value string) { outputs = append(outputs, stepfile.Output{Name: name, Value: value}) }
@@ -47,7 +47,7 @@ func (o *globalOptions) writeOutputs(out engine.Outcome) error {
 }
 
 // publish runs an operation and prints the revision that it published or proposed.
-func (o *globalOptions) publish(c *cobra.Command, ask *consent, op func(context.Context, *engine.Engine) (engine.Outcome, error)) error {
+func (o *globalOptions) publish(c *cobra.Command, ask *prompt, op func(context.Context, *engine.Engine) (engine.Outcome, error)) error {
 	return o.run(c, ask, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 		outcome, err := op(ctx, e)
 		if err == nil {

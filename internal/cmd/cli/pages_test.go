@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
-// pagesOf are the pages that people read. What is generated, and the specification, which speaks of two programs, are left out.
+// pagesOf returns the manual's pages, without generated ones and the specification.
 func pagesOf(t *testing.T) map[string]string {
 	t.Helper()
 	pages := map[string]string{}
@@ -45,14 +45,14 @@ func pagesOf(t *testing.T) map[string]string {
 
 var (
 	fence = regexp.MustCompile("(?ms)^```([a-z]*)\n(.*?)^```$")
-	// yamlBlock has what stands above the block: what it is a part of, or the test that tries it.
+	// yamlBlock matches a YAML block and the annotation above it.
 	yamlBlock = regexp.MustCompile("(?ms)(?:^<!-- (part of|held by) ([^>]+) -->\n)?^```yaml\n(.*?)^```$")
 	inline    = regexp.MustCompile("`(gitopsctr [^`]+)`")
 	// isCall leaves out names of people, and completion, which the parser adds only when it runs.
 	isCall = regexp.MustCompile(`^(-|[a-z-]+( |$))`)
 )
 
-// TestPagesCallCommandsThatExist: every command line on a page, in a block or in a sentence, is one that the program takes.
+// Every command line in the manual parses.
 func TestPagesCallCommandsThatExist(t *testing.T) {
 	t.Parallel()
 	for name, page := range pagesOf(t) {
@@ -80,7 +80,7 @@ func TestPagesCallCommandsThatExist(t *testing.T) {
 	}
 }
 
-// callable tells whether the command parser takes a command line, which is not run.
+// callable parses a command line without running it.
 func callable(call string) error {
 	root := rootCommand()
 	root.InitDefaultCompletionCmd()
@@ -136,8 +136,7 @@ func words(line string) []string {
 	return out
 }
 
-// TestPagesShowDocumentsThatAreRight: every document on a page is one that its schema and the program take, every part of one fits where
-// the page says that it belongs ("part of KIND.field"), and every step uses inputs that there are.
+// Every document, fragment ("part of KIND.field") and Action step in the manual is valid.
 func TestPagesShowDocumentsThatAreRight(t *testing.T) {
 	t.Parallel()
 	placeholders := strings.NewReplacer("sha256:…", "sha256:"+strings.Repeat("0", 64), "PREVIEW", "pr-123")
@@ -183,12 +182,12 @@ func rightYAML(text, how, what string) error {
 	if kind := n.Get("kind").Str(); kind == "Project" || kind == "Environment" {
 		profile = resource.NoProfile
 	} else if kind == "Receipt" || n.Get("metadata").Has("uid") {
-		return nil // what the program writes is shown in parts
+		return nil // generated documents are shown as excerpts
 	}
 	return resource.CheckSchema("page.yaml", n, profile)
 }
 
-// fits tells whether a value can stand at a place of a document, as "OciImages.spec.build".
+// fits validates a value at a document path, such as "OciImages.spec.build".
 func fits(value any, place string) error {
 	fields := strings.Split(place, ".")
 	for _, field := range slices.Backward(fields[1:]) {

@@ -42,7 +42,7 @@ The plan goes to standard output, and progress to standard error.`,
   gitopsctr plan -e prod --candidate gitopsctr/candidates/prod/c14473b99fe3`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if len(r.Replace) > 0 && len(r.Units) != 1 {
-				return usageError(c, "--replace needs exactly one --unit")
+				return syntaxError(c, "--replace needs exactly one --unit")
 			}
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false

@@ -29,7 +29,7 @@ The published or proposed commit is printed on standard output.`,
 		Example: `  gitopsctr promote --from-environment dev --to-environment staging --authored
   gitopsctr promote --from-environment staging --to-environment prod -f deployment/environments/prod/units --specification-revision v1.4.0 --dry-run`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.run(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.Promote(ctx, r)
 				if err == nil {
 					err = o.printRevision(outcome.Publication.Revision)

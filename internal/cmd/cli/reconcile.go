@@ -25,7 +25,7 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
   gitopsctr reconcile -e dev --unit images --plan --build
   gitopsctr reconcile -e dev --unit images --rebuild --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.run(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.run(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				return e.Reconcile(ctx, r)
 			})
 		},

@@ -83,7 +83,7 @@ Status prints the complete command if the run is known to have ended. "status
 				return err
 			}
 			if !stopped {
-				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-stopped: make sure that the run which holds the lease, and every process that it started, is gone", c.CommandPath())}
+				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-stopped: make sure that the run that holds the lease and all its processes have stopped", c.CommandPath())}
 			}
 			return o.runForRevision(c, func(ctx context.Context, e *engine.Engine) (string, error) { return e.RecoverEffectLease(ctx, r) })
 		},
@@ -116,7 +116,7 @@ blocked only on the machine that ran it, so run this command there.`,
 				return err
 			}
 			if !done {
-				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-dealt-with: store the state that the tool left first, with the command in the report of the run that failed", c.CommandPath())}
+				return &engine.UsageError{Message: fmt.Sprintf("%s needs --confirm-dealt-with: first push the rescued state with the command in the failed run's report", c.CommandPath())}
 			}
 			return o.runForRevision(c, func(ctx context.Context, e *engine.Engine) (string, error) { return e.ConfirmRecovery(ctx, r) })
 		},

@@ -19,16 +19,14 @@ import (
 )
 
 var (
-	update = flag.Bool("update", false, "write docs/cli anew from the commands")
+	update = flag.Bool("update", false, "regenerate docs/cli")
 	man    = flag.String("man", "", "directory to write man pages to (default: a temporary one)")
 )
 
 // referenceDirectory holds the command reference, one page a command.
 const referenceDirectory = "../../../docs/cli"
 
-// TestReferenceIsCurrent compares docs/cli with what the commands say of themselves.
-//
-//	go test ./internal/cmd/cli -run TestReferenceIsCurrent -update
+// TestReferenceIsCurrent compares docs/cli with the help. Regenerate the pages with -update.
 func TestReferenceIsCurrent(t *testing.T) {
 	t.Parallel()
 	want := map[string]string{}
@@ -65,7 +63,7 @@ func TestManPages(t *testing.T) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	day := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // pages of equal commands are equal
+	day := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // reproducible output
 	if err := doc.GenManTree(rootCommand(), &doc.GenManHeader{Title: "GITOPSCTR", Section: "1", Source: "gitopsctr", Date: &day}, dir); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +79,7 @@ func TestManPages(t *testing.T) {
 	}
 }
 
-// TestEveryCommandExplainsItself: a person who asks for help gets a sentence, an example, and a description of each flag.
+// Every command has a summary and an example.
 func TestEveryCommandExplainsItself(t *testing.T) {
 	t.Parallel()
 	walk(rootCommand(), func(c *cobra.Command) {
@@ -109,7 +107,7 @@ func rootCommand() *cobra.Command {
 	return root
 }
 
-// walk visits the commands that a person sees.
+// walk visits the visible commands.
 func walk(c *cobra.Command, visit func(*cobra.Command)) {
 	if c.Hidden || c.Name() == "help" || c.Name() == "completion" {
 		return

@@ -22,7 +22,7 @@ func newResolveDesired(o *globalOptions) *cobra.Command {
 				return &engine.UsageError{Message: fmt.Sprintf("%s needs --desired-ref or --environment", c.CommandPath())}
 			}
 			if t.ObservedRef != "" {
-				return usageError(c, "--observed-ref has no meaning here: only the desired ref is read")
+				return syntaxError(c, "--observed-ref has no meaning here: only the desired ref is read")
 			}
 			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.ResolveDesired(ctx, t, revision)

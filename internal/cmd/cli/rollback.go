@@ -36,9 +36,9 @@ the rollback record as JSON instead.`,
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.publish(c, o.consent(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.Rollback(ctx, r)
-				if err == nil && r.Dry && !o.forPrograms() {
+				if err == nil && r.Dry && !o.structured() {
 					_, err = o.io.Out.Write(outcome.Provenance)
 				}
 				return outcome, err

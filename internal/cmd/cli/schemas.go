@@ -21,7 +21,7 @@ func newSchemas(o *globalOptions) *cobra.Command {
 offline. Each schema's $id is the URL that generated documents refer to.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return usageError(c, "specify a subcommand: schemas show, or schemas export")
+			return syntaxError(c, "specify a subcommand: schemas show, or schemas export")
 		},
 	}
 	c.AddCommand(newSchemasShow(o), newSchemasExport(o))
@@ -61,7 +61,7 @@ describe the JSON output of commands.`,
 	}
 }
 
-// schemaNames are all that there are: of documents, then of what commands print.
+// schemaNames lists the document schemas, then the output schemas.
 func schemaNames() []string {
 	names := schemas.Names()
 	for _, output := range slices.Sorted(maps.Keys(schemas.Outputs())) {
@@ -70,7 +70,7 @@ func schemaNames() []string {
 	return names
 }
 
-// schemaNamed finds a schema by its name; without a profile the authored one is meant where there are several.
+// schemaNamed finds a schema by name. The profile defaults to authored.
 func schemaNamed(name string) ([]byte, error) {
 	if output, ok := strings.CutPrefix(name, "outputs/"); ok && schemas.Outputs()[output] != nil {
 		return schemas.Outputs()[output], nil
@@ -135,7 +135,7 @@ Code with the YAML extension.`,
 func exactly(names ...string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) != len(names) {
-			return usageError(c, fmt.Sprintf("%s takes %s, got %q", c.CommandPath(), strings.Join(names, " "), args))
+			return syntaxError(c, fmt.Sprintf("%s takes %s, got %q", c.CommandPath(), strings.Join(names, " "), args))
 		}
 		return nil
 	}

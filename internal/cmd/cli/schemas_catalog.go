@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
-// A schemaCatalog is a directory that holds the schemas of documents (chapter A, section 9), or those of what commands print.
+// A schemaCatalog is a directory of document or output schemas (docs/spec/a-documents.md, section 9).
 type schemaCatalog struct {
 	dir     string
 	outputs bool
@@ -24,7 +24,7 @@ type schemaCatalog struct {
 
 const catalogIndex = "index.json"
 
-// wanted are the files of the catalog by their slash-separated paths.
+// wanted returns the catalog's files by slash-separated path.
 func (c schemaCatalog) wanted() map[string][]byte {
 	if c.outputs {
 		files := map[string][]byte{catalogIndex: schemas.OutputsIndex()}
@@ -42,7 +42,7 @@ func (c schemaCatalog) wanted() map[string][]byte {
 	return files
 }
 
-// present are the JSON files that are there, and all directories, sorted.
+// present lists the existing JSON files and directories, sorted.
 func (c schemaCatalog) present() (files, directories []string, err error) {
 	err = fs.WalkDir(os.DirFS(c.dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -63,7 +63,7 @@ func (c schemaCatalog) present() (files, directories []string, err error) {
 	return files, directories, nil
 }
 
-// check is an error that lists every file which write would change.
+// check fails with a list of the files that write would change.
 func (c schemaCatalog) check() error {
 	wanted := c.wanted()
 	files, _, err := c.present()
@@ -94,7 +94,7 @@ func (c schemaCatalog) check() error {
 	return fmt.Errorf("%s is not up to date, run gitopsctr schemas export %s: %s", c.dir, c.dir, strings.Join(wrong, ", "))
 }
 
-// write makes the directory the catalog: other JSON files and directories that are then empty go.
+// write updates the catalog, and removes other JSON files and empty directories.
 func (c schemaCatalog) write() error {
 	wanted := c.wanted()
 	files, _, err := c.present()

@@ -30,7 +30,7 @@ type Settings struct {
 	Remote string
 	Sink   report.Sink
 	// Confirm asks before anything changes; nil confirms.
-	Confirm func(ctx context.Context, intent report.Intent) error
+	Confirm func(ctx context.Context, preview report.Intent) error
 	// Offline reads the branches as the clone last fetched them.
 	Offline bool
 }
@@ -53,24 +53,24 @@ type globalOptions struct {
 }
 
 func (o *globalOptions) checkOutput() error {
-	if o.output == "text" || o.forPrograms() {
+	if o.output == "text" || o.structured() {
 		return nil
 	}
 	return &engine.UsageError{Message: fmt.Sprintf("--output must be text, json or yaml, not %q", o.output)}
 }
 
 // run opens an engine, runs op on it and prints the outcome.
-func (o *globalOptions) run(c *cobra.Command, consent *consent,
+func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	op func(ctx context.Context, e *engine.Engine) (engine.Outcome, error)) (err error) {
 	o.started = true
 	if err := o.checkOutput(); err != nil {
 		return err
 	}
 	if o.settings.MaxParallel < 0 {
-		return mistake(c, fmt.Sprintf("--max-parallel must be 1 or more, not %d", o.settings.MaxParallel))
+		return usageError(c, fmt.Sprintf("--max-parallel must be 1 or more, not %d", o.settings.MaxParallel))
 	}
 	if o.quiet && o.verbose {
-		return mistake(c, "--quiet and --verbose exclude each other")
+		return usageError(c, "--quiet and --verbose exclude each other")
 	}
 	bus := report.Serial(o.terminal(c))
 	beat := heartbeat
@@ -79,8 +79,8 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	}
 	defer bus.Heartbeat(c.Context(), beat)()
 	settings := Settings{Settings: o.settings, Remote: o.remote, Sink: bus, Offline: o.offline}
-	if consent != nil {
-		settings.Confirm = consent.ask
+	if prompt != nil {
+		settings.Confirm = prompt.ask
 	}
 	e, done, err := o.open(c.Context(), o.io, settings)
 	if err != nil {
@@ -98,7 +98,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 		outcome, err = op(c.Context(), e)
 	}
 	outcome.Run = named(c, outcome.Run)
-	if o.forPrograms() {
+	if o.structured() {
 		e.Complete(c.Context(), &outcome.Run)
 	}
 	outcome.Run, err = e.Redact(outcome.Run, err)
@@ -108,8 +108,7 @@ func (o *globalOptions) run(c *cobra.Command, consent *consent,
 	return o.writeOutputs(outcome)
 }
 
-// terminal shows what happens on standard error. The reports that status, plan and verify are called for go to standard output, where
-// that is not for a program.
+// terminal logs to standard error. The text reports of status, plan and verify go to standard output.
 func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	colour := func(w io.Writer) bool {
 		isTerminal, isRegular := streamKind(w)
@@ -118,7 +117,7 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
 	t.Quiet, t.Verbose = o.quiet, o.verbose
 	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true"
-	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.forPrograms() {
+	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.structured() {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
 	}
 	if o.live() {
@@ -127,7 +126,7 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	return t
 }
 
-// live tells whether standard error is a screen that a view can be drawn on. Logs of CI are none, also where they have a terminal.
+// live reports whether to draw a live view on standard error. CI logs never get one.
 func (o *globalOptions) live() bool {
 	isTerminal, _ := streamKind(o.io.Err)
 	kind := o.io.Getenv("TERM")
@@ -144,8 +143,8 @@ func (o *globalOptions) screen() (width, height int) {
 	return 80, 24
 }
 
-// forPrograms tells whether standard output holds the whole outcome, and nothing beside it.
-func (o *globalOptions) forPrograms() bool { return o.output == "json" || o.output == "yaml" }
+// structured reports whether standard output is reserved for JSON or YAML.
+func (o *globalOptions) structured() bool { return o.output == "json" || o.output == "yaml" }
 
 // readerGone reports whether the only failure in err is that the reader of our output has exited. A closed pipe neither fails
 // a command nor hides an error that is joined to it.
@@ -174,9 +173,9 @@ func named(c *cobra.Command, run report.Run) report.Run {
 	return run
 }
 
-// printRun prints the report for programs, where they ask for it. What failed is among its problems.
+// printRun prints the run as JSON or YAML if requested, with err among its problems.
 func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) error {
-	if !o.forPrograms() {
+	if !o.structured() {
 		return nil
 	}
 	run = named(c, run)
@@ -194,13 +193,13 @@ func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) er
 	return ignoreClosedPipe(err)
 }
 
-// heartbeat is how often a driver that says nothing is reported to be still running.
+// heartbeat is the interval between progress lines of a silent driver.
 const heartbeat = 30 * time.Second
 
-// refresh is how often a live view is drawn anew.
+// refresh is the redraw interval of the live view.
 const refresh = 250 * time.Millisecond
 
-// streamKind tells whether a stream is a terminal, or a regular file.
+// streamKind reports whether a stream is a terminal or a regular file.
 func streamKind(w io.Writer) (isTerminal, isRegular bool) {
 	f, ok := sanitize.Raw(w).(*os.File)
 	if !ok {
@@ -228,7 +227,7 @@ func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context
 	return err
 }
 
-// absolute is a path as given on the command line, from the directory that the command was called in.
+// absolute resolves a path against the working directory.
 func (o *globalOptions) absolute(path string) (string, error) {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path), nil

@@ -85,7 +85,7 @@ func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name str
 	return name, err
 }
 
-// statusOfAll prints the table of the environments: status without one.
+// statusOfAll prints the table of all environments.
 func (o *globalOptions) statusOfAll(c *cobra.Command) error {
 	q := inspect.Query{Selector: "environments", Output: inspect.Table}
 	switch strings.ToLower(o.output) {

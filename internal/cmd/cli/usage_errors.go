@@ -15,38 +15,35 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
-// A mistake in the command line gets two lines: what is wrong, with the name that was probably meant, and where help is. A page
-// of help would push the first one off the screen.
-
-// mistake is a usage error of a command.
-func mistake(c *cobra.Command, message string) error {
+// usageError points to the help instead of printing it, which would scroll the error off the screen.
+func usageError(c *cobra.Command, message string) error {
 	return &engine.UsageError{Message: fmt.Sprintf("%s\nsee %s --help", message, c.CommandPath())}
 }
 
-// flagMistake words what the flag parser refused.
-func flagMistake(c *cobra.Command, err error) error {
+// flagError rewords an error of the flag parser.
+func flagError(c *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
 	var missing *pflag.ValueRequiredError
 	switch {
-	// "create untit --name x": the flags of a command that does not exist are unknown too, and not the mistake.
+	// In "create untit --name x", the unknown flag is only a consequence of the unknown command.
 	case c.HasAvailableSubCommands() && len(c.Flags().Args()) > 0:
 		return unknownCommand(c, c.Flags().Args()[0])
 	case errors.As(err, &unknown):
 		if short := unknown.GetSpecifiedShortnames(); short != "" {
-			return mistake(c, fmt.Sprintf("unknown flag: -%s", unknown.GetSpecifiedName()))
+			return usageError(c, fmt.Sprintf("unknown flag: -%s", unknown.GetSpecifiedName()))
 		}
 		name := unknown.GetSpecifiedName()
-		return mistake(c, fmt.Sprintf("unknown flag: --%s%s", name, meant(name, flagNames(c), "--")))
+		return usageError(c, fmt.Sprintf("unknown flag: --%s%s", name, suggestion(name, flagNames(c), "--")))
 	case errors.As(err, &missing):
-		return mistake(c, fmt.Sprintf("--%s needs a value", missing.GetFlag().Name))
+		return usageError(c, fmt.Sprintf("--%s needs a value", missing.GetFlag().Name))
 	case errors.As(err, &invalid):
-		return mistake(c, invalidValue(invalid))
+		return usageError(c, invalidValue(invalid))
 	}
-	return mistake(c, err.Error())
+	return usageError(c, err.Error())
 }
 
-// invalidValue says what a flag takes.
+// invalidValue describes the value that a flag expects.
 func invalidValue(e *pflag.InvalidValueError) string {
 	flag, value := e.GetFlag(), e.GetValue()
 	wants := "another value"
@@ -78,7 +75,6 @@ func flagNames(c *cobra.Command) []string {
 	return names
 }
 
-// unknownCommand says that a command has no subcommand of the name.
 func unknownCommand(c *cobra.Command, name string) error {
 	var known []string
 	for _, sub := range c.Commands() {
@@ -90,23 +86,23 @@ func unknownCommand(c *cobra.Command, name string) error {
 	if c.HasParent() {
 		what = fmt.Sprintf("%s has no subcommand %q", c.CommandPath(), name)
 	}
-	hint := meant(name, known, "")
+	hint := suggestion(name, known, "")
 	if hint == "" && c.HasParent() {
 		hint = "; it has " + strings.Join(known, ", ")
 	}
-	return mistake(c, what+hint)
+	return usageError(c, what+hint)
 }
 
-// meant is `; did you mean "x"?` when a name is close to one that there is.
-func meant(name string, known []string, prefix string) string {
+// suggestion returns `; did you mean "x"?` if a known name is similar.
+func suggestion(name string, known []string, prefix string) string {
 	if near := wording.Nearest(name, known); near != "" {
 		return fmt.Sprintf("; did you mean %q?", prefix+near)
 	}
 	return ""
 }
 
-// ourWords turns what the command parser says of itself into what a person reads.
-func ourWords(root *cobra.Command, args []string, err error) error {
+// parseError rewords an error of the command parser.
+func parseError(root *cobra.Command, args []string, err error) error {
 	at, _, _ := root.Find(args)
 	if at == nil {
 		at = root
@@ -117,9 +113,9 @@ func ourWords(root *cobra.Command, args []string, err error) error {
 	if m := exclusiveText.FindStringSubmatch(err.Error()); m != nil {
 		names := strings.Fields(m[1])
 		slices.Sort(names)
-		return mistake(at, "--"+strings.Join(names, " and --")+" exclude each other")
+		return usageError(at, "--"+strings.Join(names, " and --")+" exclude each other")
 	}
-	return mistake(at, err.Error())
+	return usageError(at, err.Error())
 }
 
 var (
@@ -127,7 +123,7 @@ var (
 	exclusiveText      = regexp.MustCompile(`\[([^]]*)\] were all set$`)
 )
 
-// helpCommand is help that fails for what there is no help for.
+// helpCommand replaces cobra's, which succeeds for an unknown command.
 func helpCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [command]",
@@ -156,10 +152,10 @@ func optionError(c *cobra.Command, err *params.Error) error {
 	if err.Kind == params.Missing {
 		return missingFlag(c, name)
 	}
-	return mistake(c, "--"+name+" "+err.Problem)
+	return usageError(c, "--"+name+" "+err.Problem)
 }
 
-// usageError is a mistake in the command line, with the line that says how to call the command.
-func usageError(c *cobra.Command, message string) error {
-	return &engine.UsageError{Message: fmt.Sprintf("%s\nusage: %s\nsee %s --help", message, c.UseLine(), c.CommandPath())}
+// syntaxError is a usageError that also shows the command's syntax.
+func syntaxError(c *cobra.Command, message string) error {
+	return usageError(c, message+"\nusage: "+c.UseLine())
 }

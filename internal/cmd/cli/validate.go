@@ -32,7 +32,7 @@ project, including references between documents.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if !slices.Contains(outputs, output) {
-				return usageError(c, fmt.Sprintf("--output must be one of %s, not %q", strings.Join(outputs, ", "), output))
+				return syntaxError(c, fmt.Sprintf("--output must be one of %s, not %q", strings.Join(outputs, ", "), output))
 			}
 			r.Files = args
 			o.offline = true // it reads no ref

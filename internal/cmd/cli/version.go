@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// A build tells which program this is.
+// A build identifies this binary.
 type build struct {
 	Version string `json:"version"`
-	// Commit and Date are of the source, "" when the build did not know them.
+	// Commit and Date describe the source, if known.
 	Commit   string `json:"commit,omitempty"`
 	Date     string `json:"date,omitempty"`
 	Modified bool   `json:"modified,omitempty"`
@@ -19,7 +19,7 @@ type build struct {
 	Platform string `json:"platform"`
 }
 
-// thisBuild is what the linker and the Go command left in the program. One that go install made has the module's version.
+// thisBuild reads the embedded build information. After go install, the version is the module's.
 func thisBuild() build {
 	b := build{Version: Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
@@ -69,7 +69,7 @@ func newVersion(o *globalOptions) *cobra.Command {
 			if err := o.checkOutput(); err != nil {
 				return err
 			}
-			if o.forPrograms() {
+			if o.structured() {
 				return o.printValue(thisBuild(), func(s string) string { return s })
 			}
 			_, err := fmt.Fprintln(o.io.Out, thisBuild())

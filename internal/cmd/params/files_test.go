@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-var update = flag.Bool("update", false, "write action.yml and docs/action.md anew from the table")
+var update = flag.Bool("update", false, "regenerate action.yml and docs/action.md")
 
 // TestFilesAreCurrent compares the action.yml of both variants and docs/action.md with the table.
 //
@@ -39,7 +39,7 @@ func TestFilesAreCurrent(t *testing.T) {
 	}
 }
 
-// actionFile puts the table between what action.yml has before its inputs and from its runs on.
+// actionFile replaces the inputs and outputs of an action.yml.
 func actionFile(old string) string {
 	head, _, _ := strings.Cut(old, "inputs:\n")
 	_, tail, _ := strings.Cut(old, "\nruns:\n")
@@ -62,7 +62,7 @@ func quoted(value string) string {
 	return value
 }
 
-// description is a text as a folded scalar, which may hold everything.
+// description renders a folded scalar, which needs no escaping.
 func description(text string) string {
 	b := &strings.Builder{}
 	b.WriteString("    description: >-\n")
@@ -105,7 +105,6 @@ func page(old string) string {
 	return b.String()
 }
 
-// TestNamesAreDeclaredOnce: a name is one input, one output.
 func TestNamesAreDeclaredOnce(t *testing.T) {
 	t.Parallel()
 	inputs, outputs := map[string]bool{}, map[string]bool{}

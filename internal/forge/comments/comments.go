@@ -1,14 +1,11 @@
-// Package comments keeps what jobs write on one pull request: one comment per environment, and an index if there are several.
+// Package comments maintains one comment per environment on a pull request, and an index if there are several. It does not
+// interpret their content.
 //
-// A forge has no compare-and-swap for comments, and the jobs of a matrix write at the same moment. So nothing is shared that
-// could be lost: each environment has a comment of its own, which only its own jobs write. The index is derived from the other
-// comments alone; whoever writes it reads them all again afterwards, so the last one to write it leaves it true.
+// Forges have no compare-and-swap for comments, and matrix jobs write concurrently. Each job therefore writes only its own
+// environment's comment. The index is derived from those, and every writer checks it again afterwards.
 //
-// Two runs for the same environment can still meet, an older and a newer one. Between them the room uses timed mutual exclusion
-// (Fischer's algorithm): a write follows its read within a bounded time or not at all. A run that took the comment over
-// looks again when every write that was under way then has arrived.
-//
-// It refuses to know what the texts say.
+// Two runs for one environment use timed mutual exclusion (Fischer's algorithm): a write follows its read within a deadline or
+// not at all, and a run that takes a comment over reads it again after all pending writes have arrived.
 package comments
 
 import (
@@ -21,9 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// Forge is what the room needs of a forge.
+// Forge is the comment API of a forge.
 type Forge interface {
-	// Login is the user that the token belongs to, "" when it belongs to none.
+	// Login returns the token's user, or "".
 	Login(ctx context.Context) (string, error)
 	Comments(ctx context.Context, number int) ([]forge.Comment, error)
 	CreateComment(ctx context.Context, number int, body string) (forge.Comment, error)
@@ -31,7 +28,7 @@ type Forge interface {
 	DeleteComment(ctx context.Context, id int64) error
 }
 
-// A Run is the workflow's run that made a text. Later ones have greater numbers.
+// A Run identifies a workflow run. Later runs have higher numbers.
 type Run struct {
 	SHA         string // of the commit that the text is about
 	ID, Attempt int64
@@ -41,14 +38,14 @@ func (r Run) after(other Run) bool {
 	return r.ID > other.ID || r.ID == other.ID && r.Attempt > other.Attempt
 }
 
-// A Text is what one run has to say of one environment.
+// A Text is one run's report for one environment.
 type Text struct {
-	// Key tells the comments of a pull request apart.
+	// Key identifies the comment within a pull request.
 	Key string
 	By  Run
 	// Line is the text in one line of Markdown, for the index.
 	Line string
-	// Body makes the text in at most limit bytes.
+	// Body renders the report in at most limit bytes.
 	Body func(limit int) string
 	// Record is hidden data without white space, or ""; see Thread.Record.
 	Record string
@@ -56,54 +53,52 @@ type Text struct {
 	outcome bool // it goes below the plan
 }
 
-// An OutdatedError tells that a newer run has reported already.
+// An OutdatedError means that a newer run has already reported.
 type OutdatedError struct{ By Run }
 
 func (e *OutdatedError) Error() string {
 	return fmt.Sprintf("run %d (attempt %d) for commit %.12s has reported already", e.By.ID, e.By.Attempt, e.By.SHA)
 }
 
-// The times of the protocol. settle is longer than window and the time that a request needs to arrive.
+// Protocol limits. settle exceeds window plus the latency of a request.
 const (
 	window = 5 * time.Second  // from the start of a read to the end of the write that is based on it
-	settle = 10 * time.Second // after it nothing is under way that was based on an older read
+	settle = 10 * time.Second // until no write based on an older read is pending
 	tries  = 60
 
-	maxFaults = 5           // of the forge
-	maxWait   = time.Minute // that the forge asks for
+	maxErrors = 5
+	maxWait   = time.Minute // for a rate limit
 )
 
-// Lag is how long the lists of forges may not have what was created.
+// Lag is the time that a new item may take to appear in a forge's lists.
 const Lag = 2 * time.Second
 
-// reserve is the room that a plan leaves for the mark, the notice that it is outdated and the outcome, in bytes.
+// reserve is the number of bytes that a plan leaves for the marker, the outdated notice and the outcome.
 const reserve = 5_000
 
-// A Thread is the conversation of one pull request, as one job writes to it. It is for one goroutine at a time.
+// A Thread is one job's view of a pull request's comments. It is not safe for concurrent use.
 type Thread struct {
 	Forge  Forge
 	Number int
-	// Recreate posts a new comment at the end of the talk instead of updating the old one.
+	// Recreate posts a new comment instead of editing the old one.
 	Recreate bool
-	// Pause waits.
-	Pause func(ctx context.Context, d time.Duration) error
+	Pause    func(ctx context.Context, d time.Duration) error
 
 	login   *string
-	author  string                  // of what it created: so a token learns whose it is that may not ask
-	created map[int64]forge.Comment // by this job. That a list does not have one says little: lists lag
-	wrote   time.Time               // when the job last wrote over a comment
-	taken   time.Time               // when it last wrote over another run's text
-	unsure  bool                    // an older run may write yet
-	waited  bool                    // for somebody else's index
-	index   forge.Comment           // as the job last wrote over it
-	indexed time.Time               // when
+	author  string                  // of created comments, for a token that cannot look up its user
+	created map[int64]forge.Comment // by this job; lists may not show them yet
+	wrote   time.Time               // time of the last edit
+	taken   time.Time               // time of the last edit of another run's comment
+	unsure  bool                    // an older run may still write
+	waited  bool                    // for another job to write the index
+	index   forge.Comment           // as this job last wrote it
+	indexed time.Time               // time of that write
 }
 
-// Begin marks the comment of an earlier run as outdated, if there is one: nobody takes it for a plan of the newest commit, even
-// when this run fails or is cancelled. line replaces its line in the index, notice is the Markdown that is put above its text.
+// Begin marks an earlier run's comment as outdated. line replaces its index entry, and notice goes above its body.
 func (t *Thread) Begin(ctx context.Context, key string, by Run, line, notice string) error {
-	_, err := t.put(ctx, Text{Key: key, By: by, Line: line}, func(standing note, limit int) string {
-		earlier := standing.earlier()
+	_, err := t.put(ctx, Text{Key: key, By: by, Line: line}, func(existing note, limit int) string {
+		earlier := existing.earlier()
 		if len(notice)+len(earlier) > limit+reserve/2 {
 			earlier = ""
 		}
@@ -112,17 +107,16 @@ func (t *Thread) Begin(ctx context.Context, key string, by Run, line, notice str
 	return err
 }
 
-// Put brings the text into the environment's comment and returns that one's address. An *OutdatedError tells that a newer run was
-// first; then nothing of this one stays.
+// Put writes the environment's comment and returns its URL. It returns an *OutdatedError if a newer run has reported.
 func (t *Thread) Put(ctx context.Context, text Text) (string, error) {
 	return t.put(ctx, text, nil)
 }
 
-// put writes until a look at the comments finds everything as it should be. With begin it makes its text of a comment that is
-// there, creates none, and leaves the last look to the call that follows.
-func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, limit int) string) (string, error) {
+// put reads and corrects the comments until they are up to date. With begin, it only rewrites an existing comment and leaves the
+// final check to the next call.
+func (t *Thread) put(ctx context.Context, text Text, begin func(existing note, limit int) string) (string, error) {
 	limit := Limit - reserve
-	own, faults := note{}, 0
+	own, failures := note{}, 0
 	for range tries {
 		read := time.Now()
 		page, err := t.read(ctx)
@@ -136,85 +130,85 @@ func (t *Thread) put(ctx context.Context, text Text, begin func(standing note, l
 		if t.Recreate && begin == nil {
 			notes = t.createdFirst(notes, text.By)
 		}
-		var standing *note
+		var existing *note
 		if len(notes) > 0 {
-			standing = &notes[0]
+			existing = &notes[0]
 		}
-		if begin != nil && (standing == nil || own.Body == "" && standing.by == text.By) {
+		if begin != nil && (existing == nil || own.Body == "" && existing.by == text.By) {
 			return "", nil
 		}
 		if text.outcome {
 			own = withOutcome(notes, text, limit)
 		} else if own.Body == "" {
 			if begin != nil {
-				own = noteFor(text, begin(*standing, limit))
+				own = noteFor(text, begin(*existing, limit))
 			} else {
 				own = noteFor(text, text.render(t.Number, limit))
 			}
 		}
-		var late []note // comments of this job's that a newer run has overtaken
-		if standing != nil && standing.by.after(text.By) {
+		var late []note // this job's comments that a newer run has superseded
+		if existing != nil && existing.by.after(text.By) {
 			if late = t.madeBy(notes, text.By); len(late) == 0 {
-				return "", &OutdatedError{standing.by}
+				return "", &OutdatedError{existing.by}
 			}
 		}
 		switch {
 		case late != nil:
 			err = t.remove(ctx, read, late)
-		case standing == nil, t.Recreate && begin == nil && !t.isCreated(standing.ID):
+		case existing == nil, t.Recreate && begin == nil && !t.isCreated(existing.ID):
 			err = t.create(ctx, own.Body)
-		case standing.digest != own.digest && time.Since(t.wrote) < Lag: // the list may lag behind
+		case existing.digest != own.digest && time.Since(t.wrote) < Lag: // the list may lag behind
 			t.wrote = time.Time{}
 			err = t.Pause(ctx, Lag)
-		case standing.digest != own.digest:
-			err = t.update(ctx, read, *standing, own)
+		case existing.digest != own.digest:
+			err = t.update(ctx, read, *existing, own)
 		case len(notes) > 1:
 			err = t.remove(ctx, read, notes[1:])
-		case !t.shows(page): // the list lags behind; another job's index may be right there and wrong now
+		case !t.shows(page): // a stale list cannot confirm the index
 			t.indexed = time.Time{}
 			err = t.Pause(ctx, Lag)
 		case !page.indexed():
-			err = t.keepIndex(ctx, page)
+			err = t.updateIndex(ctx, page)
 		case t.unsure && begin == nil:
 			t.unsure = false
 			err = t.Pause(ctx, settle-time.Since(t.taken))
 		default:
-			return standing.URL, nil
+			return existing.URL, nil
 		}
-		if errors.Is(err, forge.ErrInvalid) && limit > Limit/2 { // the forge counts in another way
+		if errors.Is(err, forge.ErrInvalid) && limit > Limit/2 { // the forge measures size differently
 			limit, own, err = Limit/2, note{}, nil
 		}
 		if err != nil {
-			if faults++; faults > maxFaults {
+			if failures++; failures > maxErrors {
 				return "", err
 			}
 		}
-		if err = t.bear(ctx, err); err != nil {
+		if err = t.backOff(ctx, err); err != nil {
 			return "", err
 		}
 	}
 	return "", errors.New("another run with the same token keeps changing it")
 }
 
-// bear waits after a fault that passes; the next look at the comments shows what became of the request.
-func (t *Thread) bear(ctx context.Context, err error) error {
+// backOff waits after a transient error, and returns any other. The next read shows whether the request took effect.
+func (t *Thread) backOff(ctx context.Context, err error) error {
 	var refused *forge.Error
 	switch {
 	case err == nil, ctx.Err() != nil:
 		return err
-	case errors.Is(err, forge.ErrNotFound): // deleted by somebody in between
+	case errors.Is(err, forge.ErrNotFound): // deleted meanwhile
 		return nil
-	case errors.Is(err, context.DeadlineExceeded): // the write came too late to be based on its read
+	case errors.Is(err, context.DeadlineExceeded): // the write missed its window
 		return nil
 	case errors.As(err, &refused) && errors.Is(err, forge.ErrLimited) && refused.Wait > 0 && refused.Wait <= maxWait:
 		return t.Pause(ctx, refused.Wait)
 	case errors.As(err, &refused) && refused.Unknown():
-		return t.Pause(ctx, 2*Lag) // it may have been done nevertheless
+		return t.Pause(ctx, 2*Lag) // it may have succeeded
 	}
 	return err
 }
 
-// create adds a comment. It stands for itself, so it needs no window.
+// create adds a comment. It overwrites nothing, so it needs no deadline.
 func (t *Thread) create(ctx context.Context, body string) error {
 	made, err := t.Forge.CreateComment(ctx, t.Number, body)
 	if err != nil {
@@ -227,23 +221,22 @@ func (t *Thread) create(ctx context.Context, body string) error {
 	return t.Pause(ctx, Lag)
 }
 
-// update writes over a comment, as long as what was read of it can be relied on. Where reading alone took longer the write gets
-// a little time nevertheless: on such a forge nothing would ever be written.
-func (t *Thread) update(ctx context.Context, read time.Time, standing, own note) error {
+// update edits a comment within the window of its read. It allows at least half a window, so that a slow forge makes progress.
+func (t *Thread) update(ctx context.Context, read time.Time, existing, own note) error {
 	ctx, cancel := context.WithDeadline(ctx, latest(read.Add(window), time.Now().Add(window/2)))
 	defer cancel()
-	t.unsure = standing.by != own.by || read.Sub(t.taken) < settle
-	written, err := t.Forge.UpdateComment(ctx, standing.ID, own.Body)
+	t.unsure = existing.by != own.by || read.Sub(t.taken) < settle
+	written, err := t.Forge.UpdateComment(ctx, existing.ID, own.Body)
 	t.wrote = time.Now()
 	if t.unsure {
 		t.taken = t.wrote
 	}
-	if t.isCreated(standing.ID) {
+	if t.isCreated(existing.ID) {
 		switch {
 		case err == nil:
-			t.created[standing.ID] = written
+			t.created[existing.ID] = written
 		case errors.Is(err, forge.ErrNotFound):
-			delete(t.created, standing.ID)
+			delete(t.created, existing.ID)
 		}
 	}
 	return err
@@ -267,7 +260,7 @@ func (t *Thread) remove(ctx context.Context, read time.Time, notes []note) error
 		}
 	}
 	if gone {
-		return t.Pause(ctx, Lag) // the list shows what is not there any more
+		return t.Pause(ctx, Lag) // the list is stale
 	}
 	return nil
 }
@@ -285,7 +278,7 @@ func (t *Thread) isCreated(id int64) bool {
 	return ours
 }
 
-// createdFirst puts what this job created before the run's other comments, so that these go.
+// createdFirst moves this job's comment to the front, so that the run's other comments are deleted.
 func (t *Thread) createdFirst(notes []note, by Run) []note {
 	i := slices.IndexFunc(notes, func(n note) bool { return n.by == by && t.isCreated(n.ID) })
 	if i < 1 || notes[0].by != by {
@@ -294,12 +287,12 @@ func (t *Thread) createdFirst(notes []note, by Run) []note {
 	return slices.Concat(notes[i:i+1], notes[:i], notes[i+1:])
 }
 
-// madeBy are the comments that this job created and that still say what its run said.
+// madeBy returns the comments that this job created and no other run has overwritten.
 func (t *Thread) madeBy(notes []note, by Run) []note {
 	return slices.DeleteFunc(slices.Clone(notes), func(n note) bool { return n.by != by || !t.isCreated(n.ID) })
 }
 
-// read lists the comments of ours, by our mark and by who wrote them: anybody may write the mark.
+// read lists our comments. It checks the author, because anyone can write the marker.
 func (t *Thread) read(ctx context.Context) (page, error) {
 	all, err := t.Forge.Comments(ctx, t.Number)
 	if err != nil {
@@ -319,7 +312,7 @@ func (t *Thread) read(ctx context.Context) (page, error) {
 		t.login = &login
 	}
 	return p.keep(func(c forge.Comment) bool {
-		if forge.WroteIt(c.Author, c.Bot, *t.login) {
+		if forge.IsOwnAuthor(c.Author, c.Bot, *t.login) {
 			return true
 		}
 		return t.author != "" && t.author == c.Author

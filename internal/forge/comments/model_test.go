@@ -15,8 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// A slowForge is a forge whose requests take their time on the way there and back, and whose lists lag behind. A request that
-// its client gave up arrives nevertheless.
+// A slowForge has request latency and stale lists. A cancelled request still takes effect.
 type slowForge struct {
 	mu       sync.Mutex
 	random   *rand.Rand
@@ -38,7 +37,7 @@ type client struct {
 	latency time.Duration
 }
 
-// send does a request after the way there, and returns after the way back or when the client gives up.
+// send runs a request with latency in both directions, and returns early if it is cancelled.
 func (c client) send(ctx context.Context, request func() error) error {
 	c.mu.Lock()
 	there, back := time.Duration(c.random.Int64N(int64(c.latency))), time.Duration(c.random.Int64N(int64(c.latency)))
@@ -76,7 +75,7 @@ func (c client) Comments(ctx context.Context, _ int) ([]forge.Comment, error) {
 		}
 		return nil
 	})
-	if err != nil { // a request that was given up may still write
+	if err != nil { // a cancelled request may still write
 		return nil, err
 	}
 	return out, nil
@@ -90,7 +89,7 @@ func (c client) CreateComment(ctx context.Context, _ int, body string) (forge.Co
 		c.comments = append(c.comments, made)
 		return nil
 	})
-	if err != nil { // a request that was given up may still write
+	if err != nil { // a cancelled request may still write
 		return forge.Comment{}, err
 	}
 	return made, nil
@@ -108,7 +107,7 @@ func (c client) UpdateComment(ctx context.Context, id int64, body string) (forge
 		}
 		return forge.ErrNotFound
 	})
-	if err != nil { // a request that was given up may still write
+	if err != nil { // a cancelled request may still write
 		return forge.Comment{}, err
 	}
 	return written, nil
@@ -125,15 +124,14 @@ func (c client) DeleteComment(ctx context.Context, id int64) error {
 	})
 }
 
-// Whatever the latencies of 2 to 32 jobs of up to three runs are, in the end each environment has one comment with what its
-// newest run said, and the index stands above them and says the same.
+// With 2 to 32 jobs of up to three runs, each environment ends with one comment from its newest run, and the index matches.
 func TestNothingIsLostOrStale(t *testing.T) {
 	t.Parallel()
 	rounds := 1000
 	if testing.Short() {
 		rounds = 100
 	}
-	lost, stale, spare, untrue, requests, jobs := 0, 0, 0, 0, 0, 0
+	lost, stale, duplicate, untrue, requests, jobs := 0, 0, 0, 0, 0, 0
 	for round := range rounds {
 		synctest.Test(t, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(round), 7))
@@ -164,7 +162,7 @@ func TestNothingIsLostOrStale(t *testing.T) {
 				}
 			}
 			done.Wait()
-			time.Sleep(time.Minute) // what was given up arrives, too
+			time.Sleep(time.Minute) // cancelled requests arrive too
 			page := pageOf(f.comments)
 			for e := range environments {
 				notes := page.of(fmt.Sprint("env", e))
@@ -175,7 +173,7 @@ func TestNothingIsLostOrStale(t *testing.T) {
 				case !strings.HasSuffix(notes[0].Body, "the plan of "+want):
 					stale++
 				}
-				spare += max(0, len(notes)-1)
+				duplicate += max(0, len(notes)-1)
 				if len(page.indexes) == 0 || !strings.Contains(page.indexes[0].Body, "- "+want+" ·") {
 					untrue++
 				}
@@ -186,8 +184,8 @@ func TestNothingIsLostOrStale(t *testing.T) {
 			requests += f.requests
 		})
 	}
-	if lost+stale+spare+untrue > 0 {
-		t.Errorf("%d rounds: %d comments lost, %d stale, %d spare, %d faults of the index; want none", rounds, lost, stale, spare, untrue)
+	if lost+stale+duplicate+untrue > 0 {
+		t.Errorf("%d rounds: %d comments lost, %d stale, %d spare, %d faults of the index; want none", rounds, lost, stale, duplicate, untrue)
 	}
 	t.Logf("%d jobs, %.1f requests a job", jobs, float64(requests)/float64(jobs))
 }
@@ -197,7 +195,7 @@ func isOutdated(err error) bool {
 	return ok
 }
 
-// A list that does not show what was just created makes no second comment.
+// A stale list does not cause a duplicate comment.
 func TestLaggingListMakesNoSecondComment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -210,12 +208,12 @@ func TestLaggingListMakesNoSecondComment(t *testing.T) {
 	})
 }
 
-// An unknown client has a token that may not ask whose it is.
+// An unknown client cannot look up its token's user.
 type unknown struct{ client }
 
 func (unknown) Login(context.Context) (string, error) { return "", nil }
 
-// A job whose token may not ask whose it is keeps one comment, too: it learns the author from what it creates.
+// A job that cannot look up its user learns the name from the comment that it creates.
 func TestUnknownAuthorKeepsOneComment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -55,8 +55,8 @@ func withOutcome(notes []note, outcome Text, limit int) note {
 	if plan != "" {
 		text += "\n---\n\n"
 	}
-	room := limit + reserve - len(noteFor(outcome, text).Body)
-	return noteFor(outcome, text+Inert(outcome.Body(max(room, headline))))
+	available := limit + reserve - len(noteFor(outcome, text).Body)
+	return noteFor(outcome, text+Escape(outcome.Body(max(available, headline))))
 }
 
 func (n note) withoutOutcome() note {

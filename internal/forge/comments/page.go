@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// Limit is the size of a comment that every forge takes, in bytes.
+// Limit is the comment size that every forge accepts, in bytes.
 const Limit = 65_536
 
-// The marks in a comment's text. Markdown shows none of them.
+// Markers are HTML comments, so they are invisible.
 const (
 	markPrefix  = "<!-- gitopsctr:"
 	neutralMark = "<!-- gitopsctr;" // of the same length, so that limits hold
@@ -25,10 +25,10 @@ const (
 	beforeMark  = "\n" + markPrefix + "before" + markSuffix
 )
 
-// Inert takes our marks out of a text that quotes foreign output.
-func Inert(text string) string { return strings.ReplaceAll(text, markPrefix, neutralMark) }
+// Escape disables markers in untrusted text.
+func Escape(text string) string { return strings.ReplaceAll(text, markPrefix, neutralMark) }
 
-// normal is a body as we wrote it: some forges store other line breaks, or trim it.
+// normal undoes the changes that some forges make to line endings.
 func normal(body string) string {
 	return strings.TrimRight(strings.ReplaceAll(body, "\r\n", "\n"), "\n") + "\n"
 }
@@ -39,11 +39,11 @@ type note struct {
 	key  string
 	by   Run
 	line string
-	// digest is of the text as we wrote it. Forges change white space, so what they return is not compared.
+	// digest identifies the content. Bodies cannot be compared, because forges change white space.
 	digest string
 }
 
-// noteFor is the note that says a text. Its mark's values are escaped, so that none can end the mark.
+// noteFor builds a note. The marker's values are escaped, so that none can close it.
 func noteFor(t Text, text string) note {
 	n := note{key: t.Key, by: t.By, line: t.Line, digest: digest(t.Line + text)}
 	values := url.Values{
@@ -56,7 +56,7 @@ func noteFor(t Text, text string) note {
 
 func digest(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))[:16] }
 
-// earlier is the text below the mark and below a notice that it is outdated.
+// earlier returns the body without the marker and the outdated notice.
 func (n note) earlier() string {
 	_, text, _ := strings.Cut(normal(n.Body), markSuffix)
 	if _, before, found := strings.Cut(text, beforeMark); found {
@@ -65,7 +65,7 @@ func (n note) earlier() string {
 	return text
 }
 
-// noteOf reads a comment; false when it is none of ours.
+// noteOf parses a comment, or returns false if it has no valid marker.
 func noteOf(c forge.Comment) (note, bool) {
 	rest, ours := strings.CutPrefix(normal(c.Body), noteMark)
 	head, _, closed := strings.Cut(rest, markSuffix)
@@ -79,9 +79,9 @@ func noteOf(c forge.Comment) (note, bool) {
 		digest: values.Get("digest")}, runErr == nil && attemptErr == nil
 }
 
-// A page is what there is of ours on a pull request.
+// A page holds our comments on a pull request.
 type page struct {
-	notes   []note          // by key; of one key the newest run's first, and of one run the oldest
+	notes   []note          // by key, then newest run, then oldest comment
 	indexes []forge.Comment // oldest first
 }
 
@@ -108,7 +108,7 @@ func (p page) keep(ours func(forge.Comment) bool) page {
 	return p
 }
 
-// of are the comments with a key, that of the newest run first.
+// of returns the comments with a key, newest run first.
 func (p page) of(key string) []note {
 	from := slices.IndexFunc(p.notes, func(n note) bool { return n.key == key })
 	if from < 0 {
@@ -121,7 +121,7 @@ func (p page) of(key string) []note {
 	return p.notes[from:to:to]
 }
 
-// current are the newest comments, one a key.
+// current returns the newest comment of each key.
 func (p page) current() []note {
 	return slices.CompactFunc(slices.Clone(p.notes), func(a, b note) bool { return a.key == b.key })
 }

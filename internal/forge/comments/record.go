@@ -25,12 +25,12 @@ var jobAuthors = []string{"github-actions[bot]", "gitea-actions", "forgejo-actio
 // render returns the text in at most limit bytes, followed by its record.
 func (t Text) render(number, limit int) string {
 	if t.Record == "" {
-		return Inert(t.Body(limit))
+		return Escape(t.Body(limit))
 	}
 	line := func(body string) string {
 		return recordMark + strings.Join([]string{t.By.SHA, checksum(number, t.Key, t.By.SHA, body, t.Record), t.Record}, " ") + markSuffix
 	}
-	body := Inert(t.Body(limit - len(line(""))))
+	body := Escape(t.Body(limit - len(line(""))))
 	return body + line(body)
 }
 

@@ -16,13 +16,13 @@ import (
 	"unicode/utf16"
 )
 
-// Repository is the one that the server has.
+// Repository is the server's only repository.
 const Repository = "acme/shop"
 
 // CommentLimit is how many UTF-16 code units a comment or an issue may have.
 const CommentLimit = 65_536
 
-// A Comment is one comment of number.
+// A Comment belongs to the issue or pull request Number.
 type Comment struct {
 	ID           int64
 	Number       int
@@ -60,7 +60,7 @@ type Server struct {
 	URL string
 	// User is who the token belongs to; "" is a job's own token, which writes as github-actions[bot].
 	User string
-	// Nameless tells that the token may not ask who it belongs to, as one of Gitea's without the scope read:user.
+	// Nameless forbids looking up the token's user, as on Gitea without the scope read:user.
 	Nameless bool
 
 	mu       sync.Mutex
@@ -82,14 +82,14 @@ func New(t testing.TB) *Server {
 	return s
 }
 
-// Fail has the next requests answered with failures, each once.
+// Fail queues failures. Each answers one matching request.
 func (s *Server) Fail(failures ...Failure) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failures = append(s.failures, failures...)
 }
 
-// Answer has a GET of a path below the repository answered with JSON.
+// Answer sets the JSON response to a GET of a path below the repository.
 func (s *Server) Answer(path, json string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,7 +99,7 @@ func (s *Server) Answer(path, json string) {
 	s.answers[path] = json
 }
 
-// Heal has no more requests fail.
+// Heal clears the queued failures.
 func (s *Server) Heal() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -380,12 +380,12 @@ func field(r *http.Request, name string) string {
 }
 
 func number(s string) int {
-	n, _ := strconv.Atoi(s) // anything else is 0, which nothing has
+	n, _ := strconv.Atoi(s) // 0 matches nothing
 	return n
 }
 
 func reply(w http.ResponseWriter, status int, body any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // a client that went away
+	_ = json.NewEncoder(w).Encode(body) // the client may have disconnected
 }
