@@ -29,7 +29,7 @@ type bundleFixture struct {
 	driver *tearDowns
 }
 
-// tearDowns is a terraform driver that remembers what it tore down.
+// tearDowns is a terraform driver that records its teardowns.
 type tearDowns struct {
 	drivertest.Stub
 	mu    sync.Mutex

@@ -34,7 +34,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.Publisher.MayPush, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer, MaxParallel: e.MaxParallel}
-	rollbacks := rollback.Builder{Store: e.store, Runner: e.runner, Emit: e.emit}
+	rollbacks := rollback.Builder{Store: e.store, Runner: e.runner}
 
 	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}

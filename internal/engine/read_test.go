@@ -43,7 +43,7 @@ func TestFaultyDocumentsDoNotWaitForTheRemote(t *testing.T) {
 		ctx, stop := context.WithTimeout(t.Context(), 20*time.Second)
 		_, err := run(ctx)
 		if ctx.Err() != nil || err == nil || !strings.Contains(err.Error(), `unknown field "sorce"`) {
-			t.Errorf("%s: got %v after %v, want the fault of the document at once", name, err, ctx.Err())
+			t.Errorf("%s: got %v after %v, want the error of the document at once", name, err, ctx.Err())
 		}
 		stop()
 	}

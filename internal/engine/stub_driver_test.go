@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// stubDriver stands in for terraform: what it does for a Unit is a function, and by default nothing but one output.
+// stubDriver stands in for terraform: it calls a function for each Unit and by default returns one output.
 type stubDriver struct {
 	drivertest.Stub
 	plan      func(u driver.Unit) (driver.Plan, error)
@@ -100,7 +100,7 @@ func (c chain) request(revision string) ApplyRequest {
 	return ApplyRequest{Target: Target{Environment: "dev"}, Authored: true, SourceRevision: revision}
 }
 
-// outcomes are the Units of a run with what they came to.
+// outcomes returns the outcome of each Unit of a run.
 func outcomes(run report.Run) map[string]string {
 	out := map[string]string{}
 	for _, u := range run.Units {
@@ -197,11 +197,11 @@ func TestSharedClaimIsToldWithoutNews(t *testing.T) {
 	}
 	err := converge(&driver.Claim{Key: "k", Shown: "the state of all"})
 	if err == nil || !strings.Contains(err.Error(), "the state of all") {
-		t.Errorf("want the shared state to be told, got %v", err)
+		t.Errorf("want the shared state to be reported, got %v", err)
 	}
 }
 
-// What one run holds, another one neither runs nor changes; it says so, and goes on afterwards.
+// A run neither deploys nor changes a Unit that another run has leased. It reports the lease and continues after its release.
 func TestLeaseKeepsOthersOut(t *testing.T) {
 	t.Parallel()
 	c := newChain(t, `{store: {branch: {ref: "gitopsctr/leases/{environment}"}}}`)

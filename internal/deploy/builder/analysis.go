@@ -13,21 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// startAnalysis runs analyze in the background. wait returns its error.
-func (b *Builder) startAnalysis(ctx context.Context) (wait func() error) {
-	b.declareSecrets()
-	done := make(chan struct{})
-	var err error
-	go func() {
-		defer close(done)
-		err = b.analyze(ctx)
-	}()
-	return func() error {
-		<-done
-		return err
-	}
-}
-
 // declareSecrets starts redacting the secrets of documents that have not been analyzed yet. Untrusted documents could use the
 // redaction to test guesses of any job variable.
 func (b *Builder) declareSecrets() {
@@ -48,7 +33,7 @@ func (b *Builder) analyze(ctx context.Context) error {
 	}
 	b.cache.analyses = make(map[string]driver.Analysis, len(b.Documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	analyzer, errs := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
+	analyses, errs := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
 	trees := make([]*source.Index, len(b.Documents.Declarations))
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
@@ -66,10 +51,10 @@ func (b *Builder) analyze(ctx context.Context) error {
 	parallel.Each(len(trees), func(i int) {
 		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
 			analysis := b.Drivers.Analyze(d.Kind(), b.subject(d, tree))
-			analyzer[i], errs[i] = &analysis, ownership.ErrorsAt(d.Unit, analysis)
+			analyses[i], errs[i] = &analysis, ownership.ErrorsAt(d.Unit, analysis)
 		}
 	})
-	for i, analysis := range analyzer {
+	for i, analysis := range analyses {
 		if analysis != nil {
 			b.cache.analyses[b.Documents.Declarations[i].Name()] = *analysis
 		}

@@ -37,16 +37,15 @@ type Request struct {
 	Authored bool
 	// SourceRevision is a git revision to read everything from; "" reads the worktree.
 	SourceRevision string
-	// Partition is the partition that the documents are all of; "" is none.
+	// Partition, if set, is the partition whose complete membership the documents define.
 	Partition string
-	// AllowOlderSource applies a source revision that is older than what is applied.
+	// AllowOlderSource accepts a source revision older than the applied one.
 	AllowOlderSource bool
 	// AllowEmpty deletes all members of Partition when there are no documents.
 	AllowEmpty bool
 	// AllowUnpushed publishes documents or commits that the remote does not have.
 	AllowUnpushed bool
-	// ForcedBranch is the branch that a push set back to SourceRevision, "" for none: as long as it is there, that is
-	// applied although it is older.
+	// ForcedBranch is the branch that was force-pushed to SourceRevision, if any. While it points there, an older revision is accepted.
 	ForcedBranch string
 	// LiftHold lifts the hold that is in force when the run starts.
 	LiftHold bool
@@ -80,7 +79,7 @@ type Reader struct {
 	Stdin           io.Reader
 	// Worktree lists the worktree's non-ignored files.
 	Worktree func(context.Context) (source.Tree, error)
-	// Commit is the one that the workflow runs on, "" outside of one: the remote has it, or had it.
+	// Commit is the workflow's commit, which counts as pushed; "" outside a workflow.
 	Commit string
 
 	// warned is the set of findings that were emitted.
@@ -147,15 +146,16 @@ type cache struct {
 	projection   *desired.Projection
 	projectedFor string // see projectionKey
 
-	recorded           promotion.Recorded
-	recordedPromotions map[string]*desired.Promotion // of Stack contexts, by digest
+	readsPromotion bool                          // a direct Unit uses fromPromotion
+	promotions     map[string]*desired.Promotion // by the digest of their document
 }
 
 // New returns a Builder for documents. promoting is nil except in a promotion.
 func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
 	in := &Inputs{Reader: r, Scope: s, Request: request, Documents: documents, Promoting: promoting}
 	return &Builder{Inputs: in, ownership: ownershipCheck{Inputs: in}, cache: cache{
-		recorded: promotion.NewRecorded(documents.Declarations), hasher: &source.Hasher{}, usable: map[string]bool{},
+		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},
+		hasher: &source.Hasher{}, usable: map[string]bool{},
 	}}
 }
 
@@ -183,7 +183,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err := view.ReadProducers(ctx, b.Documents.external); err != nil {
 		return nil, err
 	}
-	analyzed := b.startAnalysis(ctx) // beside the build, of which one CPU does the larger part
+	analysisErr := b.analyze(ctx)
 	input := desired.Input{
 		Project:        b.Scope.Project.Project,
 		Environment:    b.Scope.Configuration,
@@ -200,10 +200,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Partition:      b.Request.Partition,
 
 		FinishesDeletions: b.FinishesDeletions,
-		Runnable: func(d *desired.Declaration, marked bool) error {
-			_ = analyzed() // its faults are told below
-			return b.runnable(d, marked)
-		},
+		Runnable:          b.runnable,
 
 		Dry:       b.Request.Dry,
 		DryPlan:   b.Request.Dry,
@@ -221,7 +218,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		candidate, err = desired.Build(ctx, input)
 		b.cache.last = candidate
 	}
-	if err = errors.Join(err, analyzed()); err != nil && projection != nil {
+	if err = errors.Join(err, analysisErr); err != nil && projection != nil {
 		return nil, desired.Once(err)
 	}
 	if err == nil {
@@ -241,7 +238,14 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	if b.Promoting != nil {
 		return b.Promoting.From, nil
 	}
-	return b.cache.recorded.Load(ctx, b.promotions(), view.Desired)
+	if !b.cache.readsPromotion {
+		return nil, nil
+	}
+	recorded, err := promotion.Recorded(view.Desired)
+	if recorded == nil || err != nil {
+		return nil, err
+	}
+	return b.openRecorded(ctx, recorded.Node())
 }
 
 // revisionUsable reports whether a Unit may stay pinned to revision (docs/spec/b-apply-references.md, section 3.4 step 6).

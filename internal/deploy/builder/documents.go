@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -188,17 +187,11 @@ func (in *Documents) FirstDesired() string {
 func (in *Documents) Set(documents []desired.Declaration) {
 	in.Declarations, in.external = documents, nil
 	in.Producers, in.Given = make(map[string][]string, len(documents)), make(map[string]bool, len(documents))
-	producers := make([][]string, len(documents))
-	parallel.Each(len(documents), func(i int) {
-		if u := documents[i].Unit; u != nil {
-			producers[i] = desired.Producers(u)
-		}
-	})
 	for i := range documents {
 		name := documents[i].Name()
 		in.Given[name] = true
 		if documents[i].Unit != nil {
-			in.Producers[name] = producers[i]
+			in.Producers[name] = desired.Producers(documents[i].Unit)
 			in.external = append(in.external, desired.ExternalProducers(documents[i].Unit)...)
 		}
 	}

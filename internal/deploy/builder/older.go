@@ -38,7 +38,7 @@ type OlderError struct {
 }
 
 func (e *OlderError) Error() string {
-	what := "what " + e.Ref + " holds"
+	what := e.Ref
 	if e.Unit != "" {
 		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
 	}

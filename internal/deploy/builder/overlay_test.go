@@ -41,7 +41,8 @@ func (t tree) ReadFile(name string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// What is hashed has the documents that are applied in the place of those that lie in the source, wherever a link leads (docs/spec/b-apply-references.md, section 2.2).
+// The hashed tree has the applied documents in place of the authored ones, also behind links
+// (docs/spec/b-apply-references.md, section 2.2).
 func TestOverlaySource(t *testing.T) {
 	t.Parallel()
 	files := tree{

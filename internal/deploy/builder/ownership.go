@@ -23,16 +23,14 @@ import (
 // resources. It compares the documents with the Units of all environments before anything is published. The driver checks again.
 type ownershipCheck struct {
 	*Inputs
-	passed     map[string]bool // by desired revision
 	lastState  *observed.State
 	others     []*ownership.Claimant // of other environments
 	othersRead bool
 }
 
-// check refuses documents that claim the same thing as another Unit. It runs once per desired head, and reads other environments
-// only for new claims.
+// check refuses documents that claim the same thing as another Unit. It reads other environments only for new claims.
 func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Analysis) error {
-	if len(analyses) == 0 || o.passed[view.Desired.Revision()] {
+	if len(analyses) == 0 {
 		return nil
 	}
 	if o.noNewClaims(view) {
@@ -103,10 +101,6 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	if o.passed == nil {
-		o.passed = map[string]bool{}
-	}
-	o.passed[view.Desired.Revision()] = true
 	o.lastState = view.State
 	return nil
 }

@@ -15,8 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// templateInput reads a StackTemplate of a request: an authored one with its content or where to take that from, see acquire, or a
-// desired one, of which the content is taken.
+// templateInput decodes an authored or desired StackTemplate. acquire fetches external content later.
 func templateInput(file string, n *document.Node, data []byte) (*desired.TemplateInput, error) {
 	in := &desired.TemplateInput{File: file, DocumentDigest: resource.ContentHash(data)}
 	if n.Get("metadata").Has("uid") {
@@ -116,8 +115,8 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	return projection, nil
 }
 
-// contextRecord returns the record of the request's configuration: with the promotion that is being made, else with the one that the
-// desired ref records (docs/spec/f-promotion-git-action.md, section 3.4 and 3.6). It is nil in durable progress.
+// contextRecord returns the projection context, with the promotion in progress or else the recorded one
+// (docs/spec/f-promotion-git-action.md, section 3.4 and 3.6). It is nil without documents.
 func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) {
 	if in.Documents.context == nil {
 		return nil, nil
@@ -127,31 +126,23 @@ func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) 
 		c.Promotion = in.Promoting.Document
 		return c.Record()
 	}
-	file, _, err := promotion.File(view.Desired)
+	recorded, err := promotion.Recorded(view.Desired)
 	if err != nil {
 		return nil, err
 	}
-	if file != "" {
-		data, err := view.Desired.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		recorded, err := resource.DecodePromotion(file, data)
-		if err != nil {
-			return nil, err
-		}
+	if recorded != nil {
 		c.Promotion = recorded.Node()
 	}
 	return c.Record()
 }
 
-// openRecorded opens a promotion that a context records: the one that is being made is open already.
+// openRecorded opens a recorded promotion, once per run.
 func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*desired.Promotion, error) {
 	digest := document.Digest(recorded)
 	if b.Promoting != nil && digest == document.Digest(b.Promoting.Document) {
 		return b.Promoting.From, nil
 	}
-	if known := b.cache.recordedPromotions[digest]; known != nil {
+	if known := b.cache.promotions[digest]; known != nil {
 		return known, nil
 	}
 	data, err := document.Encode(document.JSON, recorded)
@@ -166,10 +157,7 @@ func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*d
 	if err != nil {
 		return nil, fmt.Errorf("the promotion from environment %s: %w", p.Environment, err)
 	}
-	if b.cache.recordedPromotions == nil {
-		b.cache.recordedPromotions = map[string]*desired.Promotion{}
-	}
-	b.cache.recordedPromotions[digest] = promotion
+	b.cache.promotions[digest] = promotion
 	return promotion, nil
 }
 

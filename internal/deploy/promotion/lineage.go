@@ -3,7 +3,6 @@ package promotion
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -14,16 +13,8 @@ const countedCommits = 50
 // Lineage returns a desired state's promotion and how far its source has advanced since. It is informational, and nil if there is no
 // promotion or it cannot be read.
 func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.Snapshot) *report.Lineage {
-	file, _, err := File(head)
-	if err != nil || file == "" {
-		return nil
-	}
-	data, err := head.ReadFile(file)
-	if err != nil {
-		return nil
-	}
-	p, err := resource.DecodePromotion(file, data)
-	if err != nil {
+	p, err := Recorded(head)
+	if p == nil || err != nil {
 		return nil
 	}
 	l := &report.Lineage{Environment: environment, Source: p.Environment, SourceRevision: p.DesiredRevision,

@@ -3,7 +3,6 @@ package promotion
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -11,60 +10,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Recorded gives an apply the promotion that the target's desired ref records, so that a Unit with fromPromotion
-// resolves as it did when it was promoted, instead of waiting for the next promotion (docs/spec/f-promotion-git-action.md, section 3.4). It
-// asks once per version of the Promotion document and only when a document reads from it.
-type Recorded struct {
-	wanted    bool
-	blob      string
-	promotion *desired.Promotion
-}
-
-// NewRecorded serves these documents.
-func NewRecorded(documents []desired.Declaration) Recorded {
-	return Recorded{wanted: slices.ContainsFunc(documents, desired.ReadsPromotion)}
-}
-
-// Load returns the promotion that the desired snapshot records, nil for none.
-func (r *Recorded) Load(ctx context.Context, from Reader, target *gitstate.Snapshot) (*desired.Promotion, error) {
-	if !r.wanted {
-		return nil, nil
-	}
-	file, blob, err := File(target)
+// Recorded returns the Promotion document of a desired commit, or nil.
+func Recorded(at *gitstate.Snapshot) (*resource.Promotion, error) {
+	file, _, err := File(at)
 	if err != nil || file == "" {
 		return nil, err
 	}
-	if blob == r.blob {
-		return r.promotion, nil
-	}
-	data, err := target.ReadFile(file)
+	data, err := at.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	recorded, err := resource.DecodePromotion(file, data)
-	if err != nil {
-		return nil, err
-	}
-	promotion, err := from.Open(ctx, recorded)
-	if err != nil {
-		return nil, fmt.Errorf("the promotion from environment %s: %w", recorded.Environment, err)
-	}
-	r.blob, r.promotion = blob, promotion
-	return promotion, nil
+	return resource.DecodePromotion(file, data)
 }
 
 // File finds the Promotion document of a desired snapshot; "" when there is none.
 func File(s *gitstate.Snapshot) (file, blob string, err error) {
-	blobs := map[string]string{}
-	file, err = resource.Representation(resource.PromotionStem, func(path string) bool {
-		for _, f := range s.Files(path) {
-			if f.Path == path {
-				blobs[path] = f.Blob
-			}
-		}
-		return blobs[path] != ""
-	})
-	return file, blobs[file], err
+	file, err = resource.Representation(resource.PromotionStem, func(path string) bool { return s.BlobID(path) != "" })
+	return file, s.BlobID(file), err
 }
 
 // Open returns the source state of a recorded promotion (docs/spec/f-promotion-git-action.md, section 3.4). If its commits have left the

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -26,15 +25,7 @@ func (u *Upstream) Ran(kind, dir string) []string {
 
 // Upstream reads the upstream environment of a desired commit, which must record a promotion.
 func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstream, error) {
-	file, _, err := File(target)
-	if err != nil {
-		return nil, err
-	}
-	data, err := target.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	recorded, err := resource.DecodePromotion(file, data)
+	recorded, err := Recorded(target)
 	if err != nil {
 		return nil, err
 	}

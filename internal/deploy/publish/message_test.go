@@ -84,6 +84,6 @@ func TestRollbacksAreReadAsTheyWereWritten(t *testing.T) {
 		}
 	}
 	if got, ok := publish.ParseRollback("Rollback dev to " + target + "\n\nby hand\n"); ok {
-		t.Errorf("a message of people reads as %+v", got)
+		t.Errorf("a foreign message reads as %+v", got)
 	}
 }

@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -39,16 +37,8 @@ func (r *replay) try(ctx context.Context, operation publish.Operation) (string, 
 
 // promotion tries the promotion that the candidate records.
 func (r *replay) promotion(ctx context.Context) (string, error) {
-	file, _, err := promotion.File(r.head)
-	if err != nil || file == "" {
-		return "", err
-	}
-	data, err := r.head.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	recorded, err := resource.DecodePromotion(file, data)
-	if err != nil {
+	recorded, err := promotion.Recorded(r.head)
+	if recorded == nil || err != nil {
 		return "", err
 	}
 	scope, purpose, err := r.svc.Promote.Recorded(ctx, r.scope.Environment, recorded)
@@ -82,8 +72,7 @@ func (r *replay) progress(ctx context.Context) (string, error) {
 
 // acquired returns the StackTemplates of the candidate by name, with the commits that they were taken from.
 func (r *replay) acquired() map[string]*observed.Root {
-	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
-		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	after, err := r.proposedState()
 	if err != nil {
 		return nil
 	}

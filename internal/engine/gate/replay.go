@@ -137,6 +137,11 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	return "", nil
 }
 
+// proposedState loads the candidate's desired state, without Receipts.
+func (r *replay) proposedState() (*observed.State, error) {
+	return observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+}
+
 // editsBetween returns the edits that turn old into next.
 func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 	var edits []gitstate.Edit
@@ -322,8 +327,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 // partitions returns the old and new partitions of the changed Units, sorted.
 func (r *replay) partitions() []string {
 	var out []string
-	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
-		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	after, err := r.proposedState()
 	for _, name := range r.changed {
 		if u := r.view.State.Unit(name); u != nil {
 			out = append(out, r.view.State.PartitionOf(u))

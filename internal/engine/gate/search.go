@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 const (
@@ -67,8 +66,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 		return []string{r.approval.SourceRevision}, nil
 	}
 	var out []string
-	after, err := observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head},
-		observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	after, err := r.proposedState()
 	if err != nil {
 		return nil, err
 	}

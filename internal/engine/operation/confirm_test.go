@@ -15,8 +15,7 @@ type collected []report.Event
 
 func (c *collected) Event(e report.Event) { *c = append(*c, e) }
 
-// What was approved is not asked for again; what comes up later is told apart and asked for alone, and its refusal says that
-// something was done before.
+// Each action is confirmed once. Later actions get their own prompt, whose refusal reports that the run had begun.
 func TestAskCoversWhatWasTold(t *testing.T) {
 	t.Parallel()
 	publish := report.Act{Verb: report.WillPublish, On: "desired"}
@@ -25,17 +24,17 @@ func TestAskCoversWhatWasTold(t *testing.T) {
 	lease := report.Act{Verb: report.WillTakeOver, On: "net"}
 	later := report.Act{Verb: report.WillApply, On: "app"}
 	gone := report.Act{Verb: report.WillDestroy, On: "app"}
-	var told collected
+	var logged collected
 	var asked [][]report.Act
 	no := errors.New("no")
 	answer := error(nil)
-	c := Confirmer{MayPush: func() error { return nil }, Emit: told.Event, Prompt: func(_ context.Context, i report.Intent) error {
+	c := Confirmer{MayPush: func() error { return nil }, Emit: logged.Event, Prompt: func(_ context.Context, i report.Intent) error {
 		asked = append(asked, i.Acts)
 		return answer
 	}}.Begin("", "")
 	ask := func(acts ...report.Act) error { return c.Ask(t.Context(), acts...) }
-	if err := ask(lease); err != nil || len(asked) != 0 || len(told) != 1 {
-		t.Fatalf("a lease of an ended run: %v, asked %v, told %d events; it is told and not asked for", err, asked, len(told))
+	if err := ask(lease); err != nil || len(asked) != 0 || len(logged) != 1 {
+		t.Fatalf("a lease of an ended run: %v, asked %v, logged %d events; it is logged and not asked for", err, asked, len(logged))
 	}
 	if err := ask(lease, publish, net, app); err != nil {
 		t.Fatal(err)
@@ -52,8 +51,8 @@ func TestAskCoversWhatWasTold(t *testing.T) {
 	if !errors.As(err, &refused) || !refused.Begun || !errors.Is(err, no) {
 		t.Errorf("a later destroy: got %v, want a refusal that says that something was done", err)
 	}
-	if diff := cmp.Diff(report.Intent{Acts: []report.Act{gone}, Further: true}, told[len(told)-1]); diff != "" {
-		t.Errorf("told (-want +got):\n%s", diff)
+	if diff := cmp.Diff(report.Intent{Acts: []report.Act{gone}, Further: true}, logged[len(logged)-1]); diff != "" {
+		t.Errorf("logged (-want +got):\n%s", diff)
 	}
 	answer = nil
 	if err := ask(gone); err != nil {

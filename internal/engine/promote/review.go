@@ -49,15 +49,7 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 
 // recordedIn returns the promotion of a desired tree, or nil if it has no readable one.
 func recordedIn(tree *gitstate.Snapshot) *resource.Promotion {
-	file, _, err := promotion.File(tree)
-	if err != nil || file == "" {
-		return nil
-	}
-	data, err := tree.ReadFile(file)
-	if err != nil {
-		return nil
-	}
-	recorded, err := resource.DecodePromotion(file, data)
+	recorded, err := promotion.Recorded(tree)
 	if err != nil {
 		return nil
 	}

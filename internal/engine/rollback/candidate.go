@@ -28,7 +28,6 @@ type Builder struct {
 	Store *gitstate.Store
 	// Runner reads the leases.
 	Runner *runner.Executor
-	Emit   func(report.Event)
 }
 
 // A Candidate holds the inputs of a rollback: the present state, the historic one, and the evidence for it.
@@ -220,7 +219,5 @@ func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache
 
 // requested returns the selected Units, sorted and without duplicates.
 func (b *Candidate) requested() []string {
-	names := slices.Clone(b.request.Units)
-	slices.Sort(names)
-	return slices.Compact(names)
+	return slices.Compact(slices.Sorted(slices.Values(b.request.Units)))
 }
