@@ -45,33 +45,33 @@ func argv(r Request) string {
 		}
 		args[2] = "resolve-desired"
 		add("--desired-ref", ref)
-	case *engine.ApplyRequest:
-		documents(*c)
-	case *engine.ConvergeRequest:
-		documents(c.ApplyRequest, c.Units...)
-	case *engine.ReconcileRequest:
-		add("--environment", c.Environment)
-		add("--unit", c.Unit)
-		add("--desired-revision", c.DesiredRevision)
-		add("--report", c.ReportDir)
-		on("--plan", c.Plan)
-		on("--reapply", c.Reapply)
-	case *engine.PromoteRequest:
-		add("--from-environment", c.From)
-		add("--to-environment", c.To)
-		add("--specification-revision", c.SpecificationRevision)
-		add("--file", c.Files...)
-		add("--partition", c.Partition)
-		add("--source-desired-revision", c.SourceDesiredRevision)
-		add("--candidate-ref", c.CandidateRef)
-		on("--dry", c.Dry)
-	case *engine.RollbackRequest:
-		add("--environment", c.Environment)
-		add("--to-desired-revision", c.ToDesiredRevision)
-		add("--reason", c.Reason)
-		add("--unit", c.Units...)
-		add("--candidate-ref", c.CandidateRef)
-		on("--dry", c.Dry)
+	case *engineCall[engine.ApplyRequest]:
+		documents(*c.Request)
+	case *engineCall[engine.ConvergeRequest]:
+		documents(c.Request.ApplyRequest, c.Request.Units...)
+	case *engineCall[engine.ReconcileRequest]:
+		add("--environment", c.Request.Environment)
+		add("--unit", c.Request.Unit)
+		add("--desired-revision", c.Request.DesiredRevision)
+		add("--report", c.Request.ReportDir)
+		on("--plan", c.Request.Plan)
+		on("--reapply", c.Request.Reapply)
+	case *engineCall[engine.PromoteRequest]:
+		add("--from-environment", c.Request.From)
+		add("--to-environment", c.Request.To)
+		add("--specification-revision", c.Request.SpecificationRevision)
+		add("--file", c.Request.Files...)
+		add("--partition", c.Request.Partition)
+		add("--source-desired-revision", c.Request.SourceDesiredRevision)
+		add("--candidate-ref", c.Request.CandidateRef)
+		on("--dry", c.Request.Dry)
+	case *engineCall[engine.RollbackRequest]:
+		add("--environment", c.Request.Environment)
+		add("--to-desired-revision", c.Request.ToDesiredRevision)
+		add("--reason", c.Request.Reason)
+		add("--unit", c.Request.Units...)
+		add("--candidate-ref", c.Request.CandidateRef)
+		on("--dry", c.Request.Dry)
 	}
 	return "[" + strings.Join(args, "] [") + "]"
 }

@@ -72,9 +72,9 @@ func (s *step) post(ctx context.Context, req Request, comment *notify.PlanCommen
 		s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
 		s.warnOf(err, "cannot add the outcome to its pull request")
 	case req.DriftIssue && s.hasForge():
-		call, _ := req.Call.(*engine.VerifyRequest)
+		call, _ := req.Call.(*engineCall[engine.VerifyRequest])
 		check := notify.DriftCheck{Run: done.Run, Workspace: s.gh.Getenv("GITHUB_WORKSPACE"),
-			Partial: call != nil && len(call.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""}
+			Partial: call != nil && len(call.Request.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""}
 		if len(s.repair.Repaired) > 0 {
 			check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
 		}

@@ -1,9 +1,9 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
@@ -36,7 +36,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	e.Enforce(req.Review)
-	result, err = execute(ctx, e, req, sink)
+	result, err = req.Call.run(ctx, e, sink)
 	if req.ListCommits {
 		result.listCommits(ctx, e)
 	}
@@ -60,52 +60,50 @@ type resolver interface {
 	resolve(ctx context.Context, e *engine.Engine) error
 }
 
-// execute calls the engine with the operation's own request.
-func execute(ctx context.Context, e *engine.Engine, req Request, sink report.Sink) (Result, error) {
-	switch r := req.Call.(type) {
-	case *engine.ApplyRequest:
-		return resultOf(e.Apply(ctx, *r))
-	case *engine.ConvergeRequest:
-		return resultOf(e.Converge(ctx, *r))
-	case *engine.PromoteRequest:
-		return resultOf(e.Promote(ctx, *r))
-	case *engine.ReconcileRequest:
-		return resultOf(e.Reconcile(ctx, *r))
-	case *engine.RollbackRequest:
-		return resultOf(e.Rollback(ctx, *r))
-	case *engine.DeleteRequest:
-		return resultOf(e.Delete(ctx, *r))
-	case *engine.VerifyRequest:
-		return resultOf(e.Verify(ctx, *r))
-	case *engine.RecoverLeasesRequest:
-		return resultOf(e.RecoverLeases(ctx, *r))
-	case *engine.LiftRequest:
-		return resultOf(e.LiftHold(ctx, *r))
-	case *engine.StatusRequest:
-		return resultOf(e.Status(ctx, *r))
-	case *engine.CandidateCheck:
-		run := report.Run{Operation: string(params.CheckCandidate), Result: report.RunClean}
-		return resultOf(engine.Outcome{Run: run}, e.CheckCandidate(ctx, *r))
-	case *validation.Request:
-		outcome, err := e.Validate(ctx, *r)
-		outcome.Run.Environment = req.Environment
-		return resultOf(outcome, err)
-	case *inspect.Query:
-		return runGet(ctx, e, *r, sink)
-	case *planCall:
-		return r.run(ctx, e, sink)
-	case *prepareCall:
-		return r.run(ctx, e)
-	}
-	return Result{}, fmt.Errorf("operation %s: %w", req.Operation, errors.ErrUnsupported)
+// A Call runs one operation on the engine.
+type Call interface {
+	run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error)
+}
+
+// An engineCall is a request and the engine method that takes it.
+type engineCall[R any] struct {
+	Request *R
+	method  func(*engine.Engine, context.Context, R) (engine.Outcome, error)
+}
+
+func callOf[R any](method func(*engine.Engine, context.Context, R) (engine.Outcome, error), request *R) Call {
+	return &engineCall[R]{request, method}
+}
+
+func (c *engineCall[R]) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(c.method(e, ctx, *c.Request))
+}
+
+// These calls build their own Result.
+type (
+	checkCandidateCall engine.CandidateCheck
+	validateCall       validation.Request
+	getCall            inspect.Query
+)
+
+func (c *checkCandidateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	run := report.Run{Operation: string(params.CheckCandidate), Result: report.RunClean}
+	return resultOf(engine.Outcome{Run: run}, e.CheckCandidate(ctx, engine.CandidateCheck(*c)))
+}
+
+func (c *validateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	outcome, err := e.Validate(ctx, validation.Request(*c))
+	outcome.Run.Environment = cmp.Or(c.Environments...)
+	return resultOf(outcome, err)
 }
 
 func resultOf(outcome engine.Outcome, err error) (Result, error) {
 	return Result{Outcome: outcome}, err
 }
 
-// runGet reports unreadable documents as problems of a failed run, and still lists the rest.
-func runGet(ctx context.Context, e *engine.Engine, table inspect.Query, sink report.Sink) (Result, error) {
+// run reports unreadable documents as problems of a failed run, and still lists the rest.
+func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
+	table := inspect.Query(*c)
 	result := Result{Outcome: engine.Outcome{Run: report.Run{Operation: string(params.Get), Environment: table.Environment,
 		Result: report.RunUnchanged}}}
 	table.AllEnvironments = table.Environment == "" && !table.OfEnvironments()

@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
 
 // Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
@@ -110,11 +109,11 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 			c.UnderReview = p.review(op, &c.ApplyRequest)
 			c.Dry = p.event.PullRequest != 0 && !p.event.Closed || p.event.Name == "merge_group" // these shards only plan
 		}
-	case *engine.ConvergeRequest:
-		c.RepairDrift = p.repairsDrift()
-	case *engine.VerifyRequest:
+	case *engineCall[engine.ConvergeRequest]:
+		c.Request.RepairDrift = p.repairsDrift()
+	case *engineCall[engine.VerifyRequest]:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent
-	case *inspect.Query:
+	case *getCall:
 		req.Operation = params.Get // also for the status of all environments
 	}
 }

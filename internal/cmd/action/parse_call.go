@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -43,7 +42,7 @@ func absolute(dir, name string) string {
 }
 
 // call binds the operation's own request, and adds the defaults that come from the event.
-func (in inputs) call() any {
+func (in inputs) call() Call {
 	target := *bound(in, params.TargetFields)
 	switch in.op {
 	case params.Prepare:
@@ -56,13 +55,13 @@ func (in inputs) call() any {
 	case params.Apply:
 		r := bound(in, params.ApplyFields)
 		in.selectRevision(r, r.Authored)
-		return r
+		return callOf((*engine.Engine).Apply, r)
 	case params.Converge:
 		// A step deploys its own commit by default. The commit of a pull request's event may be on a desired branch instead.
 		r := bound(in, params.ConvergeFields)
 		r.Authored = r.Authored || len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest()
 		in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
-		return r
+		return callOf((*engine.Engine).Converge, r)
 	case params.Plan:
 		r := &planCall{PlanRequest: *bound(in, params.PlanFields)}
 		r.Authored = len(r.Files) == 0
@@ -75,44 +74,44 @@ func (in inputs) call() any {
 		r.SourceDesiredRevision = cmp.Or(r.SourceDesiredRevision, in.text("source-revision"))
 		r.SpecificationRevision = cmp.Or(r.SpecificationRevision, in.event.SHA)
 		r.ForcedBranch = in.forcedBranch(r.SpecificationRevision)
-		return r
+		return callOf((*engine.Engine).Promote, r)
 	case params.Reconcile:
 		r, units := bound(in, params.ReconcileFields), in.units()
 		if r.Unit = cmp.Or(units...); len(units) > 1 {
 			in.fail("units", "names more than one Unit, and reconcile runs one", "use converge for several")
 		}
-		return r
+		return callOf((*engine.Engine).Reconcile, r)
 	case params.Rollback:
-		return bound(in, params.RollbackFields)
+		return callOf((*engine.Engine).Rollback, bound(in, params.RollbackFields))
 	case params.Delete:
 		r, kind := bound(in, params.DeleteFields), cmp.Or(in.text("kind"), "unit")
 		if r.Kind = map[string]string{"stack": "Stack", "stacktemplate": "StackTemplate"}[kind]; r.Kind == "" && kind != "unit" {
 			in.fail("kind", fmt.Sprintf("is %q", kind), "use unit, stack or stacktemplate")
 		}
-		return r
+		return callOf((*engine.Engine).Delete, r)
 	case params.Verify:
 		r := bound(in, params.VerifyFields)
 		r.Able = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
-		return r
+		return callOf((*engine.Engine).Verify, r)
 	case params.Recover:
-		return bound(in, params.RecoverFields)
+		return callOf((*engine.Engine).RecoverLeases, bound(in, params.RecoverFields))
 	case params.LiftHold:
-		return &engine.LiftRequest{Target: target}
+		return callOf((*engine.Engine).LiftHold, &engine.LiftRequest{Target: target})
 	case params.CheckCandidate:
 		if in.event.Candidate.Head == "" || in.event.Candidate.Base == "" {
 			in.fail("operation", "is check-candidate, and the event "+in.event.Name+" is about neither a pull request nor a merge group",
 				"start it on pull_request and merge_group")
 		}
-		return &in.event.Candidate
+		return new(checkCandidateCall(in.event.Candidate))
 	case params.Validate:
-		r := &validation.Request{}
+		r := &validateCall{}
 		in.bind(params.Fields{"environment": &r.Environments})
 		return r
 	case params.Status:
 		if target.Environment == "" {
 			return in.query(string(inspect.EnvironmentFamily))
 		}
-		return bound(in, params.StatusFields)
+		return callOf((*engine.Engine).Status, bound(in, params.StatusFields))
 	case params.Get:
 		return in.query(cmp.Or(in.text("kind"), string(observed.UnitFamily)))
 	}
@@ -120,13 +119,14 @@ func (in inputs) call() any {
 }
 
 // followUp returns the converge that deploys a rollback or deletion, or nil. It applies no documents, which would undo the change.
-func (in inputs) followUp(first any) *engine.ConvergeRequest {
+func (in inputs) followUp(first Call) Call {
 	if !params.Named("converge").InputOf(in.op) || in.boolean("dry") || in.text("converge") == "false" {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
 	next.Units = nil // a rollback also restores consumers
-	if d, ok := first.(*engine.DeleteRequest); ok {
+	if c, ok := first.(*engineCall[engine.DeleteRequest]); ok {
+		d := c.Request
 		if d.KeepResources || d.TornDownByHand || d.Cancel {
 			return nil
 		}
@@ -134,16 +134,16 @@ func (in inputs) followUp(first any) *engine.ConvergeRequest {
 			next.Units = []string{d.Name}
 		}
 	}
-	return next
+	return callOf((*engine.Engine).Converge, next)
 }
 
-func (in inputs) query(selector string) *inspect.Query {
+func (in inputs) query(selector string) Call {
 	if err := inspect.CheckSelector(selector); err != nil {
 		in.fail("kind", "cannot be used: "+err.Error(), "")
 	}
 	q := bound(in, params.GetFields)
 	q.Selector, q.Output = selector, inspect.Table
-	return q
+	return (*getCall)(q)
 }
 
 // selectRevision completes the source of a request. With atEvent, it defaults to the commit of the event.

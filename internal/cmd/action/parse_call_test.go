@@ -2,8 +2,9 @@ package action
 
 import (
 	"cmp"
-	"reflect"
 	"testing"
+
+	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
@@ -23,7 +24,7 @@ func TestSharedOptionsReachTheRequest(t *testing.T) {
 				return inputs{&parser{get: func(name string) string { return given[name] }}, op}.request("/repo")
 			}
 			// The default of authored depends on the operation; TestParse covers it.
-			if o.Name != "authored" && reflect.DeepEqual(request(""), request(value)) {
+			if o.Name != "authored" && gocmp.Equal(request(""), request(value), ignoreMethod) {
 				t.Errorf("%s ignores the input %s", op, o.Name)
 			}
 		}

@@ -83,21 +83,21 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit}, Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: commit}), Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
 			map[string]string{"environment": "dev", "files": "a.yaml\n\n b c.yaml \r\n", "source-revision": "def"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}), Trust: abc, Settings: repo}}},
 		},
 		{
 			"schedule converges and verifies",
 			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit}, Trust: abc, Settings: elsewhere},
-				{Operation: params.Verify, Environment: "dev", Call: &engine.VerifyRequest{Target: dev, Able: true}, Trust: abc, Settings: elsewhere},
+				{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: commit}), Trust: abc, Settings: elsewhere},
+				{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &engine.VerifyRequest{Target: dev, Able: true}), Trust: abc, Settings: elsewhere},
 			}},
 		},
 		{
@@ -128,35 +128,35 @@ func TestParse(t *testing.T) {
 			"a named converge does what an event's does",
 			map[string]string{"operation": "converge", "environment": "dev", "unit": "a"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: commit, Units: []string{"a"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: commit, Units: []string{"a"}}), Trust: abc, Settings: repo}}},
 		},
 		{
 			"converge applies nothing with authored false",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}), Trust: abc, Settings: repo}}},
 		},
 		{
 			"a rollback is deployed",
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: params.Rollback, Environment: "dev", Call: &engine.RollbackRequest{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}, Trust: abc, Settings: repo},
-				{Operation: params.Converge, Environment: "dev", Call: &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}}, Trust: abc, Settings: repo},
+				{Operation: params.Rollback, Environment: "dev", Call: callOf(nil, &engine.RollbackRequest{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}), Trust: abc, Settings: repo},
+				{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}}), Trust: abc, Settings: repo},
 			}},
 		},
 		{
 			"named verify fails on drift",
 			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
 			Event{Name: "schedule", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: &engine.VerifyRequest{Target: dev, Units: []string{"a"}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &engine.VerifyRequest{Target: dev, Units: []string{"a"}}), Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
 		},
 		{
 			"unused inputs cause warnings",
 			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "max-parallel": "3", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
 			Event{Name: "push", SHA: "abc"},
 			Job{
-				Requests: []Request{{Operation: params.Promote, Environment: "b", Call: &engine.PromoteRequest{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}, Trust: abc, Settings: params.Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
+				Requests: []Request{{Operation: params.Promote, Environment: "b", Call: callOf(nil, &engine.PromoteRequest{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}), Trust: abc, Settings: params.Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
 				Warnings: []string{
 					`input "max-parallel" is ignored: the operation promote does not use it`,
 					`input "comment-mode" is ignored: the operation promote does not use it`,
@@ -177,7 +177,7 @@ func TestParse(t *testing.T) {
 					tt.want.Requests[i].FailOn.Unpublished, tt.want.Requests[i].FailOn.Stuck = true, true
 				}
 			}
-			if diff := cmp.Diff(tt.want, got); diff != "" {
+			if diff := cmp.Diff(tt.want, got, ignoreMethod); diff != "" {
 				t.Errorf("job (-want +got):\n%s", diff)
 			}
 		})
@@ -235,3 +235,6 @@ func TestSecretsDoNotShow(t *testing.T) {
 		t.Errorf("Reveal = %q", got)
 	}
 }
+
+// ignoreMethod skips the function in an engineCall, which cannot be compared.
+var ignoreMethod = cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".method" }, cmp.Ignore())

@@ -65,7 +65,7 @@ func (c *prepareCall) resolve(ctx context.Context, e *engine.Engine) error {
 	return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
 }
 
-func (c *prepareCall) run(ctx context.Context, e *engine.Engine) (Result, error) {
+func (c *prepareCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
 	outcome, err := e.ResolveDesired(ctx, c.Target, c.DesiredRevision)
 	result := Result{Outcome: outcome, Prepared: true}
 	if err != nil && !errors.As(err, new(*environment.MissingRefError)) { // a new environment has no desired branch yet

@@ -12,8 +12,8 @@ type Request struct {
 	Operation params.Operation
 	// Environment is the one that reports name: the target, in a promotion.
 	Environment string
-	// Call points to the operation's own request, such as an engine.ConvergeRequest. It is nil for comment, which needs no engine.
-	Call any
+	// Call is nil for comment, which needs no engine.
+	Call Call
 	params.Settings
 	// Review holds the conditions for applying a plan. PlanAuthor is another account whose plan comments count.
 	Review     review.Policy

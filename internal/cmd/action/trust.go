@@ -48,14 +48,14 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		}
 	case *prepareCall:
 		revision, readOnly = c.SourceRevision, &c.ApplyRequest
-	case *engine.ApplyRequest:
-		if revision = c.SourceRevision; c.Dry {
-			readOnly = c
+	case *engineCall[engine.ApplyRequest]:
+		if revision = c.Request.SourceRevision; c.Request.Dry {
+			readOnly = c.Request
 		}
-	case *engine.ConvergeRequest:
-		revision = c.SourceRevision
-	case *engine.PromoteRequest:
-		revision = c.SpecificationRevision
+	case *engineCall[engine.ConvergeRequest]:
+		revision = c.Request.SourceRevision
+	case *engineCall[engine.PromoteRequest]:
+		revision = c.Request.SpecificationRevision
 	}
 	if req.Untrusted == nil && len(req.TrustedCommits) > 0 {
 		trusted, reason, err := e.Checkout.Trusts(ctx, req.TrustedCommits, revision)

@@ -39,9 +39,6 @@ type Request = builder.Request
 // Apply builds the desired state from the given documents and publishes it (docs/spec/b-apply-references.md).
 func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	if err := CheckGateCovers(r.GateCovers); err != nil {
-		return operation.Outcome{}, err
-	}
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return operation.Outcome{}, err

@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -31,14 +30,6 @@ const (
 
 // GateCoverings returns the valid values of Request.GateCovers.
 func GateCoverings() []string { return []string{CoversStep, CoversChain} }
-
-// CheckGateCovers refuses an unknown value.
-func CheckGateCovers(word string) error {
-	if word == "" || slices.Contains(GateCoverings(), word) {
-		return nil
-	}
-	return &operation.UsageError{Message: fmt.Sprintf("--gate-covers is %q; use %s or %s", word, CoversStep, CoversChain)}
-}
 
 // A Chain is a change in progress that one merge approved as a whole.
 type Chain struct {

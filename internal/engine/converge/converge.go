@@ -66,7 +66,7 @@ func (r Request) check(scope *environment.Scope) error {
 	if r.MaxSteps < 0 {
 		return &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
-	return errors.Join(checkEqualInputs(r.EqualInputs), apply.CheckGateCovers(r.GateCovers))
+	return nil
 }
 
 // Converge applies the documents of the request, if any, and runs drivers until nothing is left to do.

@@ -2,24 +2,13 @@ package converge
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
-
-// checkEqualInputs refuses an unknown policy.
-func checkEqualInputs(word runner.EqualInputs) error {
-	switch word {
-	case "", runner.RunEqual, runner.PlanEqual, runner.CarryEqual:
-		return nil
-	}
-	return &operation.UsageError{Message: fmt.Sprintf("--equal-inputs is %q; use run, plan or carry", word)}
-}
 
 // equalInputs returns the policy if a Unit differs from its deployed document only in the fingerprints of its producers' Receipts.
 // Units with artifacts always run, because an artifact names its document.

@@ -60,9 +60,6 @@ type Request struct {
 // which error wins when several things are wrong (docs/spec/f-promotion-git-action.md, section 3.1).
 func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	if err := apply.CheckGateCovers(r.GateCovers); err != nil {
-		return operation.Outcome{}, err
-	}
 	t, err := svc.openPromotionTarget(ctx, r)
 	if err != nil {
 		return operation.Outcome{}, err
