@@ -10,6 +10,7 @@ need git git
 need openssl openssl
 need curl curl
 need_kubernetes
+need_terraform
 
 read -ra packages <<<"${PACKAGES:-./test/kube ./test/releases}"
 go test -run '^$' "${packages[@]}" >/dev/null # compile before the servers compete for the processors
@@ -79,5 +80,6 @@ kube-controller-manager --kubeconfig "$work/kubeconfig" --secure-port 0 --leader
 
 # The tests mostly wait for controllers, so more of them run at once than there are processors.
 # The skipped tests need no cluster, and hack/test.sh runs them.
-GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt \
-    go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip '^TestReleases|^TestRollbackWithoutHold$' "$@"
+export GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt
+go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip '^TestReleases|^TestRollbackWithoutHold$' "$@"
+go test ./test/scripts -count=1 -run TestDriverContract/Kubernetes "$@"
