@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// reconcile runs the driver for effect. It does not publish: the evidence is returned with the result, and the driver's
-// error for what it says of the effect.
+// reconcile runs the driver and returns its result and error, without publishing them.
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, driver.Result, error) {
 	var evidence driver.Result
 	var failure error

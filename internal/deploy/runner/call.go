@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// callReport is what a driver says of its work, for reports.
+// A callReport is the part of a driver's result that is reported.
 type callReport struct {
 	changes  driver.Changes
 	text     string
@@ -25,8 +25,7 @@ type callReport struct {
 	checkOutput, approval string
 }
 
-// reportCall prepares the Unit's directories, calls the driver through call, and removes the directories again. It is the one way
-// by which what a driver says comes in: no text of it passes without the Masker.
+// reportCall runs a driver call under the Unit's limits and the review policy, and returns its redacted result.
 func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
@@ -133,7 +132,7 @@ func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Uni
 	return w.callDriver(ctx, task, report.Verify, func(_ context.Context, _ driver.Driver, u driver.Unit) error { return call(u) })
 }
 
-// sameAt tells whether a commit of the desired ref has the Unit as it is. The ref may have moved on since the driver was started.
+// sameAt implements driver.Unit.SameAt. It fetches, because the branch may have moved since the driver started.
 func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string) (bool, error) {
 	store, ref := w.executor.store, w.scope.Refs.Desired
 	heads, err := store.Remote.Fetch(ctx, ref)
@@ -150,11 +149,10 @@ func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string)
 	return then.BlobID(u.Path) == u.Blob, nil
 }
 
-// trees are what files for people are written into only without following links; see outfile.
+// trees returns the directories in which reports are written without following links; see outfile.
 func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }
 
-// earlierBuild are the artifacts of a Unit's last Receipt when the document that it is about built the same from the same files: then
-// only where they go has changed. What cannot be read counts as another build.
+// earlierBuild returns the Artifacts of the last Receipt if only their targets are known to have changed since.
 func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document.Node {
 	now := t.Unit.Source()
 	if t.Earlier == nil || t.Receipt == nil || t.Rebuild || now == nil {
@@ -175,7 +173,7 @@ func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document
 	return t.Earlier
 }
 
-// checkClaim asks whether what a Unit manages is its own.
+// checkClaim refuses a claim that belongs to another Unit.
 func (w *Session) checkClaim(ctx context.Context, unit string, action report.Action, claim driver.Claim, src *resource.Source) error {
 	index, err := w.checkouts.Index(ctx, src.Revision)
 	if err != nil {
@@ -184,7 +182,7 @@ func (w *Session) checkClaim(ctx context.Context, unit string, action report.Act
 	return w.claims.Check(ctx, unit, action, claim, index.FileSystem(), path.Clean(src.Path))
 }
 
-// movedFrom compares what the Unit claims with what it claimed when it was applied last. Both are read from document and source.
+// movedFrom implements driver.Unit.MovedFrom by static analysis.
 func (w *Session) movedFrom(ctx context.Context, t Task) string {
 	before := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
 	if before == nil || before.Kind != t.Unit.Kind {

@@ -1,6 +1,5 @@
-// Package runner is one driver call and all that stands around it: the lease or lock under which it runs, the Unit's source and private
-// directories, the limits, the masking of all that the driver says, and the publication of its evidence. Plan, verify, apply, teardown and
-// rendering are the same call with another question. Which Units are run, and when, is decided above.
+// Package runner runs one driver operation on one Unit: it locks the Unit, checks out its source, calls the driver under the Unit's
+// limits and the review policy, and records the result. The engine decides which Units run, and when.
 package runner
 
 import (
@@ -21,12 +20,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Config is what driver calls need of their surroundings.
+// Config holds the dependencies of driver calls.
 type Config struct {
-	// Environments are those of the checkout, with their branches.
 	Environments *environment.Repository
-	// Root is the worktree's directory. Workspace is the job's, which may hold several clones, "" outside of one. What is written there
-	// for people follows no links.
+	// Root is the worktree. Workspace is the job's workspace, which may hold several clones, or "".
 	Root, Workspace string
 	// Repository is the web address of the repository, "" when its remote has none.
 	Repository string
@@ -36,9 +33,9 @@ type Config struct {
 	Drivers driver.Registry
 	// Env is the job's environment without the variables that are withheld from drivers.
 	Env []string
-	// Images tells what registries have; nil asks none.
+	// Images checks pinned images; nil disables that.
 	Images Images
-	// Masker hides secret values in what drivers say; nil hides nothing.
+	// Masker redacts the output of drivers. It may be nil.
 	Masker *driver.Masker
 	// Emit receives the events; they need not be masked.
 	Emit func(report.Event)
@@ -48,9 +45,9 @@ type Config struct {
 	LeaseOwner string
 	// LockDir is where runs of this machine keep each other from running a Unit, in Projects without leases; "" is nowhere.
 	LockDir string
-	// StateDir is the user's directory for what outlives a run on this machine; "" is none.
+	// StateDir stores files that outlive a run on this machine; "" for none.
 	StateDir string
-	// WorkflowRun asks the forge whether an attempt of a workflow run is over; nil when there is none to ask.
+	// WorkflowRun queries the forge about a workflow run. It is nil without a forge.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
 	// Review holds the conditions for applying a plan.
 	Review review.Policy
@@ -61,11 +58,10 @@ type Config struct {
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.
 type Executor struct {
 	Config
-	Leases  *leases.Inspector
-	Holds   *rescue.Holds
-	Secrets *secrets.Guard
-	store   *gitstate.Store
-	// recording is what is known of the right to publish evidence.
+	Leases    *leases.Inspector
+	Holds     *rescue.Holds
+	Secrets   *secrets.Guard
+	store     *gitstate.Store
 	recording recording
 	// head is the worktree's HEAD, read once: Receipts name it.
 	head struct {
@@ -92,18 +88,18 @@ func (e *Executor) tempDir(pattern string) (string, error) {
 	return dir, nil
 }
 
-// Controller is what Receipts say of the program that wrote them (chapter A, section 7).
+// Controller describes this program in Receipts.
 type Controller struct {
 	Version string
 	// Revision is the commit of the running workflow, "" to take the worktree's HEAD.
 	Revision string
 	// WorkflowURL is the run's page, "" outside of a workflow.
 	WorkflowURL string
-	// By is who or which run is at work, for records that people read; "" is not known.
+	// By names the user or run for records, or is "".
 	By string
 }
 
-// controllerRevision is the commit of the running workflow, else the worktree's HEAD, "" in a repository without commits.
+// controllerRevision returns the workflow's commit, else the worktree's HEAD, else "".
 func (e *Executor) controllerRevision(ctx context.Context) string {
 	if e.Controller.Revision != "" {
 		return e.Controller.Revision

@@ -12,20 +12,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// What a Unit pins must still be there when it is used: an image may be deleted from its registry long after its Receipt was written,
-// and a rollback or a promotion comes back to old ones. So each image that a document names is looked up before the driver runs.
+// A pinned image may have been deleted from its registry, especially before a rollback or promotion. Each is therefore looked up
+// before the driver runs.
 
-// Images tells what registries have.
+// Images queries registries.
 type Images interface {
-	// Has tells whether a registry has what REPOSITORY@DIGEST names. An error says that it could not be asked.
+	// Has reports whether REPOSITORY@DIGEST exists.
 	Has(ctx context.Context, uri string) (bool, error)
 	// Check is an error when it lacks a signature that the run requires, or when that cannot be seen.
 	Check(ctx context.Context, uri string) error
 }
 
-// missingImage is the fault of the first image of a task that is gone from its registry, or not signed as required, nil when there is none.
-// A registry that cannot be asked is none of this run's business: the cluster or the cloud that pulls from it may well be able to. But who
-// requires signatures wants to see them.
+// missingImage returns an error for the first pinned image that is missing or lacks a required signature. An unreachable registry is
+// an error only if signatures are required, because the cluster may still be able to pull from it.
 func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driver.Error {
 	images := w.executor.Images
 	if images == nil {
@@ -38,8 +37,8 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 		group.Go(func() error {
 			there, err := images.Has(ctx, p.URI)
 			if gone[i] = err == nil && !there; err != nil && ctx.Err() == nil {
-				_, _ = fmt.Fprintf(log, "NOTE    whether %s is there could not be seen: %v\n", p.URI,
-					err) // a transcript that is full must not stop the work
+				_, _ = fmt.Fprintf(log, "NOTE    cannot check whether %s exists: %v\n", p.URI,
+					err) // a log error must not stop the run
 			}
 			if !gone[i] {
 				unsigned[i] = images.Check(ctx, p.URI)
@@ -47,7 +46,7 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 			return nil
 		})
 	}
-	_ = group.Wait() // no function of it fails
+	_ = group.Wait() // the functions return no error
 	for i, p := range t.Images {
 		if gone[i] {
 			return &driver.Error{Op: "look up " + p.URI,
@@ -65,7 +64,7 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 	return nil
 }
 
-// imageRemedy is the way to an image that is there.
+// imageRemedy explains how to replace a missing image.
 func imageRemedy(environment, unit string, p observed.ImagePin) string {
 	switch {
 	case p.Producer == "":

@@ -18,16 +18,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Lock keeps others from running a Unit: by its lease, or without leases by the lock of this machine.
+// A Lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
 type Lock struct {
 	lease *resource.EffectLease // nil without leases
 	// file holds the lock of this machine, nil without one.
 	file *os.File
 }
 
-// Lock gets hold of the Unit and then looks again whether there is anything to do: its document must still be the desired
-// one, and nobody may have made it true meanwhile. When the effect must not start, ok is false and the result says why. The
-// task learns the lease's token.
+// Lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
+// and the result has the reason. It stores the lease's token in the task.
 func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, result report.UnitResult, ok bool) {
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
 		Producers: t.Unit.Producers()}
@@ -71,8 +70,7 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 	return h, result, reason == ""
 }
 
-// lockOrLease acquires the lease, or without leases the lock of this machine. waited tells that time has passed since the state was
-// read, so that it has to be read again.
+// lockOrLease acquires the lease or the local lock. waited reports that the state must be read again.
 func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, waited bool, err error) {
 	if s.Leases == nil {
 		f, waited, err := locallock.Acquire(ctx, e.LockDir, locallock.Name(e.Root, s.Environment, t.Unit.Name),
@@ -82,7 +80,7 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 	l, err := e.acquireLease(ctx, s, t, destroy)
 	var held *lease.HeldError
 	if err != nil {
-		if !errors.As(err, &held) { // it may be there nevertheless
+		if !errors.As(err, &held) { // the push may have succeeded anyway
 			e.releaseLease(ctx, s, l)
 		}
 		return nil, false, err
@@ -91,13 +89,13 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 	return &Lock{lease: l}, true, nil
 }
 
-// Unlock lets go of a Unit.
+// Unlock releases a Unit.
 func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
 	e.releaseLease(ctx, s, h.lease)
 	locallock.Release(h.file)
 }
 
-// acquireLease takes the lease for what the Unit is at the task's desired revision.
+// acquireLease takes the Unit's lease at the task's desired revision.
 func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (*resource.EffectLease, error) {
 	desired, err := e.store.SourceSnapshot(ctx, t.DesiredRevision)
 	if err != nil {
@@ -128,8 +126,7 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 	})
 }
 
-// recheck reads the heads after the lease was acquired. A reason means that the effect must not start; done, that another
-// run has done it.
+// recheck reads the branches again. A reason means that the driver must not start; done, that another run deployed the Unit.
 func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, destroy bool) (reason string, done bool, err error) {
 	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
 	if err != nil {
@@ -165,9 +162,8 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 	return journal.DeployedElsewhere, true, nil
 }
 
-// unlockAfter lets go of a Unit after an effect: a definite end releases it, success or failure alike. When the tool was killed
-// nobody knows what it did, or still does elsewhere; then the lease stays and the result says how to recover it (chapter D,
-// 6.6).
+// unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
+// result explains the recovery (docs/spec/d-reconcile.md, section 6.6).
 func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Lock, t Task, effect error, result *report.UnitResult) {
 	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
 		result.Err += "\n" + e.Masker.String(e.Holds.Add(ctx, s, h.lease, t.Unit, left))
@@ -182,7 +178,7 @@ func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Loc
 	e.Unlock(ctx, s, h)
 }
 
-// releaseLease gives a lease back; a failure is a warning, since the effect's outcome stands.
+// releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.
 func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) {
 	if l == nil {
 		return
@@ -196,7 +192,7 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	}
 }
 
-// effectUnknown tells whether any error in err's tree is a tool that was killed.
+// effectUnknown reports whether any error in err's tree comes from a killed tool.
 func effectUnknown(err error) bool {
 	if known, ok := err.(*driver.Error); ok && known.EffectUnknown { //nolint:errorlint // the whole tree is walked below
 		return true

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// lineLog turns what a driver writes into events, line by line.
+// lineLog turns a driver's output into one event per line.
 type lineLog struct {
 	mu   sync.Mutex
 	part bytes.Buffer

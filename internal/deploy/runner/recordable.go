@@ -8,8 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An UnrecordableError tells that the remote would not take Receipts. An effect without evidence would be repeated by every
-// run, so that none begins.
+// An UnrecordableError reports that the remote would refuse Receipts. No driver starts, because every run would repeat its work.
 type UnrecordableError struct {
 	Ref string
 	Err error
@@ -19,16 +18,15 @@ func (e *UnrecordableError) Error() string {
 	return fmt.Sprintf("the remote would refuse the Receipts on %s, and every run would do it again: %s", e.Ref, e.Err)
 }
 
-// Unwrap returns what the remote said.
 func (e *UnrecordableError) Unwrap() error { return e.Err }
 
-// recording is what this run knows of its right to publish evidence, by branch: nil is that it may.
+// recording caches the results of checkRecordable by branch.
 type recording struct {
 	mu    sync.Mutex
 	known map[string]error
 }
 
-// checkRecordable asks, once a run and before its first effect, whether evidence may be published on the observed branch.
+// checkRecordable checks once per run that the observed branch accepts pushes.
 func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope) error {
 	e.recording.mu.Lock()
 	defer e.recording.mu.Unlock()

@@ -15,8 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// A Renderer lets the drivers render what the desired state needs, each in a checkout of the Unit's source. A run builds its
-// candidate again and again, so what was rendered for a spec is kept as long as the Unit's spec stays the same.
+// A Renderer renders the payloads of a candidate. A run builds many candidates, so it caches each Unit's last payload.
 type Renderer struct {
 	executor    *Executor
 	environment string
@@ -99,7 +98,7 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ dri
 	return e.Drivers.Materializer(request.Kind).Materialize(ctx, task)
 }
 
-// renderError is a driver's failure as a fault of the Unit's document, where it names the part of the spec that caused it.
+// renderError turns a driver's error with a pointer into an error of the Unit's document.
 func renderError(request desired.Rendering, err error) error {
 	var failure *driver.Error
 	if !errors.As(err, &failure) || failure.Pointer == "" {

@@ -11,11 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// EqualInputs says what is done about a Unit whose new document says the same as the one that its Receipt is about, and differs by
-// the fingerprints of what it was resolved from only.
+// EqualInputs is the policy for a Unit whose document differs from the deployed one only in resolvedInputs.
 type EqualInputs string
 
-// What may be done about it.
+// The policies.
 const (
 	RunEqual   EqualInputs = "run"   // the driver runs, as for any other change
 	PlanEqual  EqualInputs = "plan"  // the driver plans, and runs only if there is something to do
@@ -56,7 +55,7 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 	return result, true
 }
 
-// outputsUnchanged tells whether a plan shows no output that is another one than recorded. Those that are not observed do not count.
+// outputsUnchanged reports whether the planned values of all recorded outputs are unchanged.
 func outputsUnchanged(planned, recorded *document.Node) bool {
 	if planned == nil || recorded == nil {
 		return true

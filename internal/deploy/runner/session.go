@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Session prepares what drivers need: the Unit's source at its pinned revision, private directories, a transcript.
+// A Session runs the drivers of one run on one environment.
 type Session struct {
 	executor    *Executor
 	scope       *environment.Scope
@@ -28,7 +28,7 @@ type Session struct {
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }
 
-// A ClaimChecker refuses what a driver says that its Unit manages, when that is another Unit's. present is the source of the Unit in dir.
+// A ClaimChecker refuses a claim that belongs to another Unit. present is the source tree of the Unit in dir.
 type ClaimChecker interface {
 	Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error
 }

@@ -18,7 +18,7 @@ type Task struct {
 	ReportDir       string
 	Reason          string
 	Reapply         bool   // run although the Receipt is current
-	Rebuild         bool   // build anew what is there already
+	Rebuild         bool   // build again although the result exists
 	Accept          bool   // a result that differs from the recorded one takes its place
 	Contended       bool   // other runs work on the same Units: look before the lease is asked for
 	lease           string // token of the effect lease that is held, "" without
@@ -28,15 +28,15 @@ type Task struct {
 	Replace []string
 	// Redeploy and Clean are passed to driver.Unit.
 	Redeploy, Clean bool
-	// Equal is what to do when the document says the same as the one that Receipt is about; "" is for a document that does not.
+	// Equal is set if the document differs from the Receipt's only in resolvedInputs.
 	Equal EqualInputs
-	// Mended is the Unit of a teardown with a newer source, for when its own fails; nil for none.
+	// Mended is the Unit with the fallback source of a teardown, or nil.
 	Mended *observed.Unit
-	// Ended is called when the driver has ended and only its evidence is still to be published; nil for nobody to tell.
+	// Ended, if set, is called after the driver has returned and before its result is published.
 	Ended func()
-	// Recorded are the artifacts that the last Receipt describes, when it is about this very document.
+	// Recorded holds the Artifacts of the last Receipt, if that is for this document.
 	Recorded map[string]*document.Node
-	// Payload and Published are those of driver.Unit.
+	// Payload and Published are passed to driver.Unit.
 	Payload, Published map[string][]byte
 	// RolledBack is passed to driver.Unit, and exempts an apply from the review policy.
 	RolledBack bool
@@ -44,11 +44,11 @@ type Task struct {
 	Candidate *Candidate
 	// Declarations are the Units of the documents that the run applies, if any.
 	Declarations []desired.Declaration
-	// Earlier are the artifacts that the last Receipt describes, whatever document it is about.
+	// Earlier holds the Artifacts of the last Receipt, for any document.
 	Earlier map[string]*document.Node
-	// Images are those that the document pins.
+	// Images lists the images that the document pins.
 	Images []observed.ImagePin
-	// Evidence is that of a teardown which is done already, nil for none.
+	// Evidence is set if the teardown has already finished.
 	Evidence *resource.TeardownEvidence
 	// Observed is the head of the observed branch when the task was made. Apply needs it.
 	Observed *gitstate.Snapshot
@@ -66,7 +66,6 @@ type Task struct {
 	journal *journal.Journal
 }
 
-// driverEnded tells that no driver of the task runs any more.
 func (t Task) driverEnded() {
 	if t.Ended != nil {
 		t.Ended()

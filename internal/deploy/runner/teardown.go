@@ -18,9 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// Destroy progresses the deletion of one marked Unit on which nothing depends (chapter D, 7.3): its driver tears down
-// what it made, the evidence of that is published on the observed ref, and then the Unit is finalized: a tombstone takes its
-// place on the desired ref. A run that was stopped in between is resumed where it was: evidence is never repeated.
+// Destroy deletes a marked Unit that has no dependents (docs/spec/d-reconcile.md, section 7.3). It runs the driver, publishes the
+// teardown evidence and replaces the Unit with a tombstone. An interrupted deletion resumes after its last step.
 func (w *Session) Destroy(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	result := e.tearDownAndFinalize(ctx, w, t)
@@ -146,8 +145,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 	return nil
 }
 
-// finalize replaces a torn down Unit by its tombstone (chapter D, 7.3 step 9). A change gate does not stop it: the mark was
-// what had to be approved.
+// finalize replaces a destroyed Unit with its tombstone. It needs no gate, because the deletion mark was reviewed.
 func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observed.Unit, leaseRef string) error {
 	tombstone := &resource.Tombstone{
 		GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: u.Metadata.Deletion.Generation,
@@ -161,7 +159,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 		case blob != u.Blob:
 			return nil, fmt.Errorf("%s changed on %s while the Unit was torn down; a deleting resource is frozen", u.Path, s.Refs.Desired)
 		}
-		var state *observed.State // what is asked of it is about the owner
+		var state *observed.State // needed only for a Unit with an owner
 		together := "Finalize deletion of %d Units"
 		tombstone.Partition = u.Metadata.Partition()
 		if u.Metadata.Owner != nil {
@@ -195,7 +193,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 	return nil
 }
 
-// emitCommit tells what an update published, if anything.
+// emitCommit reports the commit of an update, if any.
 func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, message, unit string) {
 	if n := len(result.Commits); n > 0 {
 		e.Emit(report.RefUpdated{Plane: plane, Ref: ref, Old: result.Before.Revision(), New: result.Commits[n-1],
@@ -203,7 +201,7 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 	}
 }
 
-// noTeardown says what to do about a Unit that no driver can tear down.
+// noTeardown returns the remedy for a Unit that no driver can tear down.
 func (e *Executor) noTeardown(t Task) string {
 	why := "drivers of kind " + t.Unit.Kind + " do not tear down"
 	if _, destroys := e.Drivers[t.Unit.Kind].(driver.Destroyer); destroys {

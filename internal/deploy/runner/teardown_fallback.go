@@ -12,12 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A marked Unit is frozen, with the source revision that it is pinned to. When the tool cannot tear down with that source,
-// because it never was valid or protects what it made, the Unit would stay for ever. So a teardown that failed is tried once
-// more with the source as it is in the run's revision, if it differs: from the Unit's document where it is among those of the
-// run, else at the same path. Where the state is stays as the frozen document and the pinned source say.
+// A marked Unit is pinned to its source revision. If that source is invalid or protects its resources, the teardown could never
+// succeed. It is therefore retried once with the run's revision, provided that the state location is the same.
 
-// destroyWithFallback tries a failed teardown once more with the mended source, if there is one.
+// destroyWithFallback retries a failed teardown with the fallback source, if there is one.
 func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report.UnitResult,
 	failure error) (report.UnitResult, *document.Node, error) {
 	if again, ok := w.withFallback(ctx, t, &result, failure); ok {
@@ -45,12 +43,11 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	}
 	w.executor.Emit(report.TeardownRetried{Unit: t.Unit.Name, Pinned: t.Unit.Source().Revision, Fallback: t.Mended.Source().Revision})
 	again := t
-	again.Unit, again.Reason = t.Mended, "marked for deletion; with the mended source"
+	again.Unit, again.Reason = t.Mended, "marked for deletion; with the fallback source"
 	return again, true
 }
 
-// stateMoved says why a newer source must not tear down: it keeps the state somewhere else, or there is no telling, so that
-// it would find nothing to destroy and what is there would be lost. It is "" when both keep it in one place.
+// stateMoved returns a reason if the fallback source may use another state, where it would find nothing to destroy.
 func (w *Session) stateMoved(ctx context.Context, t Task) string {
 	analysis := w.executor.Drivers.Analyze(t.Unit.Kind, driver.Subject{Spec: t.Unit.Spec})
 	if analysis.StateLocation == nil {

@@ -34,15 +34,14 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
 	case drift.Drifted:
 		result.Outcome, result.Reason = report.Drifted, "live infrastructure differs: "+result.Changes.String()
-	default: // what a plan would merely read again is nothing to show
+	default: // reads are not drift
 		result.Outcome, result.Changes, result.PlanText = report.Verified, driver.Changes{}, ""
 	}
 	w.executor.Emit(report.UnitFinished{Result: result})
 	return result
 }
 
-// changedOutputs are the recorded outputs that have another value in the world, with a text that shows both; none when nobody says what
-// the world has.
+// changedOutputs returns the recorded outputs whose live values differ, and a description of the differences.
 func changedOutputs(receipt *observed.Receipt, now *document.Node) (names []string, text string) {
 	if receipt == nil || now == nil {
 		return nil, ""

@@ -90,7 +90,7 @@ func (s *Sources) StateLocation(ctx context.Context, analysis driver.Analysis, s
 	return location, nil
 }
 
-// filesAt are the files directly in a source's directory, by name.
+// filesAt reads the files directly in a source's directory.
 func (s *Sources) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
 	index, err := s.Index(ctx, src.Revision)
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *Sources) filesAt(ctx context.Context, src *resource.Source) (map[string
 	return files, nil
 }
 
-// Claim is what a desired Unit claims as far as its document and source tell, nil when they do not.
+// Claim returns the claim that static analysis finds for a desired Unit, or nil.
 func (s *Sources) Claim(ctx context.Context, u *resource.Unit) *driver.Claim {
 	src := u.Source()
 	if src == nil {

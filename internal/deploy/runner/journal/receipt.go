@@ -13,8 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A ConflictError refuses a second, different result for the same desired Unit (chapter D, 4.3). The effect happened; the
-// recorded evidence stays.
+// A ConflictError refuses a second, different result for the same desired Unit (docs/spec/d-reconcile.md, section 4.3).
 type ConflictError struct{ Unit string }
 
 func (e *ConflictError) Error() string {
@@ -32,8 +31,7 @@ type Published struct {
 // A Replacement allows a result to differ from the one recorded for the same desired document.
 type Replacement struct{ Outputs, Anything bool }
 
-// Publish publishes the Receipt and the artifacts of one Unit (chapter D, sections 4 and 5). Receipts of other Units that
-// others publish meanwhile are kept. It goes on, for a while, when ctx was cancelled: the effect has happened.
+// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/d-reconcile.md, sections 4 and 5).
 func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement) (Published, error) {
 	s := j.Scope
 	artifacts, files, err := j.describeArtifacts(evidence, s.Project.WriteFormat)
@@ -72,7 +70,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			change.Edits = slices.Concat(change.Edits, inventory, deployment)
 			intact := existing != nil && existing.UnitBlob == j.Unit.Blob
 			if intact && len(existing.Artifacts) > 0 {
-				// Evidence that somebody changed proves nothing any more: it is written anew (chapter D, 4.3).
+				// Modified Artifacts are written again.
 				if intact, err = holdsArtifacts(current, j.Unit.Name, existing); err != nil {
 					return nil, err
 				}
@@ -115,8 +113,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	return out, nil
 }
 
-// revisionHolding finds the commit to record as the one that held the Unit: the present head of the desired ref when it still holds
-// the same document, else the commit that the run worked on (chapter D, 5).
+// revisionHolding returns the desired commit to record: the head if it still has the document, else the task's revision.
 func (j *Journal) revisionHolding(head *gitstate.Snapshot) (revision string, moved bool) {
 	if head != nil && head.BlobID(j.Unit.Path) == j.Unit.Blob {
 		return head.Revision(), false
@@ -174,8 +171,7 @@ func ReadReceipt(tree *gitstate.Snapshot, name string) (*resource.Receipt, error
 	return nil, nil
 }
 
-// receiptEdits writes a Receipt and its artifacts and removes what they replace: the Receipt in another format, and every
-// other file of the Unit's artifact directory.
+// receiptEdits writes a Receipt and its Artifacts, and removes other formats of the Receipt and stale Artifacts.
 func receiptEdits(tree *gitstate.Snapshot, name, path string, data []byte, artifacts map[string][]byte) []gitstate.Edit {
 	var edits []gitstate.Edit
 	for _, other := range resource.Representations(resource.UnitsPath + "/" + name) {
@@ -195,7 +191,7 @@ func receiptEdits(tree *gitstate.Snapshot, name, path string, data []byte, artif
 	return edits
 }
 
-// holdsArtifacts tells whether the artifact files of a Unit are exactly those that its Receipt describes.
+// holdsArtifacts reports whether a Unit's Artifact files match its Receipt exactly.
 func holdsArtifacts(tree *gitstate.Snapshot, name string, r *resource.Receipt) (bool, error) {
 	var described, files []string
 	for _, d := range r.Artifacts {
@@ -219,7 +215,7 @@ func holdsArtifacts(tree *gitstate.Snapshot, name string, r *resource.Receipt) (
 	return slices.Equal(described, files), nil
 }
 
-// changedFields name what differs between two results: "outputs url", or the member itself.
+// changedFields names the fields and outputs that differ between two results.
 func changedFields(was, now *document.Node) []string {
 	var out []string
 	for _, f := range now.Fields() {

@@ -16,12 +16,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// LookupTimeout bounds the question whether the run that holds a lease is over: its answer only words a message.
+// LookupTimeout limits a query about a lease's holder.
 const LookupTimeout = 10 * time.Second
 
-// Reason says who holds a Unit, since when and where to look, and what can be done about it. uid is that of the Unit that
-// waits, "" when it does not matter. The command that takes the lease away is named only where the holder is known to be over:
-// printed beside a run that works, somebody would use it.
+// Reason describes the holder of a lease and the remedy. uid is the UID of the waiting Unit, or "". It names the recovery command only
+// if the holder has ended, so that operators do not release an active lease.
 func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
 	if kept := keptReason(s.Environment, l); kept != "" {
 		return kept
@@ -48,7 +47,7 @@ func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resour
 		who, s.Environment)
 }
 
-// heldSince is how long a lease is held, in words; "" when that is not known.
+// heldSince describes the age of a lease, or returns "".
 func (in *Inspector) heldSince(ctx context.Context, s *environment.Scope, l *resource.EffectLease) string {
 	if s.Leases == nil {
 		return ""
@@ -58,7 +57,7 @@ func (in *Inspector) heldSince(ctx context.Context, s *environment.Scope, l *res
 	at, exact, err := s.Leases.Since(ctx, l)
 	switch age := report.Duration(in.Now().Sub(at)); {
 	case err != nil || at.IsZero():
-		return "" // the message says what is known
+		return ""
 	case exact:
 		return " for " + age
 	default:
@@ -66,7 +65,7 @@ func (in *Inspector) heldSince(ctx context.Context, s *environment.Scope, l *res
 	}
 }
 
-// RunPage is the page of the workflow run that holds a lease, "" when there is none or the forge is not known.
+// RunPage returns the URL of the workflow run that holds a lease, or "".
 func (in *Inspector) RunPage(l *resource.EffectLease) string {
 	owner, ok := lease.ParseOwner(l.Owner)
 	if !ok || owner.Run == "" {
@@ -84,10 +83,10 @@ func (in *Inspector) RunPage(l *resource.EffectLease) string {
 	return ""
 }
 
-// A Holding is what is known of whoever holds a lease.
+// A Holding is the state of a lease's holder.
 type Holding string
 
-// What can be known of a holder.
+// The states of a holder.
 const (
 	HolderUnknown Holding = "unknown" // it may be at work
 	HolderWorks   Holding = "works"   // a process or a run that is known to be under way
@@ -98,7 +97,7 @@ const (
 // cancelled job is killed a minute after the job.
 const settled = 5 * time.Minute
 
-// HolderOf finds out whether the holder of a lease is over. gone tells that nothing which it had started can be at work any more.
+// HolderOf returns the state of a lease's holder. gone reports that all its processes must have stopped too.
 func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
 	switch lease.HolderOf(l, in.Owner) {
 	case lease.Abandoned:
@@ -126,7 +125,7 @@ func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (kno
 	found, err := in.workflowRun(ctx, run, attempt)
 	switch {
 	case err != nil:
-		return HolderUnknown, false // without an answer nobody claims anything
+		return HolderUnknown, false
 	case !found.Over:
 		return HolderWorks, false
 	}
@@ -136,7 +135,7 @@ func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (kno
 // runCacheTime is how long an answer of the forge about a run that is under way is good for.
 const runCacheTime = 10 * time.Second
 
-// knownRuns are answers of the forge about workflow runs: one run may hold many Units.
+// knownRuns caches the forge's responses, because one run may hold many leases.
 type knownRuns struct {
 	sync.Mutex
 	answers map[[2]int64]runAnswer // by run and attempt
@@ -148,7 +147,6 @@ type runAnswer struct {
 	at  time.Time
 }
 
-// workflowRun asks the forge about a run, not twice in a short time.
 func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (forge.Run, error) {
 	in.runs.Lock()
 	defer in.runs.Unlock()
@@ -167,7 +165,7 @@ func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (f
 	return found, err
 }
 
-// Stuck tells whether a Unit that is held waits for a person: its holder is over, or left something that has to be dealt with.
+// Stuck reports whether a lease needs an operator: its holder has ended, or left an unsaved state.
 func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return true
@@ -176,8 +174,7 @@ func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 	return known == HolderOver
 }
 
-// Replaceable tells whether a lease may be taken over without asking: nothing of the run that left it can be at work any more,
-// and no tool left anything for people.
+// Replaceable reports whether a lease may be taken over: all processes of its holder have stopped, and no state needs recovery.
 func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return false
@@ -192,7 +189,7 @@ func RecoverCommand(environment string, l *resource.EffectLease) string {
 		environment, l.QualifiedName, l.UID, l.Token)
 }
 
-// keptReason says why a lease stays after its run, "" for any other lease.
+// keptReason explains a lease that was kept for state recovery, or returns "".
 func keptReason(environment string, l *resource.EffectLease) string {
 	run, why, kept := lease.Kept(l)
 	if !kept {

@@ -32,11 +32,8 @@ type Inspector struct {
 	runs knownRuns
 }
 
-// Blocking finds the leases that forbid to change the named Units, by Unit. A lease counts when its holder works on this
-// environment: a branch may serve several, whose Units have the same names and even the same UIDs, so that only the
-// history of the desired branch tells whose lease it is. Leases of other environments never block (chapter D, 6.7).
-//
-// heads hold the lease branch, as the publication pins it.
+// Blocking returns the leases that forbid changing the named Units. heads must include the lease branch. Environments may share that
+// branch and even UIDs, so only leases from this desired branch's history count (docs/spec/d-reconcile.md, section 6.7).
 func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
 	observed *gitstate.Snapshot, changed []string) (map[string]*resource.EffectLease, error) {
 	if s.Leases == nil || len(changed) == 0 || current.Revision() == "" {
@@ -70,7 +67,7 @@ func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads m
 	return out, nil
 }
 
-// IsOurs tells whether the lease was taken for the environment with this desired branch.
+// IsOurs reports whether the lease was taken for the environment with this desired branch.
 func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *resource.EffectLease) (bool, error) {
 	if l.DesiredRevision == desired.Revision() {
 		return true, nil
@@ -78,9 +75,8 @@ func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *
 	return in.Store.History.IsAncestor(ctx, l.DesiredRevision, desired.Revision())
 }
 
-// EffectEnded tells whether it is recorded that the effect behind a lease has ended, so that a run which was stopped before
-// it released the lease needs nobody's help: the Receipt's controller carries the lease's token, or the Unit has a
-// tombstone (chapter D, 6.3 and 7.6).
+// EffectEnded reports whether the lease's work is recorded as finished: the Receipt, which may be nil, has its token, or the Unit has
+// a tombstone. Such a lease is safe to release (docs/spec/d-reconcile.md, sections 6.3 and 7.6).
 func (in *Inspector) EffectEnded(ctx context.Context, desired *gitstate.Snapshot, receipt *resource.Receipt,
 	l *resource.EffectLease) (bool, error) {
 	if receipt != nil && receipt.Controller.Get("lease").Str() == l.Token {
@@ -105,8 +101,7 @@ func (in *Inspector) EndedByReceipt(ctx context.Context, desired, observed *gits
 	return in.EffectEnded(ctx, desired, receipt, l)
 }
 
-// Ended are the leases that runs left behind although their effects have ended on record. others tells whether there
-// are leases besides.
+// Ended returns the leases whose work is recorded as finished. others reports whether more leases exist.
 func (in *Inspector) Ended(ctx context.Context, view *environment.View) (out []*resource.EffectLease, others bool, err error) {
 	leases, err := in.List(ctx, view.Scope)
 	if err != nil {
@@ -126,8 +121,7 @@ func (in *Inspector) Ended(ctx context.Context, view *environment.View) (out []*
 	return out, others, nil
 }
 
-// ReleaseEnded releases the leases that runs left behind although their effects have ended on record. It tells whether it
-// released any.
+// ReleaseEnded releases the leases that Ended returns, and reports whether there were any.
 func (in *Inspector) ReleaseEnded(ctx context.Context, view *environment.View) (bool, error) {
 	leases, _, err := in.Ended(ctx, view)
 	if err != nil {
@@ -136,13 +130,13 @@ func (in *Inspector) ReleaseEnded(ctx context.Context, view *environment.View) (
 	return in.ReleaseAll(ctx, view.Scope, leases)
 }
 
-// ReleaseAll releases leases whose effects have ended. It tells whether it released any.
+// ReleaseAll releases finished leases, and reports whether it released any.
 func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, leases []*resource.EffectLease) (bool, error) {
 	released := false
 	for _, l := range leases {
 		if err := s.Leases.Release(ctx, l); err != nil {
 			var other *lease.MismatchError
-			if errors.As(err, &other) { // somebody else released it and took it anew
+			if errors.As(err, &other) { // another run has taken it since
 				continue
 			}
 			return released, err
@@ -169,7 +163,7 @@ func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resourc
 	return leases, nil
 }
 
-// Report is tellLeases for the Units that are wanted.
+// Report reports the leases of the wanted Units. verbose always adds the recovery command.
 func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
 	leases, err := in.List(ctx, view.Scope)
 	if err != nil {
@@ -220,10 +214,10 @@ func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *r
 	return nil
 }
 
-// A LeasedError refuses to change the desired documents of Units whose effects may be under way (chapter D, 6.7).
+// A LeasedError refuses to change the desired documents of leased Units.
 type LeasedError struct {
 	Ref     string
-	Reasons map[string]string // Unit → who holds it, and how to recover
+	Reasons map[string]string // by Unit
 }
 
 func (e *LeasedError) Error() string {

@@ -17,13 +17,12 @@ import (
 // pollInterval is how often a lock that another process of this machine has is tried again.
 const pollInterval = 200 * time.Millisecond
 
-// Name is the name of the lock file that keeps runs of one clone from running a Unit at the same time. The
-// reference uses the same (chapter D, 3.1 step 3).
+// Name returns the name of a Unit's lock file. The Python implementation uses the same (docs/spec/d-reconcile.md, section 3.1).
 func Name(root, environment, unit string) string {
 	return "gitopsctr-effect-" + document.SHA256Hex([]byte(root+"\x00"+environment+"\x00"+unit)) + ".lock"
 }
 
-// Release removes the lock file and gives up the lock. Who waits for it finds that out and takes the next file.
+// Release removes and unlocks the file, which may be nil. Waiting runs then create a new one.
 func Release(f *os.File) {
 	if f != nil {
 		if current(f) {
@@ -34,19 +33,16 @@ func Release(f *os.File) {
 	}
 }
 
-// current tells whether a locked file still is the one that others lock: one that had the lock before may have removed it.
+// current reports whether a locked file is still at its path; the previous holder may have removed it.
 func current(f *os.File) bool {
 	there, err := os.Lstat(f.Name())
 	own, ownErr := f.Stat()
 	return err == nil && ownErr == nil && os.SameFile(there, own)
 }
 
-// Acquire waits for the Unit's lock on this machine, and tells whether it had to wait. It is for Projects without leases, whose runs on
-// one machine would otherwise not know of each other. It is nil where there is none to lock: a lock file that cannot be used, because
-// another user made it, locks nothing.
+// Acquire locks a file in dir, and calls onWait once if it must wait. It returns nil if dir is "" or another user owns the file.
 //
-// The tools of the Unit get the file as well, and with it the lock: one that lives on after its run was killed keeps the next
-// run waiting. Release takes it from all of them, for a run that knows the end.
+// The Unit's tools inherit the lock, so a tool that outlives a killed run keeps the next run waiting.
 func Acquire(ctx context.Context, dir, name string, onWait func()) (locked *os.File, waited bool, err error) {
 	if dir == "" {
 		return nil, false, nil

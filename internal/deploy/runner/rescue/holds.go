@@ -37,8 +37,7 @@ type Holds struct {
 	Now      func() time.Time
 }
 
-// KeepDir is where what a Unit's tool leaves for people is kept: the report directory, else a place in the user's state
-// directory. "" when there is neither.
+// KeepDir returns a directory for the files that a Unit's tool leaves, or "" without a state directory.
 func (h *Holds) KeepDir(s *environment.Scope, unit string) string {
 	if h.StateDir == "" {
 		return ""
@@ -46,8 +45,7 @@ func (h *Holds) KeepDir(s *environment.Scope, unit string) string {
 	return filepath.Join(h.StateDir, "recovery", s.Environment, filepath.FromSlash(unit), h.Now().UTC().Format("20060102T150405Z"))
 }
 
-// Add keeps a Unit from being run until somebody confirms that what its tool left was dealt with. It returns
-// what the report says of that.
+// Add blocks a Unit until its recovery is confirmed, and returns the instructions. l is nil without leases.
 func (h *Holds) Add(ctx context.Context, s *environment.Scope, l *resource.EffectLease, u *observed.Unit, left *driver.Leftover) string {
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
@@ -70,7 +68,7 @@ func (h *Holds) Add(ctx context.Context, s *environment.Scope, l *resource.Effec
 	err := h.writeLocalHold(s, u.Name, u.Metadata.UID, left)
 	text += "\nThis Project has no effect leases, so the Unit is blocked only on this machine. Do not run it elsewhere until the state is recovered. Set spec.effectLease in the Project to block every machine."
 	if err != nil {
-		text += "\nNot even this machine holds it: " + err.Error()
+		text += "\nIt could not be blocked on this machine: " + err.Error()
 	}
 	return text
 }
@@ -139,8 +137,7 @@ func (h *Holds) readLocalHold(s *environment.Scope, unit string) (*localHold, er
 	return held, nil
 }
 
-// Share has the lease that a killed run left say why it stays, so that every machine sees what only this one held. The
-// hold of this machine stays where there is no such lease.
+// Share moves a local hold to the lease of the killed run, if that exists, so that every machine sees it.
 func (h *Holds) Share(ctx context.Context, s *environment.Scope, unit string) error {
 	if s.Leases == nil {
 		return nil
@@ -169,7 +166,7 @@ func (h *Holds) Share(ctx context.Context, s *environment.Scope, unit string) er
 	return nil
 }
 
-// Reason says why this machine holds a Unit, "" when it does not.
+// Reason explains a Unit's local hold, or returns "".
 func (h *Holds) Reason(s *environment.Scope, unit string) (string, error) {
 	held, err := h.readLocalHold(s, unit)
 	if err != nil || held == nil {
@@ -201,8 +198,7 @@ func (h *Holds) Report(view *environment.View) error {
 	return nil
 }
 
-// Confirm lets a Unit go that this machine holds: what its tool left was dealt with. It is false when this machine holds
-// none of this name, which is an error without leases: then nobody else can hold it.
+// Confirm removes a Unit's local hold. A missing hold is an error only in a Project without leases.
 func (h *Holds) Confirm(s *environment.Scope, unit string) (released bool, err error) {
 	path := h.localHoldPath(s, unit)
 	err = fs.ErrNotExist

@@ -18,18 +18,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A tool outlives a run that is killed, and may leave a state that its backend did not take when nobody waits for it any more. So
-// before an effect the run writes down, beside its temporary files, whose effect it is and where such a state goes; the run that
-// removes these files looks for one first.
+// A tool may outlive a killed run and leave an unsaved state in its temporary directory. Each run therefore leaves a note there, which
+// a later run reads before it removes the directory.
 
-// effectNote is what a run leaves of an effect while it is under way.
+// An effectNote describes a driver run in progress.
 type effectNote struct {
 	Unit, Environment, UID string
-	// Source is the tool's private copy of the source, Keep where a state from there is kept.
+	// Source is the checkout, and Keep the destination of an unsaved state.
 	Source, Keep string
-	// Hold is the file that holds the Unit on this machine, "" when there is no place for it.
+	// Hold is the path of the local hold, or "".
 	Hold string
-	// Commit and Path are those of the source.
+	// Commit and Path identify the source.
 	Commit, Path string
 }
 
@@ -38,7 +37,7 @@ const effectNoteName = "effect.json"
 // unsavedState is where terraform and OpenTofu write a state that they could not store.
 const unsavedState = "errored.tfstate"
 
-// NoteRun writes the note of an effect into the Unit's temporary directory.
+// NoteRun writes the note into the Unit's temporary directory.
 func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Source) error {
 	note := effectNote{
 		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.SourceDir, Keep: u.KeepDir,
@@ -55,11 +54,11 @@ func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Sourc
 	if err := os.WriteFile(path+".new", data, 0o600); err != nil {
 		return err
 	}
-	return os.Rename(path+".new", path) // a kill leaves no half of it, which nobody could read and everybody would warn of
+	return os.Rename(path+".new", path) // atomic, in case the run is killed
 }
 
-// Sweep keeps the states that tools left in the temporary directory of a dead run, and holds their Units. It returns what people
-// have to know of them. After an error the directory has to stay.
+// Sweep rescues the unsaved states in the temporary directory of a dead run, blocks their Units and returns warnings. After an error
+// the directory must be kept.
 func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 	notes, err := filepath.Glob(filepath.Join(dir, "unit-*", effectNoteName))
 	if err != nil {
@@ -73,7 +72,7 @@ func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 			err = json.Unmarshal(data, &note)
 		}
 		if err != nil {
-			return problems, fmt.Errorf("read what a killed run left: %w", err)
+			return problems, fmt.Errorf("read the note of a killed run: %w", err)
 		}
 		state := filepath.Join(note.Source, note.Path, unsavedState)
 		if info, err := os.Lstat(state); errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {

@@ -13,8 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// RedactRecorded lets the Masker hide what the Receipts of the named Units, and of all that they read from, hold in secret: a
-// sensitive output that its author allowed to be recorded stays out of the logs and reports of every consumer.
+// RedactRecorded redacts the sensitive outputs in the Receipts of the named Units and of their producers.
 func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -35,7 +34,7 @@ func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names
 			continue
 		}
 		receipt, err := owner.Receipt(unit)
-		if err != nil || receipt == nil { // without Receipt there is nothing recorded; a faulty one is read by nobody
+		if err != nil || receipt == nil { // an invalid Receipt has no consumers
 			continue
 		}
 		key := name + "\x00" + receipt.UnitBlob + "\x00" + receipt.DesiredRevision
@@ -50,7 +49,7 @@ func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names
 	}
 }
 
-// recordedSecrets asks the Unit's driver. When its source cannot be read any more, all that is recorded counts as secret.
+// recordedSecrets returns the secrets in a result. If the source cannot be read, all outputs count as secret.
 func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
 	d, ok := g.drivers[u.Kind].(driver.SecretLister)
 	src := u.Source()
@@ -70,7 +69,7 @@ func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *d
 	return stringsIn(result.Get("outputs"))
 }
 
-// stringsIn are all texts in a document.
+// stringsIn returns all strings in a document.
 func stringsIn(n *document.Node) []string {
 	if n == nil {
 		return nil
