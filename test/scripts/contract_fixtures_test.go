@@ -124,6 +124,7 @@ func (r *contractRun) cluster() func() string {
 	proxy := httputil.NewSingleHostReverseProxy(server)
 	proxy.Transport, err = rest.TransportFor(config)
 	r.check(err)
-	r.vars["HOST"], r.vars["NAME"] = r.serveFaulty(proxy, "%s"), "contract-"+strings.ToLower(rand.Text())
+	r.vars["HOST"] = r.serveFaulty(proxy, `{"apiVersion": "v1", "kind": "Status", "status": "Failure", "code": 400, "message": %q}`)
+	r.vars["NAME"] = "contract-" + strings.ToLower(rand.Text())
 	return func() string { return responseOf(proxy, "/api/v1/namespaces/default/configmaps/"+r.vars["NAME"]) }
 }

@@ -113,7 +113,9 @@ func (r *contractRun) serveFaulty(h http.Handler, errorFormat string) string {
 		writes := request.Method != http.MethodGet && request.Method != http.MethodHead && !request.URL.Query().Has("dryRun")
 		switch _, err := os.Stat(filepath.Join(state, "fail")); {
 		case writes && err == nil:
-			http.Error(w, fmt.Sprintf(errorFormat, "rejected "+contractSecret), http.StatusBadRequest)
+			w.Header().Set("Content-Type", "application/json") // client-go needs it, and the AWS SDK ignores it
+			w.WriteHeader(http.StatusBadRequest)
+			_, _ = fmt.Fprintf(w, errorFormat, "rejected "+contractSecret)
 		case writes && os.WriteFile(filepath.Join(state, "hang", "reached"), nil, 0o644) == nil:
 			_, _ = io.Copy(io.Discard, request.Body) // the server notices a disconnect only after the body
 			<-request.Context().Done()
