@@ -84,7 +84,9 @@ func TestSourceMustBeClean(t *testing.T) {
 			if tt.evidence == "" {
 				environment.MinimumEvidence = resource.ReconciledEvidence
 			}
-			_, err = f.promote.Sources.Pin(t.Context(), &environment, s.Refs, "")
+			from := *s
+			from.Configuration = &environment
+			_, err = f.promote.Sources.Pin(t.Context(), f.environments, &from, "")
 			if tt.err != "" {
 				if err == nil || !strings.Contains(err.Error(), tt.err) {
 					t.Fatalf("got %v, want an error with %q", err, tt.err)

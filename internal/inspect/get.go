@@ -244,13 +244,7 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 		return scan, nil
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
-	repository := g.reader.Environments
-	if len(scan.ExternalProducers()) > 0 {
-		if err := repository.ReadExternal(ctx, s, scan.State); err != nil {
-			return nil, err
-		}
-	}
-	return scan, repository.Freshness().CheckHead(ctx, scan.State, g.heads[t.refs.Desired], repository.Heads)
+	return scan, g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
 }
 
 // plane is a ref at its head, or at an older revision that was asked for. A ref that was named must exist.

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -57,14 +57,15 @@ func (e *UncleanError) Error() string {
 // Pin reads and pins the source: the chosen desired commit, and the observed commit that proves it. For the desired
 // head this is the observed head. For an older desired commit it is the newest observed commit under which it was clean
 // (docs/spec/f-promotion-git-action.md, section 3.1 steps 5 to 7).
-func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs resource.Refs, revision string) (*Source, error) {
-	s := &Source{Environment: environment, Refs: refs, Observed: gitstate.EmptySnapshot()}
+func (r Reader) Pin(ctx context.Context, repository *environment.Repository, from *environment.Scope, revision string) (*Source, error) {
+	refs := from.Refs
+	s := &Source{Environment: from.Configuration, Refs: refs, Observed: gitstate.EmptySnapshot()}
 	heads, err := r.Store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
 	if err != nil {
 		return nil, err
 	}
 	if s.Desired = heads[refs.Desired]; s.Desired == nil {
-		return nil, fmt.Errorf("environment %s has no desired state to promote: the branch %s does not exist; apply and converge %s first", environment.Name, refs.Desired, environment.Name)
+		return nil, fmt.Errorf("environment %s has no desired state to promote: the branch %s does not exist; apply and converge %s first", from.Environment, refs.Desired, from.Environment)
 	}
 	if o := heads[refs.Observed]; o != nil {
 		s.Observed = o
@@ -84,7 +85,7 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 	cache := observed.NewCache()
 	state, err := s.load(s.Observed, cache)
 	if err == nil && s.Desired.Revision() == s.Head {
-		err = (&freshness.Checker{Store: r.Store}).CheckHead(ctx, state, s.Desired, r.Store.Remote.Fetch)
+		err = repository.CheckInputs(ctx, from, state, s.Desired)
 	}
 	if err != nil {
 		return nil, err
@@ -93,7 +94,7 @@ func (r Reader) Pin(ctx context.Context, environment *resource.Environment, refs
 	if err != nil || len(units) == 0 {
 		return s, err
 	}
-	unclean := &UncleanError{Environment: environment.Name, Revision: s.Desired.Revision(), Units: units}
+	unclean := &UncleanError{Environment: from.Environment, Revision: s.Desired.Revision(), Units: units}
 	if s.Desired.Revision() == s.Head || s.Observed.Revision() == "" {
 		return nil, unclean
 	}

@@ -154,7 +154,8 @@ func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error)
 		return nil, err
 	}
 	if t.source == nil {
-		if t.source, err = svc.Sources.Pin(ctx, t.from, t.fromRefs, r.SourceDesiredRevision); err != nil {
+		from := &environment.Scope{Target: environment.Target{Environment: r.From}, Project: t.scope.Project, Configuration: t.from, Refs: t.fromRefs}
+		if t.source, err = svc.Sources.Pin(ctx, svc.Environments, from, r.SourceDesiredRevision); err != nil {
 			return nil, err
 		}
 		svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),

@@ -30,6 +30,14 @@ func (r *Repository) notify(state *observed.State) {
 	}
 }
 
+// CheckInputs finds the outdated inputs of a current state that was read without a View.
+func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.State, desired *gitstate.Snapshot) error {
+	if err := r.readProducers(ctx, s, state, state.ExternalProducers()); err != nil {
+		return err
+	}
+	return r.Freshness().CheckHead(ctx, state, desired, r.Heads)
+}
+
 // ReadProducers adds the named Units of other environments to the view, unless it has them or is pinned.
 func (v *View) ReadProducers(ctx context.Context, names []string) error {
 	if v.pinned {
