@@ -154,7 +154,7 @@ func TestRollbackTakesThePayloadAlong(t *testing.T) {
 	if diff := cmp.Diff(payload, string(data)); diff != "" {
 		t.Errorf("payload (-want +got):\n%s", diff)
 	}
-	if err := p.State.CheckPayload("cm"); err != nil {
+	if err := p.State.Desired.CheckPayload(p.State.Unit("cm")); err != nil {
 		t.Error(err)
 	}
 	if !strings.Contains(p.Desired.Message(), "Target-Observed-Revision: None\n") {

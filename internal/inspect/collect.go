@@ -17,7 +17,7 @@ func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 	}
 	c := &collector{Query: q, environment: environment, scan: v}
 	if q.ReadsObserved() {
-		v.DecodeReceipts()
+		v.ReadReceipts()
 	}
 	for _, f := range chosen {
 		c.family(f)

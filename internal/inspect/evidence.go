@@ -87,7 +87,7 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 // TemplateOf is the template that a Unit of a Stack is made from, with the beginning of its content digest; "" for any other Unit.
 func TemplateOf(state *observed.State, u *observed.Unit) string {
 	owner := u.Metadata.Owner
-	roots, err := state.Roots()
+	roots, err := state.Roots.All()
 	if owner == nil || err != nil || roots[owner.Kind+" "+owner.Name] == nil {
 		return ""
 	}

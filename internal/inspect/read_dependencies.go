@@ -79,7 +79,7 @@ func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) 
 		u := p.State.Unit(name)
 		addUnit(all, s.Environment, name, append(u.Producers(), u.ExternalProducers()...))
 	}
-	stacks, err := p.State.Stacks()
+	stacks, err := p.State.Roots.Stacks()
 	if err != nil {
 		return nil, "", err
 	}

@@ -19,7 +19,7 @@ import (
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
 	for i := range results {
 		u := state.Unit(results[i].Unit)
-		if u == nil || u.Metadata.Deletion != nil || state.PartitionOf(u) != "" || isAuthored(u.Name) {
+		if u == nil || u.Metadata.Deletion != nil || state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
 			continue
 		}
 		kind, name, uid := "unit", u.Name, u.Metadata.UID

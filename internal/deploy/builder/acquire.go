@@ -16,7 +16,7 @@ import (
 
 // acquire fetches the content of external StackTemplates, once per run (docs/spec/e-stacks.md, section 4.3).
 func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return err
 	}

@@ -115,7 +115,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	}
 	units := g.affectedUnits(view, c)
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		if u := view.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && view.State.SourceRepository(u) == "." {
+		if u := view.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && view.State.Roots.SourceRepository(u) == "." {
 			newer, err := g.isOlderThan(ctx, u.Source().Revision)
 			if newer || err != nil {
 				stale.Unit, stale.Theirs = name, u.Source().Revision

@@ -52,7 +52,7 @@ func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.
 	}
 	refusal := &EmptyPartitionError{Partition: g.Request.Partition, Paths: g.Request.Files}
 	for _, name := range view.State.Names() {
-		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.PartitionOf(u) == g.Request.Partition {
+		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == g.Request.Partition {
 			refusal.Members = append(refusal.Members, name)
 		}
 	}

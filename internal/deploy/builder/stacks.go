@@ -163,7 +163,7 @@ func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*d
 
 // projectionKey returns the cache key of a projection: a digest of the roots without their Unit bindings.
 func (in *Inputs) projectionKey(view *environment.View) (string, error) {
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return "", err
 	}
@@ -189,7 +189,7 @@ func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 // ForStacks returns a Builder that re-expands the desired Stacks without documents (docs/spec/e-stacks.md, section 7.6). It is nil
 // if there is no live Stack and no rollback to advance.
 func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return nil, err
 	}

@@ -59,7 +59,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 			continue
 		}
 		src := u.Source()
-		if src == nil || src.Revision == "" || src.Revision == g.Documents.Revision || view.State.SourceRepository(u) != "." {
+		if src == nil || src.Revision == "" || src.Revision == g.Documents.Revision || view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
 		newer, err := g.Store.History.IsAncestor(ctx, g.Documents.Revision, src.Revision)

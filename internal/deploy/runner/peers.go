@@ -84,7 +84,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 		return o, err
 	}
 	state, self := current.State, t.Unit
-	o.Deleted = func(name string) bool { return len(state.FinalizedUIDs(self.Kind, name)) > 0 }
+	o.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
 	if o.Inventory, err = w.inventories.Read(current.Observed, self); err != nil {
 		return o, err
 	}
@@ -131,7 +131,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 // The kind is "" if its document is not found.
 func (w *Session) declared(t Task, state *observed.State, name string) (kind string, spec *document.Node) {
 	if stack := resource.StackOf(name); stack != "" {
-		if roots, err := state.Roots(); err == nil && roots["Stack "+stack] != nil {
+		if roots, err := state.Roots.All(); err == nil && roots["Stack "+stack] != nil {
 			unit := roots["Stack "+stack].Spec.Path("structuralProjection", "units", path.Base(name))
 			return unit.Get("kind").Str(), unit.Get("spec")
 		}

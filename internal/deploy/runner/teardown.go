@@ -167,7 +167,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 			if state, err = e.Environments.LoadDesired(s, current); err != nil {
 				return nil, err
 			}
-			tombstone.Partition = state.PartitionOf(u)
+			tombstone.Partition = state.Roots.PartitionOf(u)
 			together = "" // the last Unit of a Stack takes the Stack with it
 		}
 		data, err := tombstone.Encode()

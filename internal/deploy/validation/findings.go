@@ -60,7 +60,7 @@ func Findings(d Deployment) []report.Problem {
 // UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. Units and Stacks
 // without a document are marked in a run's results, and members of a partition are deleted with it.
 func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.Problem {
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return report.Problems(err)
 	}

@@ -147,7 +147,7 @@ func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r R
 	}
 	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
 	purpose.Operation, purpose.Message = publish.StackProgress, "Advance durable Stack projections in "+s.Environment
-	if stacks, _ := view.State.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
+	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",

@@ -15,7 +15,7 @@ func pinProducers(view *environment.View, c *desired.Candidate) error {
 	if !view.Gated() || len(c.Edits()) == 0 {
 		return nil
 	}
-	receipts, err := view.State.ExternalReceipts()
+	receipts, err := view.State.External().Receipts()
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func checkApprovedProducers(view *environment.View, c *desired.Candidate, merge 
 	if err != nil {
 		return err
 	}
-	current, err := view.State.ExternalReceipts()
+	current, err := view.State.External().Receipts()
 	if err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func withDependents(state *observed.State, targets []string) []string {
 		}
 		chosen[name] = true
 		for _, blocker := range teardown.Blockers(state, name) {
-			if b := state.Unit(blocker); b != nil && state.PartitionOf(b) == state.PartitionOf(u) {
+			if b := state.Unit(blocker); b != nil && state.Roots.PartitionOf(b) == state.Roots.PartitionOf(u) {
 				choose(blocker)
 			}
 		}

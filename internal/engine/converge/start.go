@@ -112,13 +112,13 @@ func (l *loop) startApply(ctx context.Context, name, reason string) error {
 	if t.Payload, err = l.view.State.Payload(name); err != nil {
 		return err
 	}
-	if t.Earlier, err = l.view.State.LastRecorded(name); err != nil {
+	if t.Earlier, err = observed.ArtifactsOf(l.view.State).Last(name); err != nil {
 		return err
 	}
 	if t.Generations, err = l.view.State.InputGenerations(t.Unit); err != nil {
 		return err
 	}
-	t.Contended, t.Images = l.ledger.contended, l.view.State.ImagePins(name)
+	t.Contended, t.Images = l.ledger.contended, observed.ArtifactsOf(l.view.State).ImagePins(name)
 	t.Equal = equalInputs(ctx, l.svc.Environments.Store, l.request.EqualInputs, t.Unit, t.Receipt)
 	if attempt, err := l.view.State.Attempt(name); err != nil || attempt != nil {
 		t.Equal = runner.RunEqual // the Receipt no longer describes the live infrastructure

@@ -57,7 +57,7 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 	case uid != r.UID:
 		return nil, fmt.Errorf("%s %s has the UID %s, not %s", kind, r.Name, uid, r.UID)
 	}
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return nil, err
 	}

@@ -123,7 +123,7 @@ func presentUID(view *environment.View, r Request) (string, error) {
 		}
 		return "", nil
 	}
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if root := roots[r.Kind+" "+r.Name]; err == nil && root != nil {
 		return root.Metadata.UID, nil
 	}

@@ -67,7 +67,7 @@ func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gits
 		return nil, nil, err
 	}
 	tombstone := &resource.Tombstone{GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: 1,
-		EffectLeaseRef: view.LeaseRef(), Partition: view.State.PartitionOf(u)}
+		EffectLeaseRef: view.LeaseRef(), Partition: view.State.Roots.PartitionOf(u)}
 	if u.Metadata.Deletion != nil {
 		tombstone.DeletionGeneration = u.Metadata.Deletion.Generation
 	}

@@ -16,7 +16,7 @@ import (
 
 // markRoot marks a Stack with its Units, or a StackTemplate.
 func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
-	roots, err := view.State.Roots()
+	roots, err := view.State.Roots.All()
 	if err != nil {
 		return nil, nil, err
 	}

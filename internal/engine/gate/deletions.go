@@ -56,7 +56,7 @@ func (r *replay) changedResources() ([]changedResource, error) {
 			out = append(out, changedResource{deletion.Request{Kind: kind, Name: name, UID: uid}, path, blob == "", r.isMarked(path), opaque})
 		}
 	}
-	roots, err := r.view.State.Roots()
+	roots, err := r.view.State.Roots.All()
 	if err != nil {
 		return nil, err
 	}

@@ -76,7 +76,7 @@ func (r *replay) acquired() map[string]*observed.Root {
 	if err != nil {
 		return nil
 	}
-	roots, err := after.Roots()
+	roots, err := after.Roots.All()
 	if err != nil {
 		return nil
 	}

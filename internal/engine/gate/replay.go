@@ -330,13 +330,13 @@ func (r *replay) partitions() []string {
 	after, err := r.proposedState()
 	for _, name := range r.changed {
 		if u := r.view.State.Unit(name); u != nil {
-			out = append(out, r.view.State.PartitionOf(u))
+			out = append(out, r.view.State.Roots.PartitionOf(u))
 		}
 		if err != nil {
 			continue
 		}
 		if u := after.Unit(name); u != nil {
-			out = append(out, after.PartitionOf(u))
+			out = append(out, after.Roots.PartitionOf(u))
 		}
 	}
 	slices.Sort(out)

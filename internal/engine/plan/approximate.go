@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Unit that waits for an unknown value may still replace a database. After all exact plans, such Units are planned with their
@@ -81,7 +82,7 @@ func (a assumption) Artifact(ref *expression.Reference) (expression.Evidence, bo
 	}
 	wanted := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
 	owner, local := a.p.view.State.Locate(ref.Unit)
-	payload, err := owner.LastArtifact(local, ref.Name, wanted)
+	payload, err := observed.ArtifactsOf(owner).LastValue(local, ref.Name, wanted)
 	if err != nil || payload == nil {
 		return expression.Evidence{}, false
 	}

@@ -72,11 +72,11 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
-		Images: p.next.ImagePins(name), Unknown: p.unknownValues(name)}
+		Images: observed.ArtifactsOf(p.next).ImagePins(name), Unknown: p.unknownValues(name)}
 	if err := p.attachPayloads(&t); err != nil {
 		return err
 	}
-	if t.Earlier, err = p.next.LastRecorded(name); err != nil {
+	if t.Earlier, err = observed.ArtifactsOf(p.next).Last(name); err != nil {
 		return err
 	}
 	if p.replaces(name) {

@@ -204,8 +204,8 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if t.Generations, err = view.State.InputGenerations(u); err != nil {
 		return none, false, err
 	}
-	t.Images = view.State.ImagePins(r.Unit)
-	if t.Earlier, err = view.State.LastRecorded(r.Unit); err != nil {
+	t.Images = observed.ArtifactsOf(view.State).ImagePins(r.Unit)
+	if t.Earlier, err = observed.ArtifactsOf(view.State).Last(r.Unit); err != nil {
 		return none, false, err
 	}
 	deployed, err := view.State.Deployed(u.Name, u.Blob)
@@ -213,7 +213,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, err
 	}
 	t.Redeploy, t.Clean = r.Reapply && deployed, clean
-	if t.Recorded, err = view.State.Recorded(r.Unit); err != nil {
+	if t.Recorded, err = observed.ArtifactsOf(view.State).Current(r.Unit); err != nil {
 		return none, false, err
 	}
 	if t.Payload, err = view.State.Payload(r.Unit); err != nil {

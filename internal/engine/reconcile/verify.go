@@ -115,7 +115,7 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 			continue
 		}
 		t := runner.Task{Unit: view.State.Unit(name), DesiredRevision: view.Desired.Revision()}
-		if t.Recorded, err = view.State.Recorded(name); err == nil {
+		if t.Recorded, err = observed.ArtifactsOf(view.State).Current(name); err == nil {
 			t.Payload, err = view.State.Payload(name)
 		}
 		if err == nil {

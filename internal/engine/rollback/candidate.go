@@ -210,7 +210,7 @@ func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache
 		if deployed, err := state.Deployed(name, u.Blob); err != nil || !deployed {
 			return name, nil //nolint:nilerr // an unreadable Receipt proves nothing
 		}
-		if state.CheckArtifacts(u, receipt) != nil {
+		if observed.ArtifactsOf(state).Check(u, receipt) != nil {
 			return name, nil
 		}
 	}

@@ -64,7 +64,7 @@ func checkInventory(state *observed.State, what string) error {
 			return fmt.Errorf("%s has the Unit %s for version %d of the driver %s, and this program has version %d; use a program that has it, or choose another revision",
 				at, name, source.DriverVersion, kind.Driver, kind.DriverVersion)
 		}
-		if err := state.CheckPayload(name); err != nil {
+		if err := state.Desired.CheckPayload(state.Unit(name)); err != nil {
 			return fmt.Errorf("%s is damaged: %w", at, err)
 		}
 		for _, producer := range dependencies[name] {

@@ -37,7 +37,7 @@ func (b *Candidate) checkSources(ctx context.Context) error {
 
 func (b *Candidate) checkSource(ctx context.Context, u *observed.Unit) error {
 	revision := u.Source().Revision
-	if b.historic.SourceRepository(u) != "." {
+	if b.historic.Roots.SourceRepository(u) != "." {
 		_, err := b.Store.SourceSnapshot(ctx, revision)
 		return err
 	}

@@ -31,8 +31,8 @@ func (b *Candidate) expandStacks() error {
 
 // roots returns the current and the historic Stacks and StackTemplates.
 func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
-	if now, err = b.current.Roots(); err == nil {
-		then, err = b.historic.Roots()
+	if now, err = b.current.Roots.All(); err == nil {
+		then, err = b.historic.Roots.All()
 	}
 	return now, then, err
 }

@@ -168,7 +168,7 @@ func (b *Candidate) adopt(t tree, name string) error {
 		return &KindError{Unit: name, Now: now.Kind, Then: u.Kind}
 	} else if now != nil {
 		metadata = now.Metadata
-	} else if finalized := b.current.FinalizedUIDs(u.Kind, name); len(finalized) > 0 {
+	} else if finalized := b.current.Desired.FinalizedUIDs(u.Kind, name); len(finalized) > 0 {
 		metadata.UID = recreatedUID(u, finalized)
 	}
 	data, err := u.With(metadata).Encode(document.FormatOf(u.Path))

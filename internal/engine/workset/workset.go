@@ -58,7 +58,7 @@ func (s Set) CheckUnits(scope *environment.Scope) error {
 func (s Set) Producers(name string) []string {
 	var names []string
 	if u := s.State.Unit(name); u != nil {
-		names = append(u.Producers(), s.State.TemplateDependencies(u)...)
+		names = append(u.Producers(), s.State.Roots.TemplateDependencies(u)...)
 	}
 	return sorted(append(names, s.Documents.Producers[name]...))
 }
@@ -70,7 +70,7 @@ func (s Set) Targets() []string {
 	}
 	return slices.DeleteFunc(s.Known(), func(name string) bool {
 		u := s.State.Unit(name)
-		return !s.Documents.Given[name] && (u == nil || s.State.PartitionOf(u) != s.Partition)
+		return !s.Documents.Given[name] && (u == nil || s.State.Roots.PartitionOf(u) != s.Partition)
 	})
 }
 
@@ -113,7 +113,7 @@ func Names(state *observed.State, declarations []desired.Declaration) []string {
 
 // Finalized reports whether a Unit of this name was ever deleted.
 func Finalized(state *observed.State, name string) bool {
-	return slices.ContainsFunc(resource.UnitKinds(), func(kind string) bool { return len(state.FinalizedUIDs(kind, name)) > 0 })
+	return slices.ContainsFunc(resource.UnitKinds(), func(kind string) bool { return len(state.Desired.FinalizedUIDs(kind, name)) > 0 })
 }
 
 // Empty reports whether an environment has neither a desired branch nor authored Units or Stacks.

@@ -29,7 +29,7 @@ func (b *builder) bind() error {
 	if b.Projection == nil {
 		return nil
 	}
-	roots, err := b.State.Roots()
+	roots, err := b.State.Roots.All()
 	if err != nil {
 		return err
 	}
@@ -238,7 +238,7 @@ func (b *builder) prune() error {
 	if b.Partition == "" {
 		return nil
 	}
-	roots, err := b.State.Roots()
+	roots, err := b.State.Roots.All()
 	if err != nil {
 		return err
 	}
@@ -253,7 +253,7 @@ func (b *builder) prune() error {
 
 // markPruned marks the pruned roots for deletion.
 func (b *builder) markPruned() error {
-	roots, err := b.State.Roots()
+	roots, err := b.State.Roots.All()
 	if err != nil || len(b.pruned) == 0 {
 		return err
 	}

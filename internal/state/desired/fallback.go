@@ -9,7 +9,7 @@ import (
 // or nil if there is no other source. The first candidate that declares the Unit again supplies its path and variables.
 func TeardownFallback(state *observed.State, u *observed.Unit, revision string, candidates ...*Candidate) *observed.Unit {
 	pinned := u.Source()
-	if pinned == nil || revision == "" || revision == pinned.Revision || state.SourceRepository(u) != "." {
+	if pinned == nil || revision == "" || revision == pinned.Revision || state.Roots.SourceRepository(u) != "." {
 		return nil
 	}
 	current, spec := *pinned, u.Spec

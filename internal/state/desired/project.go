@@ -93,7 +93,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}},
 		templates: map[string]*projectedTemplate{}, contexts: map[string]*boundContext{}}
 	var err error
-	if p.roots, err = in.State.Roots(); err != nil {
+	if p.roots, err = in.State.Roots.All(); err != nil {
 		return nil, err
 	}
 	for i := range in.Templates {
@@ -209,7 +209,7 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 		}
 		return m.WithLabel(resource.PartitionLabel, partition), nil
 	}
-	m := resource.Metadata{Name: name, UID: resource.RootUID(kind, name, p.SourceRevision, p.State.FinalizedRootUIDs(kind, name))}
+	m := resource.Metadata{Name: name, UID: resource.RootUID(kind, name, p.SourceRevision, p.State.Desired.FinalizedRootUIDs(kind, name))}
 	if partition != "" {
 		m = m.WithLabel(resource.PartitionLabel, partition)
 	}
@@ -339,7 +339,7 @@ func (p *projector) checkIdentity(file, stackName string, u stack.Unit, uid stri
 		return errorAt(fmt.Sprintf("the Unit %s was taken out of the Stack and is being deleted; it cannot come back", name), again)
 	}
 	for _, kind := range resource.UnitKinds() {
-		if slices.Contains(p.State.FinalizedUIDs(kind, name), uid) {
+		if slices.Contains(p.State.Desired.FinalizedUIDs(kind, name), uid) {
 			return errorAt(fmt.Sprintf("the Unit %s was taken out of this Stack before, and its UID is finalized", name), again)
 		}
 	}

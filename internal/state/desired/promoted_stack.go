@@ -26,7 +26,7 @@ func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Ro
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	roots, err := state.Roots()
+	roots, err := state.Roots.All()
 	if err != nil {
 		return nil, nil, nil, fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
 	}

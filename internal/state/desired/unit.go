@@ -292,7 +292,7 @@ func (b *builder) metadata(in *unitInput, current *observed.Unit) (resource.Meta
 		m.UID = resource.DocumentUID(in.doc.Node)
 	} else {
 		m.UID = resource.UnitProvenance{Kind: in.doc.Kind(), Name: m.Name, Source: in.source, SourceRevision: b.SourceRevision,
-			FinalizedUIDs: b.State.FinalizedUIDs(in.doc.Kind(), in.name)}.UID()
+			FinalizedUIDs: b.State.Desired.FinalizedUIDs(in.doc.Kind(), in.name)}.UID()
 	}
 	if b.Partition != "" {
 		m = m.WithLabel(resource.PartitionLabel, b.Partition)

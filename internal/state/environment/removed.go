@@ -120,7 +120,7 @@ func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, 
 	seen := map[string]bool{}
 	for _, name := range state.Names() {
 		source := state.Unit(name).Source()
-		if source == nil || seen[source.Revision] || state.SourceRepository(state.Unit(name)) != "." {
+		if source == nil || seen[source.Revision] || state.Roots.SourceRepository(state.Unit(name)) != "." {
 			continue
 		}
 		if seen[source.Revision] = true; len(seen) > maxPins {

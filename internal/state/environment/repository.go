@@ -126,7 +126,7 @@ func (r *Repository) SourceRepositories(revision string) []string {
 	if state == nil {
 		return nil
 	}
-	roots, err := state.Roots()
+	roots, err := state.Roots.All()
 	if err != nil {
 		return nil
 	}

@@ -129,7 +129,7 @@ func (s *Scope) NoDesired() error {
 func (s *Scope) UnknownPartition(name string, state *observed.State) error {
 	var known []string
 	for _, unit := range state.Names() {
-		if p := state.PartitionOf(state.Unit(unit)); p != "" {
+		if p := state.Roots.PartitionOf(state.Unit(unit)); p != "" {
 			known = append(known, p)
 		}
 	}

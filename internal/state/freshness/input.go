@@ -36,7 +36,7 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 		}
 		if d, ok := receipt.Artifact(in.artifact); ok && d.Digest != in.fingerprint {
 			in.file = d.Path
-			in.current, _ = owner.LastArtifact(name, in.artifact, d.GVK)
+			in.current, _ = observed.ArtifactsOf(owner).LastValue(name, in.artifact, d.GVK)
 		} else if in.artifact == "" && receipt.Blob != in.fingerprint {
 			in.file, in.current = receipt.Path, receipt.Result
 		}

@@ -1,7 +1,6 @@
 package observed
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
@@ -12,13 +11,13 @@ import (
 // An ArtifactFile is one artifact document of the observed ref.
 type ArtifactFile struct {
 	*resource.Artifact
-	// Name is the qualified name: its producer's, a slash, its own.
+	// Name is PRODUCER/NAME.
 	Name, Producer, Path string
 	// Authentication is CURRENT, STALE, ORPHAN, or UNKNOWN when its Receipt describes another one.
 	Authentication Observation
 }
 
-// Artifacts reads all artifacts and tells what each is worth: as much as the Receipt that describes it (chapter H, 4.2).
+// Artifacts reads all artifacts. Each has the observation of the Receipt that describes it (docs/spec/h-inspection.md, section 4.2).
 func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 	var faults []Fault
 	worth := map[string]Observation{} // by path
@@ -26,14 +25,14 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 	for _, name := range v.ReceiptNames() {
 		observation, err := v.Observation(name)
 		if err != nil || observation == Unknown {
-			broken[name] = true // reported where Receipts are
+			broken[name] = true // reported with the Receipts
 			continue
 		}
 		receipt, err := v.Receipt(name)
 		if err != nil || observation == Orphan {
 			continue
 		}
-		if err := v.authenticate(v.units[name], receipt, observation); err != nil {
+		if err := ArtifactsOf(v.State).authenticate(v.units[name], receipt, observation); err != nil {
 			broken[name] = true
 			faults = append(faults, Fault{ArtifactFamily, name, err})
 			continue
@@ -55,7 +54,7 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 	return files, append(faults, readFaults...)
 }
 
-// artifactFiles decodes the artifact documents; a file that cannot be read is a fault.
+// artifactFiles decodes the artifact documents and reports the unreadable ones.
 func (v *Scan) artifactFiles() ([]ArtifactFile, []Fault) {
 	var out []ArtifactFile
 	before := len(v.faults)
@@ -91,8 +90,7 @@ func (v *Scan) artifactFiles() ([]ArtifactFile, []Fault) {
 	return out, faults
 }
 
-// Described returns the artifacts that a Receipt describes, in the order of its descriptors' names. Only this Receipt's own
-// artifacts have to be sound (chapter H, 5.3).
+// Described validates and returns the artifacts of one current Receipt, sorted by name.
 func (v *Scan) Described(name string) ([]ArtifactFile, error) {
 	receipt, err := v.Receipt(name)
 	if err != nil {
@@ -102,38 +100,16 @@ func (v *Scan) Described(name string) ([]ArtifactFile, error) {
 	if receipt == nil || u == nil || receipt.UnitBlob != u.Blob {
 		return nil, fmt.Errorf("the Receipt of %s is not current, so its artifacts are not those of the desired Unit; converge it first", name)
 	}
-	if err := v.authenticate(u, receipt, Current); err != nil {
+	if err := ArtifactsOf(v.State).authenticate(u, receipt, Current); err != nil {
 		return nil, err
 	}
 	out := make([]ArtifactFile, 0, len(receipt.Artifacts))
 	for _, d := range receipt.Artifacts {
-		artifact, err := v.describedArtifact(u, d)
+		artifact, err := ArtifactsOf(v.State).read(u, d)
 		if err != nil {
 			return nil, err
 		}
 		out = append(out, ArtifactFile{artifact, name + "/" + d.Name, name, d.Path, Current})
 	}
 	return out, nil
-}
-
-// authenticate checks all artifacts that a Receipt describes. Those of a stale one were made from an older version of the
-// Unit, so only its identity is compared.
-func (s *State) authenticate(u *Unit, r *Receipt, observation Observation) error {
-	if observation == Current {
-		return s.CheckArtifacts(u, r)
-	}
-	if err := s.checkArtifactSet(u, r); err != nil {
-		return err
-	}
-	for _, d := range r.Artifacts {
-		a, err := s.describedArtifact(u, d)
-		if err == nil && (a.Name != d.Name || a.Producer.Kind != u.Kind || a.Producer.Name != u.Metadata.Name ||
-			a.Producer.QualifiedName != u.Name) {
-			err = errors.New("it was made by another Unit")
-		}
-		if err != nil {
-			return fmt.Errorf("artifact %s/%s on %s: %w", u.Name, d.Name, s.Observed.Ref, err)
-		}
-	}
-	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// StackObservation joins the observations of the Units that a Stack binds: the distinct ones, sorted; N/A without Units
-// (chapter H, 4.5).
+// StackObservation returns the distinct observations of a Stack's Units, sorted, or N/A without Units (docs/spec/h-inspection.md,
+// section 4.5).
 func (v *Scan) StackObservation(stack *Root) (string, error) {
 	var out []string
 	for _, b := range bindings(stack) {

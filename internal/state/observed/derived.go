@@ -6,51 +6,42 @@ import (
 	"sync"
 )
 
-// derived is what follows from a State's documents. It is made when it is first asked for, and handed on to the next State
-// as far as nothing of it changed.
+// derived holds indexes that are computed on first use. Next keeps their unchanged parts.
 type derived struct {
 	derivedMu sync.Mutex
-	names     []string            // of all Units, sorted; nil until asked for
-	deleting  []string            // of those that are marked, sorted
+	names     []string            // sorted
+	deleting  []string            // the marked Units, sorted
 	marksRead bool                // deleting is known
-	consumers map[string][]string // by producer, sorted; nil until asked for
-
-	rootSet *rootSet // nil until asked for
-
-	tombstonesOnce sync.Once
-	noTombstones   bool // of any kind: then nobody looks for those of each Unit
+	consumers map[string][]string // by producer, sorted
 
 	statusMu sync.Mutex
-	statuses map[string]Status // those that were asked for
+	statuses map[string]Status // by Unit
 
-	// id tells States apart; lineage are the States that Next made this one of, the last one last.
+	// id identifies the State without keeping it in memory. lineage holds its predecessors, oldest first.
 	id      *int
 	lineage []ancestor
 }
 
-// An ancestor is a State, and the Units that are different in the one that follows it.
+// An ancestor is an earlier State, with the Units that differ in its successor.
 type ancestor struct {
 	id      *int
 	touched []string
 }
 
-// maxLineage is how many States before one it can be compared with.
+// maxLineage limits the predecessors that Touched can compare with.
 const maxLineage = 16
 
-// Names are the qualified names of all desired Units, in code point order. The caller may change the list.
-func (s *State) Names() []string { return slices.Clone(s.sortedNames()) }
-
-func (s *State) sortedNames() []string {
+// Names returns the qualified names of all desired Units, sorted. The caller may modify the list.
+func (s *State) Names() []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
 	if s.names == nil {
 		s.names = slices.Sorted(maps.Keys(s.units))
 	}
-	return s.names
+	return slices.Clone(s.names)
 }
 
-// Deleting are the qualified names of the Units that are marked for deletion, in code point order. The caller must not
-// change the list.
+// Deleting returns the Units that are marked for deletion, sorted. The caller must not modify the list.
 func (s *State) Deleting() []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
@@ -66,7 +57,7 @@ func (s *State) Deleting() []string {
 	return s.deleting
 }
 
-// Consumers are the desired Units that read from one, which need not exist: sorted. The caller must not change the list.
+// Consumers returns the desired Units that depend on a producer, sorted. The caller must not modify the list.
 func (s *State) Consumers(producer string) []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
@@ -84,8 +75,7 @@ func (s *State) Consumers(producer string) []string {
 	return s.consumers[producer]
 }
 
-// Touched are the Units whose documents, evidence or blocks differ from an earlier State, as far as Next made this one of
-// it; else known is false.
+// Touched returns the Units whose documents, evidence or blocks may differ from a predecessor. known is false for any other State.
 func (s *State) Touched(since *State) (names []string, known bool) {
 	if s == since {
 		return nil, true
@@ -103,66 +93,4 @@ func (s *State) Touched(since *State) (names []string, known bool) {
 	names = slices.AppendSeq(slices.AppendSeq(names, maps.Keys(since.outdated)), maps.Keys(s.outdated))
 	slices.Sort(names)
 	return slices.Compact(names), true
-}
-
-// inherit takes over what stays true of the State before.
-func (s *State) inherit(before *State, touched map[string]bool) {
-	s.lineage = append(slices.Clone(before.lineage), ancestor{before.id, slices.Sorted(maps.Keys(touched))})
-	s.lineage = s.lineage[max(0, len(s.lineage)-maxLineage):]
-	before.derivedMu.Lock()
-	defer before.derivedMu.Unlock()
-	came, marks := false, false
-	for name := range touched {
-		old, now := before.units[name], s.units[name]
-		came = came || (old == nil) != (now == nil)
-		marks = marks || old != nil && old.Metadata.Deletion != nil || now != nil && now.Metadata.Deletion != nil
-	}
-	if !came {
-		s.names = before.names
-	}
-	if !marks {
-		s.deleting, s.marksRead = before.deleting, before.marksRead
-	}
-	if before.consumers != nil {
-		s.consumers = before.consumers
-		own := false
-		for name := range touched {
-			own = s.moveEdges(before, name, own)
-		}
-	}
-	before.statusMu.Lock()
-	defer before.statusMu.Unlock()
-	s.statuses = maps.Clone(before.statuses)
-	for name := range touched {
-		delete(s.statuses, name)
-	}
-}
-
-// moveEdges brings the consumers up to date with one Unit's producers. The lists of the State before stay as they are; own
-// tells, before and after, whether the map is not that one's any more.
-func (s *State) moveEdges(before *State, name string, own bool) bool {
-	var old, now []string
-	if u := before.units[name]; u != nil {
-		old = u.producers
-	}
-	if u := s.units[name]; u != nil {
-		now = u.producers
-	}
-	if slices.Equal(old, now) {
-		return own
-	}
-	if !own {
-		s.consumers = maps.Clone(before.consumers)
-	}
-	for _, p := range old {
-		s.consumers[p] = slices.DeleteFunc(slices.Clone(s.consumers[p]), func(c string) bool { return c == name })
-	}
-	for _, p := range now {
-		list := slices.Clone(s.consumers[p])
-		if at, there := slices.BinarySearch(list, name); !there {
-			list = slices.Insert(list, at, name)
-		}
-		s.consumers[p] = list
-	}
-	return true
 }

@@ -67,11 +67,12 @@ func (s *State) DeployedReceipt(name string) (*Receipt, error) {
 	return owner.Receipt(unit)
 }
 
-// ExternalReceipts identifies the Receipts of all deployed producers that have been read.
-func (s *State) ExternalReceipts() (resource.ExternalReceipts, error) {
+// Receipts identifies the Receipts of all deployed producers that have been read.
+func (e External) Receipts() (resource.ExternalReceipts, error) {
 	receipts := resource.ExternalReceipts{}
-	for name := range s.External().Producers {
-		receipt, err := s.DeployedReceipt(name)
+	for name, owner := range e.Producers {
+		_, unit := resource.SplitExternal(name)
+		receipt, err := owner.DeployedReceipt(unit)
 		if err != nil {
 			return nil, err
 		}

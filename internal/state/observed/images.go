@@ -12,13 +12,13 @@ import (
 type ImagePin struct {
 	// URI is REPOSITORY@DIGEST.
 	URI string
-	// Producer is the Unit of this environment that made it, "" for one that came by a promotion or that is not known any more.
+	// Producer is the Unit of this environment that built it, if any.
 	Producer string
-	// Now is what the Producer's Receipt says that is in the repository, "" when that is not known.
+	// Now is the producer's last recorded image in the same repository, if known.
 	Now string
 }
 
-// Outdated tells that the Producer has recorded another image since.
+// Outdated reports whether the producer has recorded another image since.
 func (p ImagePin) Outdated() bool { return p.Now != "" && p.Now != p.URI }
 
 var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
@@ -26,10 +26,9 @@ var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
 // IsImagePin reports whether a string has the form REPOSITORY@DIGEST.
 func IsImagePin(s string) bool { return pinnedImage.MatchString(s) }
 
-// ImagePins are the images in a Unit's desired document, each once, in the order of the document. Only a document that was resolved
-// from artifacts or promotions has any: what its authors wrote themselves is not ours to look after.
-func (s *State) ImagePins(name string) []ImagePin {
-	u := s.Unit(name)
+// ImagePins returns the distinct images in a desired Unit, in document order. A Unit that reads no artifact or promotion has none.
+func (as Artifacts) ImagePins(name string) []ImagePin {
+	u := as.state.Unit(name)
 	if u == nil {
 		return nil
 	}
@@ -48,16 +47,16 @@ func (s *State) ImagePins(name string) []ImagePin {
 	}
 	for _, f := range resolved.Get("artifacts").Fields() {
 		if slash := strings.LastIndexByte(f.Key, '/'); slash > 0 {
-			s.attribute(pins, f.Key[:slash], f.Key[slash+1:])
+			as.attribute(pins, f.Key[:slash], f.Key[slash+1:])
 		}
 	}
 	return pins
 }
 
-// attribute finds the pins that are from an artifact: those in its repositories.
-func (s *State) attribute(pins []ImagePin, producer, artifact string) {
-	u := s.Unit(producer)
-	r, err := s.Receipt(producer)
+// attribute sets the producer of the pins in an artifact's repositories.
+func (as Artifacts) attribute(pins []ImagePin, producer, artifact string) {
+	u := as.state.Unit(producer)
+	r, err := as.state.Receipt(producer)
 	if err != nil || u == nil || r == nil {
 		return
 	}
@@ -65,9 +64,9 @@ func (s *State) attribute(pins []ImagePin, producer, artifact string) {
 	if !ok {
 		return
 	}
-	a, err := s.describedArtifact(u, d)
+	a, err := as.read(u, d)
 	if err != nil {
-		return // whoever reads from it is told
+		return // references to it report the error
 	}
 	eachText(a.Payload, func(now string) {
 		repository, _, _ := strings.Cut(now, "@")

@@ -11,19 +11,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A Differing tree tells what differs from another one without looking at all of either; ok is false when it cannot.
+// A Differing tree can list its differences from some other trees without a full comparison.
 type Differing interface {
 	Differences(before Tree) (differences []gitstate.Difference, ok bool)
 }
 
-// Next reads the planes as they are now, given what they were: only what differs is read, and what was derived from the rest
-// stays. Where the differences are not known it is as Load. The State before stays as it is.
+// Next returns the State at newer commits. It reads only the changes if they are known, and does not modify before.
 func Next(before *State, desired, observed Plane) (*State, error) {
 	s, err := readChanges(before, desired, observed)
 	if err == nil {
 		s.external.Store(before.external.Load())
 	}
 	return s, err
+}
+
+// A transition builds a State from its predecessor, and collects the Units that differ.
+type transition struct {
+	before, next *State
+	touched      map[string]bool
 }
 
 func readChanges(before *State, desired, observed Plane) (*State, error) {
@@ -37,18 +42,17 @@ func readChanges(before *State, desired, observed Plane) (*State, error) {
 	}
 	s := &State{Desired: desired, Observed: observed, Environment: before.Environment, Blocks: before.Blocks,
 		units: before.units, receipts: before.receipts, opaque: before.opaque, cache: before.cache, outdated: before.outdated,
-		derived: derived{id: new(int)}}
-	touched := map[string]bool{}
-	if err := s.nextDesired(before, inDesired, touched); err != nil {
+		Roots: before.Roots.next(desired, inDesired), derived: derived{id: new(int)}}
+	t := transition{before, s, map[string]bool{}}
+	if err := t.nextDesired(inDesired); err != nil {
 		return nil, fmt.Errorf("read %s: %w", desired.Ref, err)
 	}
-	s.nextObserved(before, inObserved, touched)
-	s.inherit(before, touched)
-	s.inheritRoots(before, inDesired)
+	t.nextObserved(inObserved)
+	t.inherit()
 	return s, nil
 }
 
-// Differences are the files that differ between two trees; ok is false when they are not known without reading both.
+// Differences returns the files that differ between two trees. ok is false if that needs a full comparison.
 func Differences(before, after Tree) (differences []gitstate.Difference, ok bool) {
 	if a, ok := after.(Differing); ok {
 		return a.Differences(before)
@@ -61,60 +65,60 @@ func Differences(before, after Tree) (differences []gitstate.Difference, ok bool
 	return a.Since(b), true
 }
 
-func (s *State) nextDesired(before *State, differences []gitstate.Difference, touched map[string]bool) error {
+func (t transition) nextDesired(differences []gitstate.Difference) error {
 	control, blocks := false, false
 	names := map[string]bool{}
 	for _, d := range differences {
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
 			names[name] = true
 		}
-		touchBelow(touched, d.Path, resource.MaterializedPath+"/")
+		touchBelow(t.touched, d.Path, resource.MaterializedPath+"/")
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.CleanupPath); ok {
-			control, touched[name] = true, true
+			control, t.touched[name] = true, true
 		}
 		blocks = blocks || d.Path == resource.BlocksPath
 	}
 	if len(names) > 0 {
-		s.units = maps.Clone(before.units)
-		maps.Copy(touched, names)
+		t.next.units = maps.Clone(t.before.units)
+		maps.Copy(t.touched, names)
 	}
-	// A Unit is read from its whole set of files: an edit may change the format, and two representations are a fault.
+	// An edit may change a Unit's format, so consider all of its files. Two representations are an error.
 	for name := range names {
-		delete(s.units, name)
+		delete(t.next.units, name)
 	}
 	for _, d := range differences {
 		name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath)
 		if !ok || d.After == "" {
 			continue
 		}
-		if err := s.readUnit(name, d); err != nil {
+		if err := t.readUnit(name, d); err != nil {
 			return err
 		}
 	}
 	for name := range names {
-		if err := s.keepUnit(before, name, differences); err != nil {
+		if err := t.keepUnit(name, differences); err != nil {
 			return err
 		}
 	}
 	switch {
 	case control:
-		if err := s.loadControl(); err != nil {
+		if err := t.next.loadControl(); err != nil {
 			return err
 		}
 	case blocks:
-		if err := s.loadBlocks(); err != nil {
+		if err := t.next.loadBlocks(); err != nil {
 			return err
 		}
 	}
 	if blocks {
-		for name, reason := range s.Blocks {
-			if was, ok := before.Blocks[name]; !ok || was != reason {
-				touched[name] = true
+		for name, reason := range t.next.Blocks {
+			if was, ok := t.before.Blocks[name]; !ok || was != reason {
+				t.touched[name] = true
 			}
 		}
-		for name := range before.Blocks {
-			if _, ok := s.Blocks[name]; !ok {
-				touched[name] = true
+		for name := range t.before.Blocks {
+			if _, ok := t.next.Blocks[name]; !ok {
+				t.touched[name] = true
 			}
 		}
 	}
@@ -122,18 +126,18 @@ func (s *State) nextDesired(before *State, differences []gitstate.Difference, to
 }
 
 // readUnit reads a changed document of a Unit.
-func (s *State) readUnit(name string, d gitstate.Difference) error {
+func (t transition) readUnit(name string, d gitstate.Difference) error {
 	if !d.Mode.IsRegular() {
 		return &document.Error{File: d.Path, Message: "is not a regular file", Fix: "remove it from the desired ref"}
 	}
-	if other := s.units[name]; other != nil {
+	if other := t.next.units[name]; other != nil {
 		return duplicate(other, &Unit{Path: d.Path})
 	}
 	u := &Unit{Name: name, Path: d.Path, Blob: d.After}
-	if err := u.load(s.Desired.Tree, nil); err != nil { // what is superseded is not asked for again
+	if err := u.load(t.next.Desired.Tree, nil); err != nil { // only Load uses the cache
 		return err
 	}
-	s.units[name] = u
+	t.next.units[name] = u
 	return nil
 }
 
@@ -141,28 +145,28 @@ func duplicate(a, b *Unit) error {
 	return &resource.DuplicateRepresentationError{Paths: slices.Sorted(slices.Values([]string{a.Path, b.Path}))}
 }
 
-// keepUnit finds the document of a Unit that did not change beside one of another format that did.
-func (s *State) keepUnit(before *State, name string, differences []gitstate.Difference) error {
-	old := before.units[name]
+// keepUnit keeps an unchanged document of a Unit whose file in another format has changed.
+func (t transition) keepUnit(name string, differences []gitstate.Difference) error {
+	old := t.before.units[name]
 	if old == nil {
 		return nil
 	}
-	if now := s.units[name]; now != nil && now.Path == old.Path {
+	if now := t.next.units[name]; now != nil && now.Path == old.Path {
 		return nil
 	}
-	for _, f := range s.Desired.Tree.Files(old.Path) {
+	for _, f := range t.next.Desired.Tree.Files(old.Path) {
 		if f.Path != old.Path || f.Blob != old.Blob {
 			continue
 		}
-		if now := s.units[name]; now != nil {
+		if now := t.next.units[name]; now != nil {
 			return duplicate(old, now)
 		}
-		s.units[name] = old
+		t.next.units[name] = old
 	}
 	return nil
 }
 
-func (s *State) nextObserved(before *State, differences []gitstate.Difference, touched map[string]bool) {
+func (t transition) nextObserved(differences []gitstate.Difference) {
 	names := map[string]bool{}
 	for _, d := range differences {
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
@@ -172,34 +176,33 @@ func (s *State) nextObserved(before *State, differences []gitstate.Difference, t
 			names[name] = true
 		}
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.AttemptsPath); ok {
-			touched[name] = true
+			t.touched[name] = true
 		}
-		touchBelow(touched, d.Path, resource.ArtifactsPath+"/")
+		touchBelow(t.touched, d.Path, resource.ArtifactsPath+"/")
 	}
-	maps.Copy(touched, names)
-	for name := range touched { // which of two representations counts depends on the document too
-		if r := before.receipts[name]; r != nil && len(r.paths) > 1 {
+	maps.Copy(t.touched, names)
+	for name := range t.touched { // which of two representations counts depends on the document too
+		if r := t.before.receipts[name]; r != nil && len(r.paths) > 1 {
 			names[name] = true
 		}
 	}
 	if len(names) == 0 {
 		return
 	}
-	s.receipts = maps.Clone(before.receipts)
+	t.next.receipts = maps.Clone(t.before.receipts)
 	for name := range names {
-		delete(s.receipts, name)
-		for _, path := range slices.Sorted(slices.Values(resource.Representations(resource.UnitsPath + "/" + name))) { // as Files has them
-			for _, f := range s.Observed.Tree.Files(path) {
+		delete(t.next.receipts, name)
+		for _, path := range slices.Sorted(slices.Values(resource.Representations(resource.UnitsPath + "/" + name))) { // the order of Files
+			for _, f := range t.next.Observed.Tree.Files(path) {
 				if f.Path == path {
-					s.indexReceipt(name, f)
+					t.next.receipts.add(name, f)
 				}
 			}
 		}
 	}
 }
 
-// touchBelow notes the Unit that a file in a directory of files by Unit belongs to. The name may have one part or two, so
-// both are noted.
+// touchBelow marks the Unit that owns a file. Its name may have one or two parts, so both are marked.
 func touchBelow(touched map[string]bool, path, collection string) {
 	below, ok := strings.CutPrefix(path, collection)
 	if !ok {
@@ -210,4 +213,65 @@ func touchBelow(touched map[string]bool, path, collection string) {
 	if second, _, ok := strings.Cut(rest, "/"); ok {
 		touched[first+"/"+second] = true
 	}
+}
+
+// inherit keeps the unchanged indexes of the previous State.
+func (t transition) inherit() {
+	t.next.lineage = append(slices.Clone(t.before.lineage), ancestor{t.before.id, slices.Sorted(maps.Keys(t.touched))})
+	t.next.lineage = t.next.lineage[max(0, len(t.next.lineage)-maxLineage):]
+	t.before.derivedMu.Lock()
+	defer t.before.derivedMu.Unlock()
+	came, marks := false, false
+	for name := range t.touched {
+		old, now := t.before.units[name], t.next.units[name]
+		came = came || (old == nil) != (now == nil)
+		marks = marks || old != nil && old.Metadata.Deletion != nil || now != nil && now.Metadata.Deletion != nil
+	}
+	if !came {
+		t.next.names = t.before.names
+	}
+	if !marks {
+		t.next.deleting, t.next.marksRead = t.before.deleting, t.before.marksRead
+	}
+	if t.before.consumers != nil {
+		t.next.consumers = t.before.consumers
+		own := false
+		for name := range t.touched {
+			own = t.moveEdges(name, own)
+		}
+	}
+	t.before.statusMu.Lock()
+	defer t.before.statusMu.Unlock()
+	t.next.statuses = maps.Clone(t.before.statuses)
+	for name := range t.touched {
+		delete(t.next.statuses, name)
+	}
+}
+
+// moveEdges updates the consumer index for one Unit, copying it on the first write. own reports whether it has been copied.
+func (t transition) moveEdges(name string, own bool) bool {
+	var old, now []string
+	if u := t.before.units[name]; u != nil {
+		old = u.producers
+	}
+	if u := t.next.units[name]; u != nil {
+		now = u.producers
+	}
+	if slices.Equal(old, now) {
+		return own
+	}
+	if !own {
+		t.next.consumers = maps.Clone(t.before.consumers)
+	}
+	for _, p := range old {
+		t.next.consumers[p] = slices.DeleteFunc(slices.Clone(t.next.consumers[p]), func(c string) bool { return c == name })
+	}
+	for _, p := range now {
+		list := slices.Clone(t.next.consumers[p])
+		if at, there := slices.BinarySearch(list, name); !there {
+			list = slices.Insert(list, at, name)
+		}
+		t.next.consumers[p] = list
+	}
+	return true
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// An Observation says how evidence stands to the desired Unit that it is about (chapter H, 4.1 to 4.3).
+// An Observation relates evidence to its desired Unit (docs/spec/h-inspection.md, section 4.1).
 type Observation string
 
 // The observations.
@@ -47,7 +47,7 @@ func (s *State) Observation(name string) (Observation, error) {
 	return Stale, nil
 }
 
-// Observation is that of State; evidence of a Unit that cannot be read is of unknown standing.
+// Observation is State.Observation, or Unknown for an unreadable Unit.
 func (v *Scan) Observation(name string) (Observation, error) {
 	if v.unreadable[name] {
 		return Unknown, nil
@@ -55,19 +55,19 @@ func (v *Scan) Observation(name string) (Observation, error) {
 	return v.State.Observation(name)
 }
 
-// UnitState is what a Unit's row says: its observation beside its condition.
+// A UnitState combines a Unit's observation and status.
 type UnitState struct {
 	Observation Observation
 	Status
 }
 
-// UnitState classifies a desired Unit (chapter H, 4.3). On an error the observation is as far as it is known.
-func (s *State) UnitState(name string) (UnitState, error) {
-	observation, err := s.Observation(name)
+// UnitState classifies a desired Unit (docs/spec/h-inspection.md, section 4.3). The observation is valid even with an error.
+func (v *Scan) UnitState(name string) (UnitState, error) {
+	observation, err := v.State.Observation(name)
 	if err != nil {
 		return UnitState{Observation: observation}, err
 	}
-	status, err := s.Status(name)
+	status, err := v.Status(name)
 	if err != nil {
 		return UnitState{Observation: observation}, err
 	}
@@ -80,12 +80,12 @@ func (s *State) UnitState(name string) (UnitState, error) {
 	return UnitState{observation, status}, nil
 }
 
-// Conditions counts the desired Units by condition (chapter H 3.2). An opaque cleanup root waits.
-func (s *State) Conditions() (map[Condition]int, error) {
+// Conditions counts the desired Units by condition. An opaque cleanup root waits.
+func (v *Scan) Conditions() (map[Condition]int, error) {
 	counts := map[Condition]int{}
 	local := map[string]string{}
-	for _, name := range s.Names() {
-		status, err := s.Status(name)
+	for _, name := range v.Names() {
+		status, err := v.Status(name)
 		if err != nil {
 			return nil, err
 		}
@@ -93,11 +93,11 @@ func (s *State) Conditions() (map[Condition]int, error) {
 			return nil, errors.New(status.Reason)
 		}
 		counts[status.Condition]++
-		local[s.units[name].Metadata.Name] = s.units[name].Path
+		local[v.units[name].Metadata.Name] = v.units[name].Path
 	}
-	for _, name := range s.opaque {
+	for _, name := range v.opaque {
 		if other := local[name]; other != "" {
-			return nil, fmt.Errorf("read %s: the cleanup root %q has the name of another Unit, %s", s.Desired.Ref, name, other)
+			return nil, fmt.Errorf("read %s: the cleanup root %q has the name of another Unit, %s", v.Desired.Ref, name, other)
 		}
 		local[name] = resource.CleanupPath + "/" + name
 		counts[Wait]++

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Lifecycle is what the STATE column says (chapter H, 4.6).
+// Lifecycle returns the value of the STATE column (docs/spec/h-inspection.md, section 4.6).
 func Lifecycle(m resource.Metadata) string {
 	if m.Deletion == nil {
 		return "ACTIVE"
@@ -15,7 +15,7 @@ func Lifecycle(m resource.Metadata) string {
 	return fmt.Sprintf("DELETING(generation=%d)", m.Deletion.Generation)
 }
 
-// Partition is the partition of a resource: that of its owner, else its own (chapter H, 4.4).
+// Partition returns the partition of a resource's owner, or else its own.
 func (v *Scan) Partition(m resource.Metadata) (string, error) {
 	seen := map[string]bool{}
 	for m.Owner != nil {
@@ -48,8 +48,7 @@ func (v *Scan) owner(m resource.Metadata) (*Root, error) {
 	return root, nil
 }
 
-// CheckAddress checks that a Unit lies where its owner binds it (chapter H, 4.1). A Unit that its Stack no longer declares is bound
-// by nobody until its deletion is over; its place is told by its owner and its name (chapter E, 7.4).
+// CheckAddress checks that a Unit's Stack binds it at its path. A marked Unit may be unbound (docs/spec/h-inspection.md, section 4.1).
 func (v *Scan) CheckAddress(u *Unit) error {
 	if u.Metadata.Owner == nil {
 		return nil
@@ -80,30 +79,30 @@ func (v *Scan) CheckAddress(u *Unit) error {
 	return nil
 }
 
-// TemplateOf returns the StackTemplate that a Stack selects, and checks that both agree on it (chapter H, 4.5).
+// TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests (docs/spec/h-inspection.md, section 4.5).
 func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 	ref, identity := stack.Spec.Get("templateRef"), stack.Spec.Path("structuralProjection", "identity")
 	template := v.Templates[ref.Get("name").Str()]
-	fault := func(pointer, message string) (*Root, error) {
+	errorAt := func(pointer, message string) (*Root, error) {
 		return nil, fmt.Errorf("read %s: %w", v.Desired.Ref, &document.Error{File: stack.Path, Pointer: pointer, Message: message})
 	}
 	if template == nil || template.Metadata.UID != ref.Get("uid").Str() {
-		return fault("/spec/templateRef", fmt.Sprintf("the StackTemplate %s with UID %s is not on this ref",
+		return errorAt("/spec/templateRef", fmt.Sprintf("the StackTemplate %s with UID %s is not on this ref",
 			ref.Get("name").Str(), ref.Get("uid").Str()))
 	}
 	digest := template.Spec.Get("contentDigest").Str()
 	switch {
 	case ref.Get("contentDigest").Str() != digest:
-		return fault("/spec/templateRef/contentDigest", "is not that of the StackTemplate "+template.Name)
+		return errorAt("/spec/templateRef/contentDigest", "is not that of the StackTemplate "+template.Name)
 	case identity.Get("stackUid").Str() != stack.Metadata.UID,
 		identity.Get("templateUid").Str() != template.Metadata.UID,
 		identity.Get("templateContentDigest").Str() != digest:
-		return fault("/spec/structuralProjection/identity", "is that of another Stack or StackTemplate")
+		return errorAt("/spec/structuralProjection/identity", "is that of another Stack or StackTemplate")
 	}
 	return template, nil
 }
 
-// bindings are the entries of a Stack's active projection.
+// bindings returns the entries of a Stack's active projection.
 func bindings(stack *Root) []document.Field {
 	units := stack.Spec.Path("activeProjection", "units")
 	if units.IsNull() {
@@ -112,7 +111,7 @@ func bindings(stack *Root) []document.Field {
 	return units.Fields()
 }
 
-// binds tells whether a binding names the Unit.
+// binds reports whether a binding names the Unit.
 func binds(b *document.Node, u *Unit) bool {
 	return b.Get("apiVersion").Str() == resource.UnitAPI && b.Get("kind").Str() == u.Kind &&
 		b.Get("name").Str() == u.Metadata.Name && b.Get("uid").Str() == u.Metadata.UID

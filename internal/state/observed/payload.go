@@ -1,42 +1,50 @@
 package observed
 
 import (
+	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Payload returns the files beside a desired Unit by their paths below its payload, once they agree with the digest that its
-// document names. It is nil for a Unit without payload, and for one that does not exist.
+// Payload returns the rendered files of a desired Unit by relative path, after checking their digest. It returns nil for a Unit
+// that does not exist or has no payload.
 func (s *State) Payload(name string) (map[string][]byte, error) {
 	u := s.units[name]
 	if u == nil || u.Spec.Get("materialization").IsNull() {
 		return nil, nil
 	}
-	if err := s.CheckPayload(name); err != nil {
-		return nil, err
-	}
-	files := map[string][]byte{}
-	prefix := resource.MaterializedPath + "/" + name + "/"
-	for _, f := range s.Desired.Tree.Files(prefix) {
-		data, err := s.Desired.Tree.ReadFile(f.Path)
-		if err != nil {
-			return nil, err
-		}
-		files[strings.TrimPrefix(f.Path, prefix)] = data
-	}
-	return files, nil
+	return s.Desired.payload(u)
 }
 
-// CheckPayload validates the materialized payload beside a desired Unit against the digest that its document names. A Unit of
-// a kind without payload, and one that does not exist, pass.
-func (s *State) CheckPayload(name string) error {
-	u := s.units[name]
+// CheckPayload checks the digest of a Unit's rendered files on a desired branch. u may be nil.
+func (p Plane) CheckPayload(u *Unit) (err error) {
 	if u == nil {
 		return nil
 	}
-	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Materializes() {
-		return nil
+	if kind, _ := resource.UnitKindOf(u.Kind); kind.Materializes() {
+		_, err = p.payload(u)
 	}
-	return s.checkMaterialization(u)
+	return err
+}
+
+func (p Plane) payload(u *Unit) (map[string][]byte, error) {
+	var hashed []resource.InputFile
+	files, prefix := map[string][]byte{}, resource.MaterializedPath+"/"+u.Name+"/"
+	for _, f := range p.Tree.Files(prefix) {
+		data, err := p.Tree.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		name := strings.TrimPrefix(f.Path, prefix)
+		files[name] = data
+		hashed = append(hashed, resource.InputFile{Path: name, Mode: "100644", SHA256: document.SHA256Hex(data)})
+	}
+	want := u.Spec.Path("materialization", "digest").Str()
+	if got := resource.MaterializationDigest(hashed); got != want {
+		return nil, fmt.Errorf("the manifests of %s on %s were changed: the digest of %s is %s, but the Unit says %s; "+
+			"put the files back, for example with git revert on that branch", u.Name, p.Ref, prefix, got, want)
+	}
+	return files, nil
 }

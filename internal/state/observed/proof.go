@@ -8,9 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// ProvenAt searches the history of an observed ref, newest first, for the first commit that check accepts, nil when there
-// is none. check returns a Unit that the commit does not prove, and the zero Status when all are proven. A commit in which
-// that Unit's Receipt is the same as in the last one is not asked about.
+// ProvenAt returns the newest observed commit that check accepts, or nil. check returns an unproven Unit, or the zero Status to
+// accept. Commits that leave that Unit's evidence unchanged are skipped.
 func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot,
 	check func(at *gitstate.Snapshot) (Status, error)) (*gitstate.Snapshot, error) {
 	var found *gitstate.Snapshot

@@ -6,118 +6,100 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// Roots are the desired Stacks and StackTemplates by kind and name ("Stack app"). They are read when they are first asked
-// for, and an error is the first document of theirs that cannot be read. The caller must not change the map.
-func (s *State) Roots() (map[string]*Root, error) {
-	set := s.readRoots()
-	return set.roots, set.err
+// Roots holds the Stacks and StackTemplates of a desired commit, which it reads on first use. States with equal roots share it.
+type Roots struct {
+	read func() *rootSet
+	// known holds the roots that this commit, or else a predecessor, has decoded.
+	known atomic.Pointer[rootSet]
 }
 
-// Stacks are the desired Stacks, in the order of their files. An error is the first one that cannot be read.
-func (s *State) Stacks() ([]*Root, error) {
-	set := s.readRoots()
-	return set.stacks, set.stacksErr
+type rootSet struct {
+	byName, byFile map[string]*Root
+	stacks         []*Root
+	err, stacksErr error
 }
 
-func (s *State) readRoots() *rootSet {
-	set := s.sharedRoots()
-	set.once.Do(func() {
-		v := &Scan{State: s, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: set.known}
-		set.known = nil
-		v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
-		if len(v.faults) > 0 {
-			set.stacksErr = v.faults[0].Err
-		} else {
-			set.stacks = slices.SortedFunc(maps.Values(v.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
-		}
-		v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
-		if len(v.faults) > 0 {
-			set.err = v.faults[0].Err
-			return
-		}
-		set.roots = map[string]*Root{}
-		for name, root := range v.Stacks {
-			set.roots["Stack "+name] = root
-		}
-		for name, root := range v.Templates {
-			set.roots["StackTemplate "+name] = root
-		}
+func newRoots(desired Plane, known *rootSet) *Roots {
+	r := &Roots{}
+	r.known.Store(known)
+	r.read = sync.OnceValue(func() *rootSet {
+		set := readRoots(desired, known)
+		r.known.Store(set)
+		return set
 	})
+	return r
+}
+
+func readRoots(desired Plane, known *rootSet) *rootSet {
+	v := &Scan{State: &State{Desired: desired}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
+	if v.checkRoots(StackFamily, resource.StacksPath, v.Stacks); len(v.faults) > 0 {
+		return &rootSet{err: v.faults[0].Err, stacksErr: v.faults[0].Err}
+	}
+	stacks := slices.SortedFunc(maps.Values(v.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
+	if v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates); len(v.faults) > 0 {
+		return &rootSet{stacks: stacks, err: v.faults[0].Err}
+	}
+	set := &rootSet{stacks: stacks, byName: map[string]*Root{}, byFile: map[string]*Root{}}
+	for _, root := range append(slices.Collect(maps.Values(v.Templates)), stacks...) {
+		set.byName[root.Kind+" "+root.Name], set.byFile[root.Path+" "+root.Blob] = root, root
+	}
 	return set
 }
 
-// A rootSet is what Roots and Stacks return. States whose roots are the same share it.
-type rootSet struct {
-	once      sync.Once
-	roots     map[string]*Root
-	err       error
-	stacks    []*Root
-	stacksErr error
-	// known are the roots of the state before, by path and blob id, which need not be read again.
-	known map[string]*Root
-}
-
-func (s *State) sharedRoots() *rootSet {
-	s.derivedMu.Lock()
-	defer s.derivedMu.Unlock()
-	if s.rootSet == nil {
-		s.rootSet = &rootSet{}
-	}
-	return s.rootSet
-}
-
-// inheritRoots takes over what was read of the roots before, as far as it is the same now.
-func (s *State) inheritRoots(before *State, differences []gitstate.Difference) {
-	before.derivedMu.Lock()
-	set := before.rootSet
-	before.derivedMu.Unlock()
-	if set == nil {
-		return
-	}
-	if !slices.ContainsFunc(differences, func(d gitstate.Difference) bool {
+// next returns the roots of a later commit.
+func (r *Roots) next(desired Plane, differences []gitstate.Difference) *Roots {
+	if slices.ContainsFunc(differences, func(d gitstate.Difference) bool {
 		return strings.HasPrefix(d.Path, resource.StacksPath+"/") || strings.HasPrefix(d.Path, resource.StackTemplatesPath+"/")
 	}) {
-		s.rootSet = set
-		return
+		return newRoots(desired, r.known.Load())
 	}
-	s.rootSet = &rootSet{known: map[string]*Root{}}
-	roots, err := before.Roots()
-	if err != nil {
-		return
-	}
-	for _, root := range roots {
-		s.rootSet.known[root.Path+" "+root.Blob] = root
-	}
+	return r
 }
 
-// SourceRepository is the repository that a Unit's source revision is a commit of, by its identity (chapter E, 4.5): "." for the one
-// of the Project, another one for Units of a Stack whose template is taken from there.
-func (s *State) SourceRepository(u *Unit) string {
-	roots, err := s.Roots()
-	if owner := u.Metadata.Owner; owner != nil && err == nil {
-		if stack := roots[owner.Kind+" "+owner.Name]; stack != nil {
-			if template := roots["StackTemplate "+stack.Spec.Path("templateRef", "name").Str()]; template != nil {
-				return cmp.Or(template.Spec.Path("sourceContext", "repository").Str(), ".")
-			}
+// All returns the roots by kind and name ("Stack app"), or the first error. The caller must not modify the map.
+func (r *Roots) All() (map[string]*Root, error) { return r.read().byName, r.read().err }
+
+// Stacks returns the Stacks in file order. An unreadable StackTemplate is no error here.
+func (r *Roots) Stacks() ([]*Root, error) { return r.read().stacks, r.read().stacksErr }
+
+// owner returns the Stack of a Unit. It is empty for a direct Unit, and for a missing Stack, which CheckGraph reports.
+func (r *Roots) owner(u *Unit) Root {
+	if owner := u.Metadata.Owner; owner != nil {
+		if root := r.read().byName[owner.Kind+" "+owner.Name]; root != nil {
+			return *root
 		}
+	}
+	return Root{}
+}
+
+// SourceRepository returns the repository of a Unit's source: "." unless its template comes from an external repository.
+func (r *Roots) SourceRepository(u *Unit) string {
+	if template := r.read().byName["StackTemplate "+r.owner(u).Spec.Path("templateRef", "name").Str()]; template != nil {
+		return cmp.Or(template.Spec.Path("sourceContext", "repository").Str(), ".")
 	}
 	return "."
 }
 
-// PartitionOf is the partition of a Unit: that of the Stack that owns it, else its own; "" for none.
-func (s *State) PartitionOf(u *Unit) string {
-	owner := u.Metadata.Owner
-	if owner == nil {
+// PartitionOf returns the partition of a Unit's Stack, or of a direct Unit itself.
+func (r *Roots) PartitionOf(u *Unit) string {
+	if u.Metadata.Owner == nil {
 		return u.Metadata.Partition()
 	}
-	roots, err := s.Roots()
-	if root := roots[owner.Kind+" "+owner.Name]; err == nil && root != nil {
-		return root.Metadata.Partition()
+	return r.owner(u).Metadata.Partition()
+}
+
+// TemplateDependencies returns the qualified names of the Units that a Unit's template lists in dependsOn.
+func (r *Roots) TemplateDependencies(u *Unit) []string {
+	owner := r.owner(u)
+	names := owner.Spec.Path("activeProjection", "units", u.Metadata.Name, "dependsOn").Strs()
+	for i, name := range names {
+		names[i] = owner.Name + "/" + name
 	}
-	return "" // CheckGraph and the finalization of the Stack say what is wrong with it
+	return names
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
-// A Family is a sort of documents as people ask for them (chapter H, 2.1).
+// A Family is a type of document that get can list (docs/spec/h-inspection.md, section 2.1).
 type Family string
 
 // The families of an environment's planes.
@@ -21,8 +21,7 @@ const (
 	ArtifactFamily      Family = "artifact"
 )
 
-// A Scan lists the readable and the unreadable documents of an environment's branches. Operations refuse a ref with one broken
-// document (Load); a person who looks for it wants to see the others (chapter H, 2.1).
+// A Scan lists the readable and the unreadable documents of an environment. Unlike Load, it continues after an invalid one.
 type Scan struct {
 	*State
 	// Stacks and Templates are the desired roots by name.
@@ -36,9 +35,9 @@ type Scan struct {
 	byUID      map[string][]*Unit
 }
 
-// A Fault is one document that cannot be used, or a relation that does not hold.
+// A Fault is the error of one document or relation in a Scan.
 type Fault struct {
-	// Family and Name tell what cannot be shown; Name is "" when it is no single document.
+	// Family and Name identify the document. Name is empty if the error concerns several.
 	Family Family
 	Name   string
 	Err    error
@@ -59,12 +58,13 @@ type PromotionFile struct {
 	Path string
 }
 
-// NewScan reads the planes. A plane that does not matter is one with the empty tree.
+// NewScan reads two branches. Pass the empty tree for one that is not needed.
 func NewScan(desired, observed Plane) *Scan {
 	v := &Scan{
-		State:  &State{Desired: desired, Observed: observed, units: map[string]*Unit{}, receipts: map[string]*receiptFile{}},
+		State:  newState(desired, observed, nil),
 		Stacks: map[string]*Root{}, Templates: map[string]*Root{}, unreadable: map[string]bool{}, byUID: map[string][]*Unit{},
 	}
+	v.id = nil // a Scan omits invalid Units, so Next must not continue from it
 	v.checkUnits()
 	if err := v.loadControl(); err != nil {
 		v.Blocks = resource.TransitionBlocks{}
@@ -73,19 +73,18 @@ func NewScan(desired, observed Plane) *Scan {
 	v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
 	v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
 	v.checkPromotion()
-	v.indexReceipts()
 	v.eachFile(ReceiptFamily, observed, resource.UnitsPath, func(string, string, string) {})
 	return v
 }
 
-// Faults are the documents that could not be read.
+// Faults returns the errors of unreadable documents.
 func (v *Scan) Faults() []Fault { return v.faults }
 
 func (v *Scan) fault(family Family, name string, plane Plane, err error) {
 	v.faults = append(v.faults, Fault{family, name, fmt.Errorf("read %s: %w", plane.Ref, err)})
 }
 
-// eachFile visits the documents of a collection, with a fault for every file whose path is no name.
+// eachFile visits the documents of a collection and reports files with invalid names or modes.
 func (v *Scan) eachFile(family Family, plane Plane, collection string, visit func(name, path, blob string)) {
 	for _, f := range plane.Tree.Files(collection) {
 		name, ok := resource.QualifiedNameOf(f.Path, collection)
@@ -114,12 +113,12 @@ func (v *Scan) checkUnits() {
 		v.units[name] = u
 		units = append(units, u)
 	})
-	faults := make([]error, len(units))
-	parallel.Each(len(units), func(i int) { faults[i] = units[i].load(v.Desired.Tree, nil) })
+	errs := make([]error, len(units))
+	parallel.Each(len(units), func(i int) { errs[i] = units[i].load(v.Desired.Tree, nil) })
 	for i, u := range units {
-		if faults[i] != nil {
+		if errs[i] != nil {
 			v.unreadable[u.Name] = true
-			v.fault(UnitFamily, u.Name, v.Desired, faults[i])
+			v.fault(UnitFamily, u.Name, v.Desired, errs[i])
 		}
 		if v.unreadable[u.Name] {
 			delete(v.units, u.Name)
@@ -134,22 +133,22 @@ func (v *Scan) checkRoots(family Family, collection string, found map[string]*Ro
 	v.eachFile(family, v.Desired, collection, func(name, path, blob string) {
 		roots = append(roots, &Root{Name: name, Path: path, Blob: blob})
 	})
-	faults := make([]error, len(roots))
+	errs := make([]error, len(roots))
 	parallel.Each(len(roots), func(i int) {
 		if known := v.known[roots[i].Path+" "+roots[i].Blob]; known != nil {
 			roots[i] = known
 		} else {
-			faults[i] = roots[i].read(family, v.Desired.Tree)
+			errs[i] = roots[i].read(family, v.Desired.Tree)
 		}
 	})
 	twice := map[string]bool{}
 	for i, root := range roots {
 		if other := found[root.Name]; other != nil {
 			twice[root.Name] = true
-			faults[i] = &resource.DuplicateRepresentationError{Paths: []string{other.Path, root.Path}}
+			errs[i] = &resource.DuplicateRepresentationError{Paths: []string{other.Path, root.Path}}
 		}
-		if faults[i] != nil {
-			v.fault(family, root.Name, v.Desired, faults[i])
+		if errs[i] != nil {
+			v.fault(family, root.Name, v.Desired, errs[i])
 			continue
 		}
 		found[root.Name] = root
@@ -159,7 +158,7 @@ func (v *Scan) checkRoots(family Family, collection string, found map[string]*Ro
 	}
 }
 
-// read decodes the file of a root of which name and path are known.
+// read decodes the file at r.Path.
 func (r *Root) read(family Family, tree Tree) error {
 	data, err := tree.ReadFile(r.Path)
 	if err != nil {
@@ -202,12 +201,4 @@ func (v *Scan) checkPromotion() {
 		}
 	}
 	v.fault(PromotionFamily, "", v.Desired, err)
-}
-
-// DecodeReceipts decodes all Receipts, several at a time; Receipt then has them at hand.
-func (v *Scan) DecodeReceipts() {
-	names := v.ReceiptNames()
-	parallel.Each(len(names), func(i int) {
-		_, _ = v.Receipt(names[i]) // kept, and returned to whoever asks for it
-	})
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// CheckSchemas holds every document of both planes against its published JSON Schema (chapter A, section 9). The decoders
-// check the same rules faster; this is the second opinion, by another program's code, for those who ask for it. All faults
-// come joined, in the order of the files, desired ones first; each names its ref, file and JSON Pointer.
+// CheckSchemas validates both branches against the published JSON Schemas, independently of the decoders. It returns all errors,
+// joined in file order.
 func CheckSchemas(desired, observed Plane) error {
 	return errors.Join(
 		desired.checkSchemas(resource.Desired, resource.UnitsPath, resource.StacksPath, resource.StackTemplatesPath),
@@ -37,9 +36,9 @@ func (p Plane) checkSchemas(profile resource.Profile, collections ...string) err
 			}
 		}
 	}
-	faults := make([]error, len(files))
-	parallel.Each(len(files), func(i int) { faults[i] = p.checkSchema(files[i].Path, profile) })
-	return errors.Join(faults...)
+	errs := make([]error, len(files))
+	parallel.Each(len(files), func(i int) { errs[i] = p.checkSchema(files[i].Path, profile) })
+	return errors.Join(errs...)
 }
 
 func (p Plane) checkSchema(path string, profile resource.Profile) error {

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Condition is a Unit's reconciliation state (chapter D, 2.1).
+// A Condition is a Unit's reconciliation state (docs/spec/d-reconcile.md, section 2.1).
 type Condition string
 
 // The conditions.
@@ -16,17 +16,17 @@ const (
 	Ready        Condition = "READY"
 	Wait         Condition = "WAIT"
 	Materialized Condition = "MATERIALIZED"
-	// Invalid is a Unit whose Receipt is current and whose evidence somebody changed: nothing may be made of it.
+	// Invalid is a Unit whose artifacts were changed after its Receipt was written.
 	Invalid Condition = "INVALID"
 )
 
-// What status says, in plain words, of a Unit without a desired document; get lists no such Unit.
+// The reasons for Units without a desired document.
 const (
 	reasonNotApplied = "not applied to this environment yet"
 	reasonOpaque     = "its desired document could not be read"
 )
 
-// The reasons of chapter H, 4.3: constants of the output format.
+// These reasons are part of the output format (docs/spec/h-inspection.md, section 4.3).
 const (
 	reasonNotMaterialized = "desired inputs are not materialized"
 	reasonExternal        = "desired payload is published for external delivery"
@@ -45,8 +45,7 @@ type Status struct {
 	Outdated bool
 }
 
-// Status classifies a Unit by its qualified name; the first rule of chapter D, 2.1 that holds decides. Evidence that is not
-// what its Receipt says makes the Unit Invalid (chapter D, 2.1). An error means that a document cannot be read.
+// Status classifies a Unit (docs/spec/d-reconcile.md, section 2.1). An error means that a document cannot be read.
 func (s *State) Status(name string) (Status, error) {
 	s.statusMu.Lock()
 	known, ok := s.statuses[name]
@@ -86,13 +85,10 @@ func (s *State) classify(name string) (Status, error) {
 	case u.HasReferences():
 		return status(Wait, reasonNotMaterialized)
 	}
-	kind, _ := resource.UnitKindOf(u.Kind)
-	if kind.Materializes() {
-		if err := s.checkMaterialization(u); err != nil {
-			return Status{}, err
-		}
+	if err := s.Desired.CheckPayload(u); err != nil {
+		return Status{}, err
 	}
-	if !kind.Reconciles(u.Spec) {
+	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
 		return status(Materialized, reasonExternal)
 	}
 	receipt, err := s.Receipt(name)
@@ -104,7 +100,7 @@ func (s *State) classify(name string) (Status, error) {
 		return status(Ready, reasonNoReceipt)
 	case receipt.UnitBlob == u.Blob:
 		var tampered artifactMismatch
-		if err := s.CheckArtifacts(u, receipt); errors.As(err, &tampered) {
+		if err := ArtifactsOf(s).Check(u, receipt); errors.As(err, &tampered) {
 			return status(Invalid, err.Error())
 		} else if err != nil {
 			return Status{}, err
@@ -122,7 +118,7 @@ func (s *State) classify(name string) (Status, error) {
 	return status(Ready, reasonChanged)
 }
 
-// Statuses classifies the named Units, then opaque cleanup roots, then deleting Units, each once (chapter D, 2.1).
+// Statuses classifies the named Units, the opaque cleanup roots and the marked Units, each once.
 func (s *State) Statuses(names []string) ([]Status, error) {
 	seen := map[string]bool{}
 	var out []Status

@@ -40,7 +40,7 @@ type Pin struct {
 // Required returns the pins that a desired tree needs, sorted by name: the source commits of each StackTemplate and of
 // each Stack's declared and active Units.
 func Required(environment string, state *observed.State) ([]Pin, error) {
-	roots, err := state.Roots()
+	roots, err := state.Roots.All()
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, err
 	if len(state.Desired.Tree.Files(resource.StacksPath))+len(state.Desired.Tree.Files(resource.StackTemplatesPath)) == 0 {
 		return nil, nil
 	}
-	all, err := state.Roots()
+	all, err := state.Roots.All()
 	if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ func stacks(state *observed.State) ([]*observed.Root, error) {
 	if len(state.Desired.Tree.Files(resource.StacksPath)) == 0 {
 		return nil, nil
 	}
-	roots, err := state.Roots()
+	roots, err := state.Roots.All()
 	if err != nil {
 		return nil, err
 	}
