@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// predicted is a lookup whose Receipts are what a plan predicts.
+// predicted is a lookup that serves planned outputs.
 type predicted struct{ expression.Lookup }
 
 func (predicted) Receipt(string) (expression.Evidence, error) {

@@ -57,7 +57,7 @@ func (r templates) reference(depth int) *document.Node {
 	return document.NewMap(document.NewField(kind, target))
 }
 
-// recorder is evidence that notes what was read, and of which version.
+// recorder is a lookup that records the evidence and versions that were read.
 type recorder struct {
 	version string
 	read    map[string]bool
@@ -125,7 +125,7 @@ func TestProperties(t *testing.T) {
 		if diff := cmp.Diff(sortedKeys(evidence.read), fingerprinted(first)); diff != "" {
 			t.Errorf("seed %d: fingerprints of %s (-read +got):\n%s", seed, before, diff)
 		}
-		// Another version of what was read changes every fingerprint and nothing else.
+		// Another version of the evidence changes every fingerprint and nothing else.
 		other, err := expression.Resolve("/v", "own", n, &recorder{version: "v2-", read: map[string]bool{}}, dry)
 		if err != nil || written(other.Value) != written(first.Value) || len(evidence.read) > 0 && written(other.Inputs.Node()) == written(first.Inputs.Node()) {
 			t.Errorf("seed %d: fingerprints of %s do not follow the version", seed, before)

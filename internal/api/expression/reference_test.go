@@ -29,7 +29,7 @@ func written(n *document.Node) string {
 	return string(document.CanonicalJSON(n))
 }
 
-// Our own deviations from the recorded vectors, each allowed by the chapter.
+// Deviations from the recorded vectors that the specification allows.
 var stricter = map[string]string{
 	`{"fromReceipt": {"unit": 1}}`: "a non-string unit is refused (chapter B, 5.1)",
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// evidence is a Lookup over fixed documents; what it does not hold is unavailable.
+// evidence is a Lookup over fixed documents. All others are unavailable.
 type evidence struct {
 	receipts, artifacts, promotions map[string]*document.Node
 	environment                     *document.Node

@@ -40,7 +40,7 @@ const dependencies = `"dependency": {
 	"db": {"metadata": {"found_in_file": "/ci/clone/common/app.hcl"}, "value": {"config_path": "/ci/clone/live/dev/app/../db"}},
 	"dns": {"metadata": {"found_in_file": "/ci/clone/common/app.hcl"}, "value": {"config_path": "../../prod/dns/terragrunt.hcl"}}}`
 
-// TestInputsOfTerragrunt looks at what becomes of an input, by the expression that it comes of. Terragrunt says that its value is "now".
+// TestInputsOfTerragrunt checks the conversion of each input expression. Its rendered value is "now".
 func TestInputsOfTerragrunt(t *testing.T) {
 	t.Parallel()
 	for expression, want := range map[string]string{
@@ -129,7 +129,7 @@ func TestRemoteStateOfTerragrunt(t *testing.T) {
 	}
 }
 
-// TestLeftToTerragrunt tells people what only Terragrunt does.
+// Features that only Terragrunt has are reported.
 func TestLeftToTerragrunt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ rendered, note string }{

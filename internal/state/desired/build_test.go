@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// outcome is what a test says of a Decision.
+// outcome is the part of a Decision that tests compare.
 type outcome struct {
 	Unit        string
 	Disposition Disposition
@@ -41,8 +41,7 @@ func pair(t testing.TB) setting {
 	return s
 }
 
-// TestDispositions walks through chapter B, sections 6, 7 and 10: each row changes one thing in a settled environment and
-// tells what becomes of its Units.
+// Each row makes one change to a clean environment and lists the expected decisions.
 func TestDispositions(t *testing.T) {
 	t.Parallel()
 	const other = "b444444444444444444444444444444444444444"
@@ -171,7 +170,7 @@ func TestPromotedUnitsStayWithTheirValues(t *testing.T) {
 	}
 }
 
-// TestHints: what is known of the cause is told to people and kept out of the stored reason.
+// Hints are reported but not stored.
 func TestHints(t *testing.T) {
 	t.Parallel()
 	s := setting{source: plane{"net/main.tf": "", "a/main.tf": "", "b/main.tf": "", "c/main.tf": "", "d/main.tf": ""}, authored: plane{
@@ -235,7 +234,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestSourceUnavailable: the Project decides what happens to a source revision that is not in the history any more.
+// The Project's policy applies to a source revision that has left the history.
 func TestSourceUnavailable(t *testing.T) {
 	t.Parallel()
 	s := pair(t)

@@ -104,8 +104,8 @@ func TestValuesThatLookLikeReferences(t *testing.T) {
 	}
 }
 
-// TestAFaultIsReportedOnce: the consumers of a faulty Unit do not repeat its fault.
-func TestAFaultIsReportedOnce(t *testing.T) {
+// Consumers do not repeat the error of their producer.
+func TestAnErrorIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	s := pair(t)
 	s.authored["net.yaml"] = replaceAll(netUnit, "terraform: {", "terraform: {variables: {a: {fromEnvironment: {pointer: /nope}}}, ")

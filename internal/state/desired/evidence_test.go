@@ -97,8 +97,7 @@ func promoted(change func(*Promotion)) func(testing.TB, *setting) {
 	}
 }
 
-// TestEvidence is the whole table of chapter B, 5.3: for each kind of reference what it reads, when it waits and when it is
-// an error, in the order in which the chapter checks. Each row changes one thing in a world where everything is current.
+// TestEvidence covers the table in docs/spec/b-apply-references.md, section 5.3. Each row makes one change to a clean environment.
 func TestEvidence(t *testing.T) {
 	t.Parallel()
 	const (

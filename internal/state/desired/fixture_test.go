@@ -94,7 +94,7 @@ const (
 	revision        = "a357dfb9a8256a0b336236ce8c0e5582fa4780f7"
 )
 
-// input decodes the setting into what Build takes.
+// input decodes the setting into an Input.
 func (s setting) input(t testing.TB) Input {
 	t.Helper()
 	project, err := resource.DecodeProject("gitopsctr.yaml", []byte(orElse(s.project, projectText)))

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A recordedRenderer gives every Unit the same payload, and keeps what it was asked for.
+// A recordedRenderer returns a fixed payload and records its requests.
 type recordedRenderer struct {
 	payload Payload
 	err     error
@@ -26,7 +26,7 @@ func (r *recordedRenderer) Materialize(_ context.Context, asked Rendering) (Payl
 	return r.payload, r.err
 }
 
-// recordedPayload is the recorded payload of cm with what its recorded document says of it.
+// recordedPayload returns the payload and metadata of cm in the vectors.
 func recordedPayload(t testing.TB) Payload {
 	t.Helper()
 	first := vectorPlane(t, "b-apply-references/desired/first")
@@ -111,8 +111,8 @@ func TestRenderingFails(t *testing.T) {
 	}
 }
 
-// TestNobodyRenders: without a Materializer for the kind a new Unit of it is a fault.
-func TestNobodyRenders(t *testing.T) {
+// A new Unit of a kind without a Materializer is an error.
+func TestMissingRenderer(t *testing.T) {
 	t.Parallel()
 	_, err := Build(t.Context(), vectorSetting(t).input(t))
 	if err == nil || !strings.Contains(err.Error(), "does not render KubernetesManifests Units") {

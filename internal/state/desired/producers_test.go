@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// TestCheckReferences: what can be known of a reference without evidence. strict rows are faults for validate only: apply
-// takes them as waiting, as the reference implementation does (chapter B, 2.3).
+// Strict rows are errors for validate only. Apply treats them as waits, like the Python implementation.
 func TestCheckReferences(t *testing.T) {
 	t.Parallel()
 	const kubernetes = "apiVersion: unit.gitopsctr.io/v1\nkind: KubernetesManifests\nmetadata: {name: k8s}\nspec: {source: {path: k8s}, materialize: {type: plain}, delivery: "
@@ -86,7 +85,7 @@ func TestCheckReferences(t *testing.T) {
 	}
 }
 
-// TestCheckPromotionReferences: a pointer that no Unit has is a fault, everything else is a doubt.
+// A pointer that no kind has is an error. Everything else is a warning.
 func TestCheckPromotionReferences(t *testing.T) {
 	t.Parallel()
 	units := func(texts ...string) map[string]*resource.AuthoredUnit {

@@ -46,7 +46,7 @@ func (c commit) Differences(before observed.Tree) ([]gitstate.Difference, bool) 
 	return out, true
 }
 
-// A life is a setting that goes on: what is built is published or not, Receipts come, and others write the branch.
+// A life simulates a run: candidates are published or discarded, Receipts arrive, and other runs write the branch.
 type life struct {
 	t      *testing.T
 	random *rand.Rand
@@ -138,7 +138,7 @@ func said(c *Candidate) any {
 	return []any{units, decisions, edits, blobs, map[string]string(c.Blocks)}
 }
 
-// Whatever happens between two builds, building on the candidate before gives what a whole build gives, faults included.
+// An incremental build equals a full build, including its errors.
 func TestRebuildIsAsBuild(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(24) {

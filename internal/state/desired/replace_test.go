@@ -28,7 +28,7 @@ func replaced(t *testing.T, variables string) setting {
 	return s
 }
 
-// A Unit is marked for its change of kind only when the new one is known to be possible: what it reads is there, or can come.
+// A Unit is marked for a change of kind only if the references of its replacement can be resolved.
 func TestKindChangeMarksWhatCanBeMadeAnew(t *testing.T) {
 	t.Parallel()
 	const changes = "kind changes from OciImages to Terraform: the old Unit is deleted first"
@@ -60,7 +60,7 @@ func TestKindChangeMarksWhatCanBeMadeAnew(t *testing.T) {
 					got = o
 				}
 			}
-			// A missing Receipt and a stale one are told apart by what is observed; here only what is waited for counts.
+			// Only the producer matters here, not whether its Receipt is missing or stale.
 			got.Reason = strings.Replace(got.Reason, "receipt does not exist", "receipt is stale", 1)
 			if diff := cmp.Diff(tt.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -88,7 +88,7 @@ func TestKindChangeKeepsItsBlock(t *testing.T) {
 	}
 }
 
-// A Unit that is being deleted waits for that in a run that carries deletions out, beside the others; no block is stored.
+// In a run that finishes deletions, a marked Unit waits without a stored block, and other Units continue.
 func TestUnitIsBackWhileItIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := pair(t)
@@ -162,7 +162,7 @@ func TestReplacementIsRefused(t *testing.T) {
 	}
 }
 
-// A value that what is read does not have is a fault of the Unit that is to be made again, as of any other.
+// A missing value is an error for a recreated Unit too.
 func TestReplacementThatCannotBeResolvedIsRefused(t *testing.T) {
 	t.Parallel()
 	s := replaced(t, "a: {fromReceipt: {unit: net, pointer: /outputs/host/nope}}")

@@ -73,7 +73,7 @@ func TestTemplateFromGitIsThatOfTheReference(t *testing.T) {
 	}
 }
 
-// A Stack that is applied alone, at whatever commit, moves no source (chapter E 12, 4).
+// Applying a Stack alone never changes its source revision.
 func TestStackAloneMovesNoSource(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "3-converge2")
@@ -121,7 +121,7 @@ func TestRetainedStackGetsOn(t *testing.T) {
 	}
 }
 
-// The tree with a removed Unit that the reference cannot read any more has nothing to be changed but what is to be torn down.
+// The Python implementation cannot read this tree. Only the teardown of its removed Unit is pending.
 func TestRemovedUnitStaysMarked(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "13-removed")

@@ -35,7 +35,7 @@ func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.
 	if err := r.readProducers(ctx, s, state, state.ExternalProducers()); err != nil {
 		return err
 	}
-	return r.Freshness().CheckHead(ctx, state, desired, r.Heads)
+	return r.newChecker().CheckHead(ctx, state, desired, r.Heads)
 }
 
 // ReadProducers adds the named Units of other environments to the view, unless it has them or is pinned.

@@ -101,8 +101,8 @@ func (v *View) FetchHold(ctx context.Context) error {
 // CheckInputs finds the Units with outdated inputs. Reading and refreshing a view include it; SetDesired does not.
 func (v *View) CheckInputs(ctx context.Context) error { return v.freshness.Check(ctx, v.State, v.Hold) }
 
-// Freshness returns a new checker for outdated inputs.
-func (r *Repository) Freshness() *freshness.Checker {
+// newChecker returns a new checker for outdated inputs.
+func (r *Repository) newChecker() *freshness.Checker {
 	return &freshness.Checker{Store: r.Store, Offline: r.Offline}
 }
 
@@ -114,7 +114,7 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 // ReadAt returns the view at two commits. A missing branch is nil.
 func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r,
-		freshness: r.Freshness()}
+		freshness: r.newChecker()}
 	return v, v.load()
 }
 

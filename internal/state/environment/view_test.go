@@ -16,8 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// TestRefreshFollowsTheBranches moves a view on to what others published, and to branches that are gone: a desired branch of
-// which there is evidence was lost, and that is told in the middle of a run as at its start.
+// Refresh sees the publications of other runs, and detects a deleted desired branch.
 func TestRefreshFollowsTheBranches(t *testing.T) {
 	t.Parallel()
 	remote, r := repository(t)

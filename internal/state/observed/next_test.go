@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A version is a tree that tells its differences to another one.
+// A version is a Differing tree.
 type version struct{ tree }
 
 func (v version) Differences(before observed.Tree) ([]gitstate.Difference, bool) {
@@ -72,8 +72,7 @@ func summary(t *testing.T, s *observed.State) []string {
 	return out
 }
 
-// Whatever changes between two commits, the next State says what one that is read as a whole says, and the State before says
-// what it said.
+// Next returns the same State as Load, and leaves the previous one unchanged.
 func TestNextIsAsLoad(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(3, 4))
@@ -172,13 +171,13 @@ func TestNextIsAsLoad(t *testing.T) {
 	}
 }
 
-// consumersOnly tells whether a Unit's line differs from that of before in who reads from it only.
+// consumersOnly reports whether two lines of a Unit differ only in its consumers.
 func consumersOnly(before []string, line, unit string) bool {
 	cut := func(s string) string { return s[:strings.LastIndexByte(s, '[')] }
 	return slices.ContainsFunc(before, func(old string) bool { return strings.HasPrefix(old, "{"+unit+" ") && cut(old) == cut(line) })
 }
 
-// A representation that comes beside another one is a fault, as it is when the whole plane is read.
+// A second representation is an error, as in Load.
 func TestNextFindsTwoRepresentations(t *testing.T) {
 	t.Parallel()
 	plane := func(files tree) observed.Plane { return observed.Plane{Ref: "r", Revision: "r", Tree: version{files}} }

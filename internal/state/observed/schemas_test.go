@@ -75,7 +75,7 @@ func TestSchemasAcceptWhatIsPublished(t *testing.T) {
 	}
 }
 
-// TestSchemasNameTheFault: ref, file, line and pointer of what no schema allows, everywhere at once.
+// All schema violations are reported, with ref, file, line and pointer.
 func TestSchemasNameTheFault(t *testing.T) {
 	t.Parallel()
 	desired := treeOf(t, "g-drivers/run1/desired")
