@@ -84,7 +84,7 @@ type Config struct {
 	// Offline reads the refs as the clone last saw them; nothing can be published then.
 	Offline bool
 	// Confirm asks the user to confirm a preview. An error is a refusal; a nil function confirms everything.
-	Confirm func(ctx context.Context, intent report.Intent) error
+	Confirm func(ctx context.Context, intent report.Preview) error
 }
 
 // An Engine runs operations on one repository. It is made for one process and not reused after Close.

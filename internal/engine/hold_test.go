@@ -163,7 +163,7 @@ func TestPublicationRetryKeepsRollback(t *testing.T) {
 	good := s.badRelease()
 	s.write(t, "worse")
 	e := s.engine()
-	e.converge.Confirm.Prompt = func(_ context.Context, preview report.Intent) error {
+	e.converge.Confirm.Prompt = func(_ context.Context, preview report.Preview) error {
 		if !preview.Further {
 			s.mustRollback(good) // between the guards and the push
 		}

@@ -12,10 +12,10 @@ func Masked(e Event, hide func(string) string) Event {
 	case RefRead:
 		e.Subject = hide(e.Subject)
 		return e
-	case Intent:
-		e.Acts = slices.Clone(e.Acts)
-		for i := range e.Acts {
-			e.Acts[i].Reason = hide(e.Acts[i].Reason)
+	case Preview:
+		e.Actions = slices.Clone(e.Actions)
+		for i := range e.Actions {
+			e.Actions[i].Reason = hide(e.Actions[i].Reason)
 		}
 		return e
 	case UnitState:

@@ -26,7 +26,7 @@ var plain = []string{
 func TestMaskedHidesEveryText(t *testing.T) {
 	t.Parallel()
 	for _, event := range []report.Event{
-		report.RunStarted{}, report.RefRead{}, report.Intent{}, report.UnitState{}, report.RefUpdated{}, report.RefKept{}, report.UnitStarted{},
+		report.RunStarted{}, report.RefRead{}, report.Preview{}, report.UnitState{}, report.RefUpdated{}, report.RefKept{}, report.UnitStarted{},
 		report.UnitOutput{}, report.UnitRunning{}, report.UnitFinished{}, report.Problem{}, report.Note{}, report.RunFinished{},
 	} {
 		t.Run(fmt.Sprintf("%T", event), func(t *testing.T) {

@@ -40,7 +40,7 @@ func (o *globalOptions) prompt(yes bool, unattended error) *prompt {
 }
 
 // ask confirms a preview. Only y and yes approve it.
-func (c *prompt) ask(ctx context.Context, preview report.Intent) error {
+func (c *prompt) ask(ctx context.Context, preview report.Preview) error {
 	in, ok := c.io.In.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) {
 		return c.unattended

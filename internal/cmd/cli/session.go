@@ -30,7 +30,7 @@ type Settings struct {
 	Remote string
 	Sink   report.Sink
 	// Confirm asks before anything changes; nil confirms.
-	Confirm func(ctx context.Context, preview report.Intent) error
+	Confirm func(ctx context.Context, preview report.Preview) error
 	// Offline reads the branches as the clone last fetched them.
 	Offline bool
 }

@@ -32,11 +32,11 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 			if confirmation == nil {
 				confirmation = svc.Confirm.Begin(c.Operation.Command(), view.Environment)
 			}
-			act := report.Act{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
+			act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
 			if view.Gated() {
 				act.Verb = report.WillPropose
 			}
-			if refused = confirmation.Ask(ctx, append([]report.Act{act}, editedActs(view.Desired, c)...)...); refused != nil {
+			if refused = confirmation.Ask(ctx, append([]report.PlannedAction{act}, editedActs(view.Desired, c)...)...); refused != nil {
 				return nil, refused
 			}
 			for _, step := range steps {
@@ -53,8 +53,8 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 }
 
 // editedActs returns an action for each Unit that a change marks for deletion.
-func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
-	var acts []report.Act
+func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
+	var acts []report.PlannedAction
 	for _, edit := range c.Edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
 		if !ok || edit.Delete || edit.Content == nil {
@@ -69,7 +69,7 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.Act {
 				continue
 			}
 		}
-		acts = append(acts, report.Act{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys its resources"})
+		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys its resources"})
 	}
 	return acts
 }
@@ -84,12 +84,12 @@ func (a *Applier) ConfirmAll(operation string) Guard {
 }
 
 // PublicationActs returns the action that publishes or proposes a candidate. A nil candidate stands for a future one.
-func (a *Applier) PublicationActs(c *desired.Candidate) []report.Act {
+func (a *Applier) PublicationActs(c *desired.Candidate) []report.PlannedAction {
 	ref := a.Scope.Refs.Desired
 	if a.Proposes() {
-		return []report.Act{{Verb: report.WillPropose, On: ref, Reason: summarize(c) + ", to be reviewed and merged"}}
+		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: summarize(c) + ", to be reviewed and merged"}}
 	}
-	return []report.Act{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
+	return []report.PlannedAction{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
 }
 
 // summarize counts the changed and waiting Units of a candidate.
@@ -118,13 +118,13 @@ func summarize(c *desired.Candidate) string {
 }
 
 // MarkActs returns the Units that a candidate marks for deletion.
-func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.Act {
-	var acts []report.Act
+func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.PlannedAction {
+	var acts []report.PlannedAction
 	for _, d := range c.Decisions {
 		if d.Disposition != desired.Marked {
 			continue
 		}
-		a := report.Act{Verb: verb, On: d.Unit, Reason: d.Gone}
+		a := report.PlannedAction{Verb: verb, On: d.Unit, Reason: d.Gone}
 		if u := view.State.Unit(d.Unit); u != nil {
 			a.Kind, a.Reason = u.Kind, MarkReason(u, d)
 		}

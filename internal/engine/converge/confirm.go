@@ -23,10 +23,10 @@ type confirmation struct {
 	postponed bool
 }
 
-func (c *confirmation) covers(acts ...report.Act) bool { return len(c.Missing(acts...)) == 0 }
+func (c *confirmation) covers(acts ...report.PlannedAction) bool { return len(c.Missing(acts...)) == 0 }
 
 // try asks for the actions if that is possible now, and reports whether all are confirmed.
-func (c *confirmation) try(ctx context.Context, acts ...report.Act) (bool, error) {
+func (c *confirmation) try(ctx context.Context, acts ...report.PlannedAction) (bool, error) {
 	if c.Interactive() && !c.workers.idle() {
 		return c.covers(acts...), nil
 	}

@@ -33,7 +33,7 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 }
 
 func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
-	act := report.Act{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
+	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
 	if confirmed, err := l.confirm.try(ctx, act); !confirmed {
 		return err
 	}

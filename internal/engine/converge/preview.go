@@ -26,7 +26,7 @@ type preview struct {
 	// blocking are the Units that are destroyed before the candidate is published.
 	blocking []string
 	// publishNow is the first publication; publishLater describes those that follow from new Receipts.
-	publishNow, publishLater []report.Act
+	publishNow, publishLater []report.PlannedAction
 }
 
 // preview builds and checks the first candidate, without publishing it.
@@ -61,7 +61,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 }
 
 // actions returns everything that the run may do, in order.
-func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*observed.Unit) bool) ([]report.Act, error) {
+func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
 	destroys, err := p.destroys(tearsDown)
 	if err != nil {
 		return nil, err
@@ -72,21 +72,21 @@ func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*obse
 		acts = p.publishLater
 	}
 	for _, l := range abandoned {
-		acts = append(acts, report.Act{Verb: report.WillTakeOver, On: l.QualifiedName,
+		acts = append(acts, report.PlannedAction{Verb: report.WillTakeOver, On: l.QualifiedName,
 			Reason: "the lease that " + l.Owner + " left behind; its effect had ended"})
 	}
 	return slices.Concat(acts, destroys, applies, followers), nil
 }
 
 // destroys returns the Units to tear down and the roots to finalize, whether they are marked already or by the candidate.
-func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, error) {
+func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
 	state, names := p.next.State, pendingDeletions(p.next)
 	for _, name := range p.blocking {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
-	var acts []report.Act
+	var acts []report.PlannedAction
 	for _, name := range completable(state, names) {
 		u := state.Unit(name)
 		if !marked(u) {
@@ -111,18 +111,18 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Act, er
 		case len(blockers) > 0:
 			reason += "; after " + wording.List(blockers)
 		}
-		acts = append(acts, report.Act{Verb: report.WillDestroy, On: name, Kind: u.Kind, Reason: reason})
+		acts = append(acts, report.PlannedAction{Verb: report.WillDestroy, On: name, Kind: u.Kind, Reason: reason})
 	}
 	roots, err := finalizableRoots(p.next)
 	for _, root := range roots {
-		acts = append(acts, report.Act{Verb: report.WillFinalize, On: root.Kind + " " + root.Name,
+		acts = append(acts, report.PlannedAction{Verb: report.WillFinalize, On: root.Kind + " " + root.Name,
 			Reason: "marked for deletion, and nothing needs it"})
 	}
 	return acts, err
 }
 
 // applies returns the Units that are ready, and those that may follow because a producer runs or because they are recreated.
-func (p preview) applies(destroys []report.Act) (ready, followers []report.Act) {
+func (p preview) applies(destroys []report.PlannedAction) (ready, followers []report.PlannedAction) {
 	destroyed, runs := map[string]bool{}, map[string]bool{}
 	for _, a := range destroys {
 		destroyed[a.On] = true
@@ -132,7 +132,7 @@ func (p preview) applies(destroys []report.Act) (ready, followers []report.Act) 
 		if err != nil {
 			continue // reported when the run reaches the Unit
 		}
-		a := report.Act{Verb: report.WillApply, On: name, Reason: workset.Reason(p.candidate, name, status)}
+		a := report.PlannedAction{Verb: report.WillApply, On: name, Reason: workset.Reason(p.candidate, name, status)}
 		u := p.next.State.Unit(name)
 		d, _ := p.candidate.Decision(name)
 		if d.Declaration != nil {

@@ -35,10 +35,10 @@ func (l *loop) startReady(ctx context.Context) error {
 	}
 	if l.ledger.contended {
 		// Competing runs each take their own order, or they would all race for the same lease.
-		rank := func(a report.Act) string {
+		rank := func(a report.PlannedAction) string {
 			return document.SHA256Hex([]byte(l.svc.Environments.LeaseOwner + "\x00" + a.On))
 		}
-		slices.SortFunc(acts, func(a, b report.Act) int { return cmp.Compare(rank(a), rank(b)) })
+		slices.SortFunc(acts, func(a, b report.PlannedAction) int { return cmp.Compare(rank(a), rank(b)) })
 	}
 	for _, act := range acts {
 		if l.workers.full() {
@@ -55,8 +55,8 @@ func (l *loop) startReady(ctx context.Context) error {
 }
 
 // confirmStarts returns the confirmed applies that can start. Those that the preview did not cover are confirmed together.
-func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.Act, error) {
-	var acts []report.Act
+func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.PlannedAction, error) {
+	var acts []report.PlannedAction
 	room := l.workers.room()
 	for name := range order.Startable() {
 		status, err := l.view.State.Status(name)
@@ -67,14 +67,14 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 		if l.ledger.repairs.reapplies(name, status) {
 			reason = "repairing drift"
 		}
-		acts = append(acts, report.Act{Verb: report.WillApply, On: name, Kind: l.view.State.Unit(name).Kind,
+		acts = append(acts, report.PlannedAction{Verb: report.WillApply, On: name, Kind: l.view.State.Unit(name).Kind,
 			Reason: reason})
 		if len(acts) == room && !l.ledger.contended && l.confirm.covers(acts...) {
 			return acts, nil
 		}
 	}
 	_, err := l.confirm.try(ctx, acts...)
-	return slices.DeleteFunc(acts, func(a report.Act) bool { return !l.confirm.covers(a) }), err
+	return slices.DeleteFunc(acts, func(a report.PlannedAction) bool { return !l.confirm.covers(a) }), err
 }
 
 // checkRepeat stops a run that would apply a Unit over and over.

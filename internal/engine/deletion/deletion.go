@@ -220,7 +220,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		svc.Report.Emit(report.WouldFinalize{Unit: r.Name})
 		return nil
 	}
-	act := report.Act{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}
+	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}
 	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 // A Confirmer previews the actions of operations and asks the user to confirm them.
 type Confirmer struct {
 	// Prompt asks the user; an error is a refusal. A nil Prompt confirms everything.
-	Prompt func(context.Context, report.Intent) error
+	Prompt func(context.Context, report.Preview) error
 	// MayPush fails if the run cannot publish, so that the user is not asked in vain.
 	MayPush func() error
 	Emit    func(report.Event)
@@ -34,21 +34,21 @@ type Confirmation struct {
 func (c *Confirmation) Interactive() bool { return c.confirmer.Prompt != nil }
 
 // Missing returns the actions that are not confirmed yet.
-func (c *Confirmation) Missing(acts ...report.Act) []report.Act {
-	return slices.DeleteFunc(slices.Clone(acts), func(a report.Act) bool { return c.confirmed[a.Key()] })
+func (c *Confirmation) Missing(acts ...report.PlannedAction) []report.PlannedAction {
+	return slices.DeleteFunc(slices.Clone(acts), func(a report.PlannedAction) bool { return c.confirmed[a.Key()] })
 }
 
 // Ask previews the missing actions and asks for confirmation. Releasing the lease of a finished run needs none.
-func (c *Confirmation) Ask(ctx context.Context, acts ...report.Act) error {
+func (c *Confirmation) Ask(ctx context.Context, acts ...report.PlannedAction) error {
 	if acts = c.Missing(acts...); len(acts) == 0 {
 		return nil
 	}
 	if err := c.confirmer.MayPush(); err != nil {
 		return err
 	}
-	preview := report.Intent{Operation: c.operation, Environment: c.environment, Acts: acts, Further: c.begun}
+	preview := report.Preview{Operation: c.operation, Environment: c.environment, Actions: acts, Further: c.begun}
 	c.confirmer.Emit(preview)
-	needed := slices.ContainsFunc(acts, func(a report.Act) bool { return a.Verb != report.WillTakeOver })
+	needed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.Verb != report.WillTakeOver })
 	if c.Interactive() && needed {
 		if err := c.confirmer.Prompt(ctx, preview); err != nil {
 			return &RefusedError{Begun: c.begun, Cause: err}

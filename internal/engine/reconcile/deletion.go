@@ -44,7 +44,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		return report.UnitResult{}, false, err
 	}
 	if svc.Inspect.TearsDown(u) || evidence != nil {
-		act := report.Act{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
+		act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
 		if evidence != nil {
 			act.Reason = "torn down already; its deletion is finalized"
 		}

@@ -228,7 +228,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state can be deployed; omit --desired-revision, or plan with --plan",
 			view.Desired.Revision(), view.Refs.Desired, head)
 	}
-	act := report.Act{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
+	act := report.PlannedAction{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
 	if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
 		return none, false, err
 	}

@@ -42,8 +42,8 @@ func NewLive(w io.Writer, colour bool, size func() (width, height int), now func
 
 func (l *Live) event(e report.Event) {
 	switch e := e.(type) {
-	case report.Intent:
-		for _, a := range e.Acts {
+	case report.Preview:
+		for _, a := range e.Actions {
 			if a.Verb == report.WillApply || a.Verb == report.WillDestroy || a.Verb == report.MayApply {
 				l.total++
 			}

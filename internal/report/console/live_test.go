@@ -40,7 +40,7 @@ func TestLiveView(t *testing.T) {
 	terminal.Watch(NewLive(&out, false, func() (int, int) { return 50, 24 }, func() time.Time { return now }))
 	for _, e := range []report.Event{
 		report.RunStarted{Operation: "converge", Environment: "dev"},
-		report.Intent{Operation: "converge", Environment: "dev", Acts: []report.Act{{Verb: report.WillApply, On: "net"}, {Verb: report.WillApply, On: "database"}, {Verb: report.MayApply, On: "app"}}},
+		report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillApply, On: "net"}, {Verb: report.WillApply, On: "database"}, {Verb: report.MayApply, On: "app"}}},
 		report.UnitStarted{Unit: "net", Action: report.Apply, Reason: "new Unit"},
 		report.UnitStarted{Unit: "database", Action: report.Apply, Reason: "new Unit"},
 		report.UnitOutput{Unit: "net", Line: "terraform_data.a: Still creating... [10s elapsed]"},

@@ -31,12 +31,12 @@ func TestPictureIsCurrent(t *testing.T) {
 	terminal := NewTerminal(&out, true)
 	live := NewLive(&out, true, func() (int, int) { return 84, 40 }, func() time.Time { return now })
 	terminal.Watch(live)
-	acts := []report.Act{
+	acts := []report.PlannedAction{
 		{Verb: report.WillPublish, On: "gitopsctr/desired/dev", Reason: "4 Unit documents change"}, {Verb: report.WillApply, On: "network", Kind: "Terraform", Reason: "source inputs changed"},
 		{Verb: report.WillApply, On: "images", Kind: "OciImages", Reason: "new Unit"}, {Verb: report.MayApply, On: "database"}, {Verb: report.MayApply, On: "web"},
 	}
 	terminal.Event(report.RunStarted{Operation: "converge", Environment: "dev"})
-	terminal.Event(report.Intent{Operation: "converge", Environment: "dev", Acts: acts})
+	terminal.Event(report.Preview{Operation: "converge", Environment: "dev", Actions: acts})
 	terminal.Event(report.RefUpdated{Plane: "desired", Ref: "gitopsctr/desired/dev", Old: reporttest.RevA, New: "4f2a91c7d0be5f3a", Message: "Apply to dev"})
 	terminal.Event(report.UnitStarted{Unit: "network", Kind: "Terraform", Action: report.Apply, Reason: "source inputs changed"})
 	now = now.Add(9 * time.Second)

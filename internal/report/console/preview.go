@@ -7,8 +7,8 @@ import (
 )
 
 // preview renders one line per action. Units that only may run share a line.
-func (t *Transcript) preview(i report.Intent) []Line {
-	if len(i.Acts) == 0 {
+func (t *Transcript) preview(i report.Preview) []Line {
+	if len(i.Actions) == 0 {
 		return nil
 	}
 	words := "What this " + i.Operation + " will do in "
@@ -17,7 +17,7 @@ func (t *Transcript) preview(i report.Intent) []Line {
 	}
 	lines := []Line{headline(words, i.Environment)}
 	var follow []string
-	for _, a := range i.Acts {
+	for _, a := range i.Actions {
 		if a.Verb == report.MayApply {
 			follow = append(follow, a.On)
 			continue

@@ -148,7 +148,7 @@ func essential(event report.Event) bool {
 		return isProblem(report.NoteOf(e))
 	case report.Note:
 		return isProblem(e)
-	case report.RunFinished, report.UnitState, report.Intent:
+	case report.RunFinished, report.UnitState, report.Preview:
 		return true
 	}
 	return false

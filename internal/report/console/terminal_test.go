@@ -209,9 +209,9 @@ func TestTerminalKeepsForeignTextInItsLine(t *testing.T) {
 // The lines of an intent fit a terminal of 80 columns, as long as names do.
 func TestIntentFitsATerminal(t *testing.T) {
 	t.Parallel()
-	i := report.Intent{Operation: "converge", Environment: "dev", Acts: []report.Act{{Verb: report.WillDestroy, On: "cache", Kind: "Terraform", Reason: "marked for deletion"}}}
+	i := report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillDestroy, On: "cache", Kind: "Terraform", Reason: "marked for deletion"}}}
 	for _, name := range strings.Fields("frontend-1 frontend-2 frontend-3 frontend-4 frontend-5 frontend-6") {
-		i.Acts = append(i.Acts, report.Act{Verb: report.MayApply, On: name})
+		i.Actions = append(i.Actions, report.PlannedAction{Verb: report.MayApply, On: name})
 	}
 	var got []string
 	for _, line := range (&Transcript{}).Lines(i) {

@@ -71,7 +71,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 		return t.runStarted(e)
 	case report.RefRead:
 		return []Line{refRead(e)}
-	case report.Intent:
+	case report.Preview:
 		return t.preview(e)
 	case report.UnitState:
 		return append(t.list(), unitState(e)...)

@@ -6,17 +6,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// An Intent lists a run's next actions before it moves a ref or starts a driver, so that the user can decline.
-type Intent struct {
+// A Preview lists a run's next actions before it moves a ref or starts a driver, so that the user can decline.
+type Preview struct {
 	Operation, Environment string
-	// Acts are ordered: publications, teardowns, applies, and Units that may follow.
-	Acts []Act
+	// Actions are ordered: publications, teardowns, applies, and Units that may follow.
+	Actions []PlannedAction
 	// Further marks an addition to an earlier preview.
 	Further bool
 }
 
-// An Act is one action that a run is about to take.
-type Act struct {
+// A PlannedAction is one action that a run is about to take.
+type PlannedAction struct {
 	Verb Verb
 	// On is the qualified name of a Unit, "Stack NAME" or "StackTemplate NAME", or a ref.
 	On string
@@ -41,10 +41,10 @@ const (
 	WillFinalize Verb = "FINALIZE"
 )
 
-func (Intent) event() {}
+func (Preview) event() {}
 
 // Key identifies the action for confirmation. Confirming MayApply also covers WillApply.
-func (a Act) Key() string {
+func (a PlannedAction) Key() string {
 	if a.Verb == MayApply {
 		return string(WillApply) + " " + a.On
 	}
@@ -52,9 +52,9 @@ func (a Act) Key() string {
 }
 
 // Question returns the confirmation prompt.
-func (i Intent) Question() string {
+func (p Preview) Question() string {
 	n := map[Verb]int{}
-	for _, a := range i.Acts {
+	for _, a := range p.Actions {
 		n[a.Verb]++
 	}
 	var parts []string
@@ -82,5 +82,5 @@ func (i Intent) Question() string {
 	if len(parts) == 0 {
 		parts = []string{"go on"}
 	}
-	return wording.Capitalize(wording.All(parts)) + " in " + i.Environment + "?"
+	return wording.Capitalize(wording.All(parts)) + " in " + p.Environment + "?"
 }

@@ -4,8 +4,8 @@ import "testing"
 
 func TestQuestionNamesEverything(t *testing.T) {
 	t.Parallel()
-	act := func(v Verb, on string) Act { return Act{Verb: v, On: on} }
-	for want, acts := range map[string][]Act{
+	act := func(v Verb, on string) PlannedAction { return PlannedAction{Verb: v, On: on} }
+	for want, acts := range map[string][]PlannedAction{
 		"Apply 1 unit in dev?":                                                 {act(WillApply, "a")},
 		"DESTROY 1 unit in dev?":                                               {act(WillDestroy, "a")},
 		"Publish and mark 2 units for deletion in dev?":                        {act(WillPublish, "ref"), act(WillMark, "a"), act(WillMark, "b")},
@@ -13,7 +13,7 @@ func TestQuestionNamesEverything(t *testing.T) {
 		"Propose, DESTROY 1 unit, finalize deletions and apply 1 unit in dev?": {act(WillPropose, "ref"), act(WillDestroy, "x"), act(WillFinalize, "Stack s"), act(WillApply, "a")},
 		"Apply up to 1 unit in dev?":                                           {act(WillTakeOver, "a"), act(MayApply, "a")},
 	} {
-		if got := (Intent{Environment: "dev", Acts: acts}).Question(); got != want {
+		if got := (Preview{Environment: "dev", Actions: acts}).Question(); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
 	}
