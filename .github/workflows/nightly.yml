@@ -23,6 +23,12 @@ jobs:
           # In batches, because the test's memory grows with the number of sequences.
           - name: model
             run: for _ in $(seq 8); do go test -timeout 20m ./test/model -sequences 250 -seed "$(date +%s)000"; done
+          - name: differential
+            run: |
+              . hack/tools.sh
+              need_tofu
+              need_conda terraform 1.15 terraform=1.15
+              go test -timeout 80m ./test/differential -seeds 200 -seed "$(date +%s)"
           - name: estate
             run: bash hack/estate.sh
           - name: fuzz

@@ -14,8 +14,23 @@ type Plan struct {
 	Text string
 	// Warnings are the tool's warnings, with their explanations.
 	Warnings []string
-	// Outputs holds the planned outputs whose values are known, or is nil.
+	// Outputs holds the planned outputs, with expression.Placeholder for their unknown parts, or is nil.
 	Outputs *document.Node
+	// State is passed to the plans of the Unit's consumers. It may be nil.
+	State PlannedState
+	// Inexact says why the apply may do more than the plan shows, or is "".
+	Inexact string
+}
+
+// A PlannedState describes a tool's own state after a planned apply. Only the driver that made it can read it. It may hold secrets,
+// which String omits, and is never stored.
+type PlannedState interface{ fmt.Stringer }
+
+// Upstream holds the planned states of a Unit's direct and indirect producers.
+type Upstream struct {
+	States []PlannedState
+	// ShowUnknown asks for a plan in which their unknown values stay unknown, instead of taking their last values.
+	ShowUnknown bool
 }
 
 // Changes counts the resources that a plan touches and lists them, destroys and replacements first.

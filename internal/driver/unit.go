@@ -85,6 +85,8 @@ type Unit struct {
 	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
 	// should show everything that the real values could change.
 	Unknown []string
+	// Upstream is set for a plan.
+	Upstream Upstream
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
 }

@@ -46,6 +46,8 @@ type Awaited struct {
 	Value string
 	// At is the JSON Pointer of the reference, and Cause the reason why it is unresolved.
 	At, Cause string
+	// Unknown reports that the Unit was planned with the value unknown, instead of with its last value.
+	Unknown bool
 }
 
 // A Fallback is a use of dryFallback: its JSON Pointer and its reference.

@@ -26,9 +26,10 @@ type Evidence struct {
 	Fingerprint string
 	// Imported is the evidence object of an artifact that a Stack imports, nil for an artifact of this environment.
 	Imported *document.Node
-	// Planned is set if Document holds only planned outputs. Each output is complete but others may be missing, so a pointer waits unless
-	// it reaches a known output.
+	// Planned is set if Document holds only planned outputs. A pointer waits unless it reaches a value without placeholders.
 	Planned bool
+	// KeepPartial makes a reference to a partly known value wait for an Assumer instead of taking its dryFallback.
+	KeepPartial bool
 }
 
 // A Cause is the reason why a reference waits.
@@ -62,6 +63,8 @@ type Unavailable struct {
 	Detail string
 	// Hint is an optional remedy for reports. It is not stored.
 	Hint string
+
+	partial bool // see Evidence.KeepPartial
 }
 
 // Error returns the reason to store. It has no revision or time, so the same cause always gives the same bytes.
@@ -86,6 +89,8 @@ type Result struct {
 	Waits []*Unavailable
 	// Fallbacks are the references that were replaced by their dryFallback.
 	Fallbacks []*Reference
+	// Assumed are the waiting references that an Assumer resolved.
+	Assumed []*Unavailable
 }
 
 // Resolve replaces the references in a template. at is its pointer below spec, and own the Unit's qualified name. With dry, a waiting
@@ -96,7 +101,7 @@ func Resolve(at, own string, n *document.Node, lookup Lookup, dry bool) (Result,
 	if err != nil {
 		return Result{}, err
 	}
-	result := Result{Value: value, Inputs: r.inputs, Waits: r.waits, Fallbacks: r.fallbacks}
+	result := Result{Value: value, Inputs: r.inputs, Waits: r.waits, Fallbacks: r.fallbacks, Assumed: r.assumed}
 	if len(result.Waits) > 0 {
 		result.Value = nil
 	}
@@ -117,6 +122,7 @@ type resolver struct {
 	inputs    Inputs
 	waits     []*Unavailable
 	fallbacks []*Reference
+	assumed   []*Unavailable
 }
 
 func (r *resolver) template(at []string, n *document.Node) (*document.Node, error) {
@@ -142,15 +148,18 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 	case err == nil:
 		return value, nil
 	case errors.As(err, &wait):
-		if r.dry && ref.Fallback != nil && wait.Cause != LapsedPromotion {
+		own := *wait
+		own.Reference = ref
+		if assumed := r.assume(&own); assumed != nil {
+			return assumed, nil
+		}
+		if r.dry && ref.Fallback != nil && !wait.partial && wait.Cause != LapsedPromotion {
 			r.fallbacks = append(r.fallbacks, ref)
 			return r.template([]string{at}, ref.Fallback)
 		}
 		if r.draft {
 			return document.NewString(unknownText(wait, ref)), nil
 		}
-		own := *wait
-		own.Reference = ref
 		r.waits = append(r.waits, &own)
 		return nil, nil
 	case len(r.waits) > 0:
@@ -222,10 +231,12 @@ func (r *resolver) read(at string, ref *Reference) (*document.Node, error) {
 var errParameter = errors.New("direct Units have no parameters")
 
 func (r *resolver) valueOf(e Evidence, pointer string, into *Fingerprints, key, fingerprint string) (*document.Node, error) {
-	value, err := valueAt(e.Document, pointer)
-	if e.Planned && (err != nil || strings.Count(pointer, "/") < 2) {
-		return nil, &Unavailable{Cause: NotPlanned, Producer: key}
+	if e.Planned {
+		if wait := awaitPlanned(e, pointer, key); wait != nil {
+			return nil, wait
+		}
 	}
+	value, err := valueAt(e.Document, pointer)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,8 @@ By default it reads the environment's documents at HEAD.
 A consumer is planned with its producer's planned outputs. If an output is
 unknown until apply, plan uses the reference's dryFallback, or else the last
 recorded value, which makes the plan approximate. With neither, the Unit is not
-planned. The report names each such value.
+planned. The report names each such value. A plan that is recorded for a review
+keeps these values unknown instead.
 
 --candidate previews the effect of merging a pull request into the desired
 branch.

@@ -120,7 +120,7 @@ type Predictions struct {
 	Planned func(unit string) (expression.Evidence, bool)
 	Changed []string
 	// Assumed supplies the values that no plan knows.
-	Assumed desired.Assumed
+	Assumed expression.Assumer
 }
 
 // A Builder builds the candidates of one request.

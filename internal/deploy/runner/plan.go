@@ -13,6 +13,7 @@ import (
 func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+		u.Upstream = t.Upstream
 		if plan, err = d.Plan(ctx, u); err == nil {
 			if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
 				plan.Outputs = nil

@@ -4,6 +4,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -54,6 +55,8 @@ type Task struct {
 	Observed *gitstate.Snapshot
 	// Unknown lists the places in the spec of a planned Unit that hold placeholders.
 	Unknown []string
+	// Upstream is passed to driver.Unit.
+	Upstream driver.Upstream
 	// SourceRevision is the commit that the run deploys, "" if it applies no documents.
 	SourceRevision string
 	// Repair marks a drift repair, which needs no reviewed plan, but may not destroy or replace.

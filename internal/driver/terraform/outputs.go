@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -175,18 +176,26 @@ func (ob *observer) currentOutputs(ctx context.Context, p *plan) (observed, erro
 	return ob.outputsAfterEffect(ctx)
 }
 
-// plannedOutputs returns the observed outputs that a plan knows in full and that are not sensitive.
+// plannedOutputs returns the observed outputs as far as a plan knows them. A sensitive one is known only if it is recorded already.
 func (ob *observer) plannedOutputs(ctx context.Context, p *plan) *document.Node {
 	ob.addUnchangedOutputs(ctx, p)
-	known := document.NewMap()
+	outputs := document.NewMap()
 	for _, name := range ob.names {
-		change, value := p.outputs[name], p.values[name]
-		if change != nil && !p.sensitive(name) && !anyTrue(change.AfterUnknown) && !value.IsNull() && !known.Has(name) {
-			ob.warnOfSecret(name, value)
-			known.Add(document.NewField(name, value))
+		if outputs.Has(name) {
+			continue
 		}
+		var value *document.Node
+		if change := p.outputs[name]; change != nil {
+			value = withPlaceholders(p.values[name], change.AfterUnknown)
+		}
+		if value.IsNull() || p.sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name)) {
+			value = document.NewString(expression.Placeholder)
+		} else if !p.sensitive(name) {
+			ob.warnOfSecret(name, value)
+		}
+		outputs.Add(document.NewField(name, value))
 	}
-	return known
+	return outputs
 }
 
 // selectObserved picks the observed outputs, and refuses those that are missing or must not be recorded.

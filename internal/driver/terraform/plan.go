@@ -2,6 +2,7 @@ package terraform
 
 import (
 	"context"
+	"encoding/json"
 	"io"
 	"os"
 	"path/filepath"
@@ -38,6 +39,11 @@ type plan struct {
 	// outputs holds the output changes without their values, and values the planned values with exact numbers.
 	outputs map[string]*tfjson.Change
 	values  map[string]*document.Node
+	// previous holds the outputs' stored values, and types their planned types.
+	previous map[string]*document.Node
+	types    map[string]json.RawMessage
+	// inexact says why a preview used last values, or is "".
+	inexact string
 	// declared maps the root module's outputs to whether they are sensitive.
 	declared map[string]bool
 	secrets  secrets

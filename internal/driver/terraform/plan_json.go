@@ -42,6 +42,7 @@ func newPlan() *plan {
 	return &plan{
 		listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, values: map[string]*document.Node{},
 		declared: map[string]bool{}, variables: map[string]secrets{},
+		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
 	}
 }
 
@@ -67,6 +68,8 @@ func (p *plan) read(a *jsonReader) error {
 			return a.array(key, func() error { return p.readAction(a) })
 		case "resource_drift":
 			return a.array(key, func() error { return p.readDrift(a) })
+		case "planned_values":
+			return p.readOutputTypes(a)
 		case "output_changes":
 			return a.object(key, func(name string) error { return p.readOutput(a, name) })
 		case "configuration":
@@ -153,7 +156,7 @@ func (p *plan) readOutput(a *jsonReader, name string) error {
 	if err != nil {
 		return fmt.Errorf("the change of the output %q is not a JSON object", name) // not wrapped, it may repeat a value
 	}
-	p.values[name] = doc.Get("after")
+	p.previous[name], p.values[name] = doc.Get("before"), doc.Get("after")
 	change.Before, change.After = nil, nil
 	p.outputs[name] = change
 	return nil

@@ -100,7 +100,8 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
 	known := s.observer.plannedOutputs(ctx, p)
-	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned, Outputs: known}, s.planner.review(ctx, p)
+	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned, Outputs: known,
+		State: p.plannedState(s.state), Inexact: p.inexactness()}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.

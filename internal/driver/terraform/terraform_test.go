@@ -145,7 +145,7 @@ func TestUnitLife(t *testing.T) {
 	if diff := cmp.Diff(created, plan.Changes); diff != "" {
 		t.Errorf("first plan (-want +got):\n%s", diff)
 	}
-	if want, got := `{"big":12345678901234567890,"zone":"z1"}`, jsonOf(plan.Outputs); got != want {
+	if want, got := `{"big":12345678901234567890,"id":"gitopsctr-known-after-apply","zone":"z1"}`, jsonOf(plan.Outputs); got != want {
 		t.Errorf("outputs known in the plan: want %s, got %s", want, got)
 	}
 	if f.state() != nil {

@@ -1,95 +1,164 @@
 package terraform
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// previewUnknown plans with the Unit's unknown variables as "known after apply", so that the plan shows every resource that
-// their real values can change. If the tool needs one of them to plan at all, it plans with the placeholders.
+const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "empty", "outputs": {}, "resources": []}`
+
+// previewUnknown plans with the inputs that the Unit will have after its producers' applies, so that the plan shows every
+// resource that they can change. If the tool cannot plan with them, it plans with last or fallback values.
 func (pl *planner) previewUnknown(ctx context.Context) (*plan, error) {
-	paths := pl.unknownVariables()
-	if len(paths) == 0 {
+	in := config.PlannedInputs{Variables: pl.unknownVariables(), EmptyState: filepath.Join(pl.unit.TempDir, "empty.tfstate"),
+		ShowUnknown: len(pl.unit.Unknown) > 0 || pl.unit.Upstream.ShowUnknown}
+	for _, s := range pl.unit.Upstream.States {
+		if planned, ok := s.(plannedState); ok {
+			in.States = append(in.States, planned.state)
+		}
+	}
+	if len(in.Variables)+len(in.States) == 0 {
 		return pl.preview(ctx, planMode{})
 	}
-	original, err := readNativeFiles(pl.cli.dir)
-	if err != nil {
+	if err := os.WriteFile(in.EmptyState, []byte(emptyState), privateFile); err != nil {
 		return nil, err
 	}
-	if err := replaceFiles(pl.cli.dir, config.WithUnknownVariables(original, paths)); err != nil {
-		return nil, err
-	}
-	earlier := *pl.warned
-	p, planErr := pl.preview(ctx, planMode{})
-	if planErr != nil {
-		*pl.warned = earlier
-	}
-	if err := replaceFiles(pl.cli.dir, original); err != nil || planErr == nil || ctx.Err() != nil {
-		return p, errors.Join(planErr, err)
-	}
-	pl.warned.add("The Unit cannot be planned with unknown inputs, so this plan uses their last or fallback values. " +
-		"Changes that the real values cause will count as not reviewed:\n" + planErr.Error())
-	return pl.preview(ctx, planMode{})
+	return pl.previewInputs(ctx, in)
 }
 
-// unknownVariables returns the unknown values as a variable name followed by object keys. A list is unknown as a whole.
-func (pl *planner) unknownVariables() [][]string {
-	var paths [][]string
-	for _, pointer := range pl.unit.Unknown {
-		rest, isVariable := strings.CutPrefix(pointer, "/terraform/variables")
-		keys, err := document.ParsePointer(rest)
-		if !isVariable || err != nil || pl.settings.Variables == nil {
-			continue
+// previewInputs returns the most exact plan that the tool can make, or the error of the first attempt.
+func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plan, error) {
+	counted := in
+	counted.KeepCounts = true
+	attempts := []struct {
+		inputs  config.PlannedInputs
+		inexact string
+	}{
+		{in, ""},
+		{counted, "a count or an import depends on an unknown value, so it is planned with the last or fallback value"},
+		{config.PlannedInputs{Variables: in.Variables}, "it could only be planned with the last or fallback values of its inputs"},
+	}
+	var failure error
+	var failed config.Rewritten
+	earlier := *pl.warned
+	for _, attempt := range attempts {
+		module, err := pl.rewrite(attempt.inputs)
+		if err != nil {
+			return nil, err
 		}
-		if len(keys) == 0 {
-			for _, f := range pl.settings.Variables.Fields() {
-				paths = append(paths, []string{f.Key})
+		if failure != nil {
+			if ctx.Err() != nil || maps.EqualFunc(failed.Files, module.Files, bytes.Equal) {
+				continue
+			}
+			*pl.warned = earlier
+			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values:\n" + failure.Error())
+		}
+		p, err := pl.previewRewritten(ctx, module)
+		if err == nil {
+			p.inexact = cmp.Or(attempt.inexact, module.Inexact)
+			return p, nil
+		}
+		failure, failed = cmp.Or(failure, err), module
+	}
+	return nil, failure
+}
+
+// unknownVariables returns the declared variables that have unknown parts.
+func (pl *planner) unknownVariables() (variables []config.PlannedVariable) {
+	spec, placeholder := pl.unit.Spec, document.NewString(expression.Placeholder)
+	for _, pointer := range pl.unit.Unknown {
+		spec = spec.WithAt(pointer, placeholder)
+	}
+	for _, f := range pl.settings.Variables.Fields() {
+		value := cmp.Or(spec.Path("terraform", "variables", f.Key), placeholder)
+		if v, declared := pl.cli.module.Variable(f.Key); declared && len(pl.unit.Unknown) > 0 && len(expression.Placeholders(value)) > 0 {
+			variables = append(variables, config.PlannedVariable{Variable: v, Value: value, Given: f.Value})
+		}
+	}
+	return variables
+}
+
+// rewrite rewrites the root module and, for remote states, its child modules. The files have absolute names.
+func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
+	dirs := []string{pl.cli.dir}
+	if len(in.States) > 0 {
+		dirs = append(dirs, pl.cli.childModules()...)
+	}
+	all := config.Rewritten{Files: map[string][]byte{}}
+	for _, dir := range dirs {
+		module, err := config.Rewrite(os.DirFS(dir), pl.cli.tool.product == OpenTofu, in)
+		if err != nil {
+			return all, err
+		}
+		for name, data := range module.Files {
+			all.Files[filepath.Join(dir, name)] = data
+		}
+		all.Inexact, in.Variables = cmp.Or(all.Inexact, module.Inexact), nil
+	}
+	return all, nil
+}
+
+// childModules returns the directories of the local and downloaded modules inside the private checkout.
+func (c *cli) childModules() (dirs []string) {
+	var manifest struct{ Modules []struct{ Dir string } }
+	data, err := os.ReadFile(filepath.Join(c.dataDir(), "modules", "modules.json"))
+	root, relErr := filepath.Rel(c.unit.SourceDir, c.dir)
+	if err != nil || relErr != nil || json.Unmarshal(data, &manifest) != nil {
+		return nil // init installed no modules
+	}
+	for _, m := range manifest.Modules {
+		if dir, err := realModulePath(c.unit.SourceDir, filepath.Join(root, m.Dir)); err == nil && filepath.IsLocal(dir) && dir != root {
+			dirs = append(dirs, filepath.Join(c.unit.SourceDir, dir))
+		}
+	}
+	slices.Sort(dirs)
+	return slices.Compact(dirs)
+}
+
+// previewRewritten plans with rewritten files in the private checkout, and restores the original ones.
+func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten) (_ *plan, err error) {
+	var undo []func() error
+	defer func() {
+		for _, restore := range undo {
+			if failed := restore(); failed != nil {
+				err = errors.Join(err, failed)
 			}
 		}
-		for len(keys) > 0 && pl.settings.Variables.Path(keys...) == nil {
-			keys = keys[:len(keys)-1]
+	}()
+	for file, data := range module.Files {
+		// Renaming also preserves symbolic links, whose targets other modules may share.
+		backup := file + ".gitopsctr-original"
+		switch err := os.Rename(file, backup); {
+		case err == nil:
+			undo = append(undo, func() error { return os.Rename(backup, file) })
+		case errors.Is(err, fs.ErrNotExist):
+			undo = append(undo, func() error { return os.Remove(file) })
+		default:
+			return nil, err
 		}
-		if len(keys) > 0 {
-			paths = append(paths, keys)
-		}
-	}
-	return paths
-}
-
-func readNativeFiles(dir string) (map[string][]byte, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	files := map[string][]byte{}
-	for _, entry := range entries {
-		name := entry.Name()
-		if entry.IsDir() || name[0] == '.' || !config.IsNativeFile(name) {
-			continue
-		}
-		if files[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+		if err := os.WriteFile(file, data, privateFile); err != nil {
 			return nil, err
 		}
 	}
-	return files, nil
+	return pl.preview(ctx, planMode{})
 }
 
-// replaceFiles writes into the private checkout. It replaces symbolic links, whose targets other modules may share.
-func replaceFiles(dir string, files map[string][]byte) error {
-	for name, data := range files {
-		file := filepath.Join(dir, name)
-		if err := os.Remove(file); err != nil {
-			return err
-		}
-		if err := os.WriteFile(file, data, privateFile); err != nil {
-			return err
-		}
+// inexactness returns the reason why the apply may do more than a preview shows, or "".
+func (p *plan) inexactness() string {
+	if p.origin == fromText && !p.settled {
+		return "its remote run has no saved plan to compare"
 	}
-	return nil
+	return p.inexact
 }

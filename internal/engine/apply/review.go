@@ -65,16 +65,11 @@ func (a *Applier) addProof(c *desired.Candidate, text *report.Proposal) {
 	text.Next = "The converge after the merge continues with the next level. As a required check, gitopsctr check-candidate repeats the verification."
 }
 
-// nothingAssumed is a desired.Assumed without values.
+// nothingAssumed is an expression.Assumer without values.
 type nothingAssumed struct{}
 
-// Receipt implements desired.Assumed.
-func (nothingAssumed) Receipt(string) (expression.Evidence, bool) {
-	return expression.Evidence{}, false
-}
-
-// Artifact implements desired.Assumed.
-func (nothingAssumed) Artifact(*expression.Reference) (expression.Evidence, bool) {
+// Assume implements expression.Assumer.
+func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) {
 	return expression.Evidence{}, false
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -55,9 +56,8 @@ type Request struct {
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
 //
-// Every Unit that would run is planned from an in-memory candidate, producers first. Consumers read their producers' planned outputs. A
-// value that is unknown until apply is replaced by its last value, which makes the plan approximate. Without a last value the plan is
-// deferred.
+// Every Unit that would run is planned from an in-memory candidate, producers first. Consumers read their producers' planned outputs. In a
+// recorded plan, a value that is unknown until apply stays unknown. Other plans use its last value, and are deferred without one.
 func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -76,7 +76,8 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	svc.Report.Refs(view)
 	p := &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
-		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
+		states: map[string]driver.PlannedState{},
+		plans:  map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
 	}
 	a.FinishesDeletions = true
 	run := operation.NewRun("plan", view)
@@ -107,6 +108,8 @@ type planning struct {
 	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
 	work     *runner.Session
+	// recorded is set if the drivers' plans are recorded for a review.
+	recorded bool
 
 	candidate *desired.Candidate
 	next      *observed.State // the candidate with the current Receipts
@@ -115,7 +118,9 @@ type planning struct {
 	certainNext *observed.State
 	plans       map[string]*unitPlan
 	predicted   map[string]*document.Node // planned outputs by Unit
-	assumed     map[string]*document.Node // the same for approximate plans; nil until they start
+	assumed     map[string]*document.Node // the same for plans with last values; nil until values are assumed
+	unassumable bool                      // the candidate cannot be built with assumed values
+	states      map[string]driver.PlannedState
 	ran         []string
 	declined    error // why a converge would not apply the documents
 	// changedLine finds the first line that differs in a Unit's source files.
@@ -132,6 +137,7 @@ type planning struct {
 // unitPlan tracks the plan of one Unit.
 type unitPlan struct {
 	running bool
+	inexact string // see driver.Plan
 	result  report.UnitResult
 }
 
@@ -139,6 +145,8 @@ type planned struct {
 	unit      string
 	result    report.UnitResult
 	predicted *document.Node
+	state     driver.PlannedState
+	inexact   string
 }
 
 // prepare builds the first candidate and runs the guards of a converge.
@@ -161,6 +169,7 @@ func (p *planning) prepare(ctx context.Context) (err error) {
 		return err
 	}
 	p.work, err = p.svc.Drivers.OpenSession(p.scope)
+	p.recorded = err == nil && !p.request.Static && p.work.Record() != nil
 	return err
 }
 
@@ -225,7 +234,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 		}
 	}
 	values := builder.Predictions{Planned: p.evidence, Changed: p.newOutputs}
-	if p.assumed != nil {
+	if p.assumed != nil && !p.unassumable {
 		values.Assumed = assumption{p}
 	}
 	candidate, err := p.applier.Predict(ctx, base, values)
@@ -245,12 +254,18 @@ func (p *planning) rebuild(ctx context.Context) error {
 func (p *planning) settle(d planned) {
 	p.running--
 	plan := p.plans[d.unit]
-	plan.running, plan.result = d.predicted != nil, d.result
+	if p.recorded && p.assumed != nil && d.result.Outcome == report.Planned {
+		d.predicted = cmp.Or(d.predicted, document.NewMap()) // new consumers can be planned now
+	}
+	plan.running, plan.result, plan.inexact = d.predicted != nil, d.result, d.inexact
+	if d.state != nil {
+		p.states[d.unit] = d.state
+	}
 	if d.predicted == nil {
 		p.tracker.Touch(d.unit)
 		return
 	}
-	if p.assumed != nil { // exact plans must not read these outputs
+	if p.assumed != nil && (!p.recorded || d.inexact != "") { // exact plans must not read these outputs
 		p.assumed[d.unit] = d.predicted
 	} else {
 		p.predicted[d.unit] = d.predicted
@@ -261,7 +276,7 @@ func (p *planning) settle(d planned) {
 // evidence returns a producer's planned outputs.
 func (p *planning) evidence(unit string) (expression.Evidence, bool) {
 	result := p.predicted[unit]
-	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob}, result != nil
+	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob, KeepPartial: p.recorded}, result != nil
 }
 
 // outcome builds the report.
@@ -297,6 +312,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.WouldPublish = len(published.Edits()) > 0
 	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
 	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
+	run.Problems = append(run.Problems, p.approvalWarnings(ctx, run.Units)...)
 	if p.declined != nil {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
 	}

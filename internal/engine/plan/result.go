@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -38,6 +39,7 @@ func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 	}
 	if p.request.WholeEnvironment() {
 		inspect.MarkUnauthored(results, p.next, p.scope.Environment, p.applier.Documents.Authors)
+		p.planRemovals(ctx, results)
 	}
 	return results, nil
 }
@@ -115,11 +117,22 @@ func (p *planning) completeApproximate(r *report.UnitResult) {
 	case f.Certainty == report.DocumentOnly:
 	case r.Outcome == report.Failed && !r.Blocked:
 		r.Outcome, f.Certainty = report.Waiting, report.Deferred
-		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with the last values"
+		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(p.recorded)
 	default:
 		f.Certainty = report.Approximate
-		r.Reason = "planned with last values: " + awaitedValues(f.Awaited)
+		unknown := p.recorded && p.plans[r.Unit] != nil && p.plans[r.Unit].inexact == ""
+		for i := range f.Awaited {
+			f.Awaited[i].Unknown = unknown
+		}
+		r.Reason = "planned with " + assumedValues(unknown) + ": " + awaitedValues(f.Awaited)
 	}
+}
+
+func assumedValues(unknown bool) string {
+	if unknown {
+		return "unknown values"
+	}
+	return "last values"
 }
 
 // cause explains why a value is unavailable.
@@ -207,7 +220,7 @@ func (p *planning) diff(name string) (text string, changed bool) {
 		oldName, old = before.Path, raw(p.view.State, before)
 	}
 	if after != nil {
-		newName, next = after.Path, raw(p.next, after)
+		newName, next = after.Path, bytes.ReplaceAll(raw(p.next, after), []byte(expression.Placeholder), []byte("(known after apply)"))
 	}
 	return apply.DocumentDiff(oldName, old, newName, next)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -52,6 +53,9 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 	} else if plan != nil {
 		return schedule.Settled, nil
 	}
+	if d := p.decision(name); p.recorded && p.assumed == nil && d != nil && len(d.Waits) > 0 {
+		return schedule.Busy, nil // a consumer with a dryFallback must wait for its planned outputs too
+	}
 	status, err := p.next.Status(name)
 	if err == nil && (status.Condition == observed.Ready || status.Condition == observed.Clean && p.replaces(name)) {
 		return schedule.Ready, nil
@@ -72,7 +76,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
-		Images: observed.ArtifactsOf(p.next).ImagePins(name), Unknown: p.unknownValues(name)}
+		Images: observed.ArtifactsOf(p.next).ImagePins(name), Unknown: p.unknownValues(name), Upstream: p.upstream(name)}
 	if err := p.attachPayloads(&t); err != nil {
 		return err
 	}
@@ -83,7 +87,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		t.Replace, t.Reason = p.request.Replace, "replacing "+strings.Join(p.request.Replace, ", ")
 	}
 	if p.approximates(name) {
-		t.Reason += "; with last values"
+		t.Reason += "; with " + assumedValues(p.recorded)
 	}
 	if dir := p.request.ReportDir; dir != "" {
 		t.ReportDir = unitDirectory(dir, name)
@@ -103,7 +107,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		result, plan := p.work.Plan(ctx, t)
 		d := planned{unit: name, result: result}
 		if result.Outcome == report.Planned {
-			d.predicted = predict(u.Unit, plan, receipt)
+			d.predicted, d.state, d.inexact = predict(u.Unit, plan, receipt), plan.State, plan.Inexact
 		}
 		p.done <- d
 	}()
@@ -111,7 +115,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 }
 
 // predict returns the known part of the next Receipt's result: the planned outputs and, for an empty plan, the last outputs that the
-// Unit still observes. Sensitive outputs are in neither.
+// Unit still observes.
 func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
 	outputs := document.NewMap()
 	if !plan.Changes.Any() && last != nil {
@@ -121,8 +125,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 			})...)
 		}
 	}
-	if plan.Outputs != nil {
-		for _, f := range plan.Outputs.Fields() {
+	for _, f := range plan.Outputs.Fields() {
+		if f.Value.Str() != expression.Placeholder || !outputs.Has(f.Key) {
 			outputs = outputs.With(f.Key, f.Value)
 		}
 	}

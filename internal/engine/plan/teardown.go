@@ -1,15 +1,18 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // planTeardowns runs the destroy plans of marked Units. A teardown that the tool refuses fails the plan.
@@ -28,12 +31,51 @@ func (p *planning) planTeardowns(ctx context.Context) {
 			names = append(names, name)
 		}
 	}
+	p.teardowns = p.planDestroys(ctx, names, "marked for deletion")
+}
+
+// planRemovals records the destroy plans of Units whose documents were removed, so that the pull request covers a later delete.
+// The merge itself destroys nothing, so they neither count as changes nor fail the plan.
+func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
+	if !p.recorded || p.view.Gated() { // behind a gate the deletion has its own pull request
+		return
+	}
+	var names []string
+	for _, r := range results {
+		if r.DeleteWith != "" && p.plans[r.Unit] == nil { // a record holds one plan for each Unit
+			names = append(names, r.Unit)
+		}
+	}
+	plans := p.planDestroys(ctx, names, "its document was removed; previewing a later delete")
+	for i := range results {
+		r := &results[i]
+		switch plan, planned := plans[r.Unit]; {
+		case r.DeleteWith == "":
+		case !planned:
+			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the Unit has a pending deployment.")
+		case plan.Outcome == report.Failed:
+			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the destroy plan failed:\n"+plan.Err)
+		default:
+			r.PlanText = plan.PlanText
+		}
+	}
+}
+
+// asMarked returns a Unit with a deletion mark.
+func asMarked(u *observed.Unit) *observed.Unit {
+	marked, unit := *u, *u.Unit
+	unit.Metadata.Deletion, marked.Unit = cmp.Or(u.Metadata.Deletion, &resource.Deletion{Generation: 1}), &unit
+	return &marked
+}
+
+// planDestroys returns the destroy plans of Units by name.
+func (p *planning) planDestroys(ctx context.Context, names []string, reason string) map[string]report.UnitResult {
 	results := make([]report.UnitResult, len(names))
 	var group errgroup.Group
 	group.SetLimit(max(1, p.svc.Drivers.MaxParallel))
 	for i, name := range names {
 		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
-		t := runner.Task{Unit: p.next.Unit(name), DesiredRevision: p.view.Desired.Revision(), Reason: "marked for deletion"}
+		t := runner.Task{Unit: asMarked(p.next.Unit(name)), DesiredRevision: p.view.Desired.Revision(), Reason: reason}
 		if !p.view.Gated() {
 			t.Mended = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
 		}
@@ -54,11 +96,12 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		})
 	}
 	_ = group.Wait() // failures are in the results
-	p.teardowns = map[string]report.UnitResult{}
+	plans := map[string]report.UnitResult{}
 	for i, name := range names {
 		p.ran = append(p.ran, name)
-		p.teardowns[name] = results[i]
+		plans[name] = results[i]
 	}
+	return plans
 }
 
 // blockedTeardowns warns about the teardowns that no converge of this environment can unblock.

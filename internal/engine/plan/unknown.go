@@ -1,12 +1,115 @@
 package plan
 
 import (
+	"cmp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// unknownValues returns the places in a Unit's spec that hold a last or fallback value instead of the real one.
+// assumption supplies the values that a producer's plan does not know in full.
+type assumption struct{ p *planning }
+
+// Assume implements expression.Assumer. It returns the planned value, with last or fallback values for its unknown parts. Only a
+// recorded plan accepts placeholders for the rest.
+func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
+	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2
+	if !a.survives(ref.Unit) || wholeResult && !a.p.recorded {
+		return expression.Evidence{}, false
+	}
+	last := a.last(ref)
+	value := fillPlaceholders(a.planned(ref), last)
+	switch {
+	case len(expression.Placeholders(value)) == 0:
+	case !a.p.recorded || !a.willExist(ref) || ref.Fallback != nil && value.Str() == expression.Placeholder:
+		value = last
+	case isLiteral(ref.Fallback):
+		value = fillPlaceholders(value, ref.Fallback)
+	}
+	return expression.Evidence{Document: value, Fingerprint: apply.PlannedBlob}, value != nil
+}
+
+// result returns a producer's planned result, or nil.
+func (a assumption) result(unit string) *document.Node {
+	return cmp.Or(a.p.assumed[unit], a.p.predicted[unit])
+}
+
+// planned returns the value of a reference as far as its producer's plan knows it.
+func (a assumption) planned(ref *expression.Reference) *document.Node {
+	value := expression.PlannedAt(a.result(ref.Unit), ref.Pointer)
+	if ref.Kind != expression.FromReceipt || value == nil || ref.Pointer == "/applied" || ref.Pointer == "/outputs" && len(value.Fields()) == 0 {
+		return document.NewString(expression.Placeholder)
+	}
+	return value
+}
+
+// last returns the last recorded value of a reference, or nil.
+func (a assumption) last(ref *expression.Reference) *document.Node {
+	owner, local := a.p.view.State.Locate(ref.Unit)
+	if ref.Kind == expression.FromArtifact {
+		kind := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
+		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
+		return partOf(payload, ref.Pointer)
+	}
+	if receipt, err := owner.Receipt(local); err == nil && receipt != nil {
+		return partOf(receipt.Result, ref.Pointer)
+	}
+	return nil
+}
+
+// survives reports whether a producer still exists after the converge.
+func (a assumption) survives(unit string) bool {
+	owner, local := a.p.next.Locate(unit)
+	if owner == nil {
+		return false
+	}
+	u := owner.Unit(local)
+	return u != nil && u.Metadata.Deletion == nil || a.p.recreated(unit)
+}
+
+// willExist reports whether the producer was planned, and its plan does not rule out the value.
+func (a assumption) willExist(ref *expression.Reference) bool {
+	plan, result := a.p.plans[ref.Unit], a.result(ref.Unit)
+	absent := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/") &&
+		len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
+	return plan != nil && plan.result.Outcome == report.Planned && !absent
+}
+
+// fillPlaceholders replaces the placeholders for which another value has a corresponding part.
+func fillPlaceholders(value, from *document.Node) *document.Node {
+	for _, pointer := range expression.Placeholders(value) {
+		if part := partOf(from, pointer); part != nil {
+			value = value.WithAt(pointer, part)
+		}
+	}
+	return value
+}
+
+func partOf(n *document.Node, pointer string) *document.Node {
+	if n == nil {
+		return nil
+	}
+	part, _ := n.At(pointer) // nil if there is none
+	return part
+}
+
+func isLiteral(template *document.Node) bool {
+	literal := true
+	err := expression.Walk("", template, func(*expression.Reference) error {
+		literal = false
+		return nil
+	})
+	return literal && err == nil
+}
+
+// unknownValues returns the places in a Unit's spec whose real values are known only after an apply.
 func (p *planning) unknownValues(name string) []string {
 	d := p.decision(name)
 	if d == nil {
@@ -17,19 +120,25 @@ func (p *planning) unknownValues(name string) []string {
 		pointers = append(pointers, ref.At)
 	}
 	for _, wait := range d.Assumed {
-		if !p.isPredicted(wait.Reference) {
-			pointers = append(pointers, wait.Reference.At)
+		for _, part := range expression.Placeholders(assumption{p}.planned(wait.Reference)) {
+			pointers = append(pointers, wait.Reference.At+part)
 		}
 	}
 	return pointers
 }
 
-// isPredicted reports whether the approximate plan of a producer shows a value as known.
-func (p *planning) isPredicted(ref *expression.Reference) bool {
-	result := p.assumed[ref.Unit]
-	if ref.Kind != expression.FromReceipt || result == nil || strings.Count(ref.Pointer, "/") < 2 { // "/outputs" may be incomplete
-		return false
+// upstream returns the planned states of a Unit's transitive producers.
+func (p *planning) upstream(name string) driver.Upstream {
+	upstream := driver.Upstream{ShowUnknown: p.recorded}
+	if len(p.states) == 0 {
+		return upstream
 	}
-	_, err := result.At(ref.Pointer)
-	return err == nil
+	set := p.units()
+	set.Selection = workset.Selection{Units: []string{name}}
+	for _, producer := range set.Covered() {
+		if state := p.states[producer]; state != nil {
+			upstream.States = append(upstream.States, state)
+		}
+	}
+	return upstream
 }

@@ -16,6 +16,7 @@ type jsonAwaited struct {
 	Value   string `json:"value"`
 	Pointer string `json:"pointer"`
 	Cause   string `json:"cause"`
+	Unknown bool   `json:"unknown,omitempty"`
 }
 
 type jsonFallback struct {
@@ -32,7 +33,7 @@ func jsonForecastOf(f *report.Forecast) *jsonForecast {
 		Awaited: make([]jsonAwaited, len(f.Awaited)), Fallbacks: make([]jsonFallback, len(f.Fallbacks)),
 	}
 	for i, a := range f.Awaited {
-		out.Awaited[i] = jsonAwaited{a.Value, a.At, a.Cause}
+		out.Awaited[i] = jsonAwaited{a.Value, a.At, a.Cause, a.Unknown}
 	}
 	for i, b := range f.Fallbacks {
 		out.Fallbacks[i] = jsonFallback{b.At, b.Reference}

@@ -86,7 +86,7 @@ func (u jsonUnit) result() (report.UnitResult, error) {
 		out.Changes.External = append(out.Changes.External, driver.ResourceChange(r))
 	}
 	for _, a := range u.Forecast.Awaited {
-		out.Forecast.Awaited = append(out.Forecast.Awaited, report.Awaited{Value: a.Value, At: a.Pointer, Cause: a.Cause})
+		out.Forecast.Awaited = append(out.Forecast.Awaited, report.Awaited{Value: a.Value, At: a.Pointer, Cause: a.Cause, Unknown: a.Unknown})
 	}
 	for _, f := range u.Forecast.Fallbacks {
 		out.Forecast.Fallbacks = append(out.Forecast.Fallbacks, report.Fallback{At: f.Pointer, Reference: f.Reference})

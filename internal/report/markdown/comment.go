@@ -171,8 +171,12 @@ func unauthored(results []report.UnitResult) section {
 	s := section{name: "removed unit", open: "\n**Removed from the source but still deployed.** To delete:\n\n"}
 	for _, u := range results {
 		if u.DeleteWith != "" {
-			s.parts = append(s.parts, part{"- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith,
-				1000)) + "\n", rankAttention})
+			text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith, 1000)) + "\n"
+			if u.Outcome != report.Planned && u.PlanText != "" {
+				plan := fenced(shortenLines(planDiff(u.PlanText), 6000), "diff")
+				text += "\n" + folded("Merging approves this teardown, but does not start it", plan) + "\n"
+			}
+			s.parts = append(s.parts, part{text, rankAttention})
 		}
 	}
 	return s

@@ -128,9 +128,12 @@ func assumptions(u report.UnitResult, limit int) string {
 	var lines []string
 	for _, a := range f.Awaited {
 		value, at, cause := codeSpan(shorten(a.Value, 300)), codeSpan(shorten(a.At, 300)), codeSpan(shorten(a.Cause, 300))
-		if u.Approximate() {
+		switch {
+		case a.Unknown:
+			lines = append(lines, "- "+at+" reads "+value+" ("+cause+")\n")
+		case u.Approximate():
 			lines = append(lines, "- **approximate**: "+at+" uses the last value of "+value+" ("+cause+")\n")
-		} else {
+		default:
 			lines = append(lines, "- waits on "+value+" for "+at+": "+cause+"\n")
 		}
 	}

@@ -97,7 +97,7 @@ func nextSteps(run report.Run) section {
 	if c.Unplanned > 0 {
 		add("Review the units that are not planned with care: their changes are unknown and may be destructive.")
 	}
-	if c.Approximate != (report.Losses{}) || c.ApproximateChange+c.May > 0 {
+	if slices.ContainsFunc(run.Units, usesLastValues) {
 		add("Approximate plans use the last known values. The new values may change or replace more resources.")
 	}
 	if c.Teardown > 0 {
@@ -107,6 +107,10 @@ func nextSteps(run report.Run) section {
 		add("Merge to deploy " + wording.Count(run, "unit") + ".")
 	}
 	return s
+}
+
+func usesLastValues(u report.UnitResult) bool {
+	return u.Approximate() && slices.ContainsFunc(u.Forecast.Awaited, func(a report.Awaited) bool { return !a.Unknown })
 }
 
 // why returns a Unit's reason, shortened for a table cell.

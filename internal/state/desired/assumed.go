@@ -7,17 +7,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// Assumed supplies substitutes, such as the last recorded values, for unavailable evidence. false means that there is none.
-type Assumed interface {
-	Receipt(unit string) (expression.Evidence, bool)
-	Artifact(ref *expression.Reference) (expression.Evidence, bool)
+// assuming is a lookup that supplies substitutes, such as the last recorded values, for unavailable evidence.
+type assuming struct {
+	expression.Lookup
+	expression.Assumer
 }
 
-// substituting is a lookup that falls back to planned or assumed evidence. artifact may be nil.
+// substituting is a lookup that falls back to planned results.
 type substituting struct {
 	expression.Lookup
-	receipt  func(unit string) (expression.Evidence, bool)
-	artifact func(*expression.Reference) (expression.Evidence, bool)
+	receipt func(unit string) (expression.Evidence, bool)
 }
 
 // Receipt implements expression.Lookup.
@@ -32,24 +31,12 @@ func (s substituting) Receipt(unit string) (expression.Evidence, error) {
 	return e, err
 }
 
-// Artifact implements expression.Lookup.
-func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, error) {
-	e, err := s.Lookup.Artifact(ref)
-	if _, waits := errors.AsType[*expression.Unavailable](err); waits && s.artifact != nil {
-		if substitute, ok := s.artifact(ref); ok {
-			return substitute, nil
-		}
-	}
-	return e, err
-}
-
 // assume resolves a waiting Unit with assumed values. If one is missing or has the wrong type, the Unit keeps waiting and gets a draft
 // instead.
 func (b *builder) assume(in *unitInput, lookup expression.Lookup) {
 	attempt := *in
 	attempt.waits, attempt.fallbacks = nil, nil
 	if err := b.fill(&attempt, lookup); err == nil && len(attempt.waits) == 0 && attempt.refused == nil {
-		attempt.assumed = in.waits
 		*in = attempt
 		return
 	}

@@ -62,7 +62,7 @@ type Input struct {
 	// Planned returns the result that a producer's plan predicts where its Receipt is missing or stale; nil outside of plans.
 	Planned func(unit string) (expression.Evidence, bool)
 	// Assumed, if set, supplies values for approximate plans. Such a candidate must not be published.
-	Assumed Assumed
+	Assumed expression.Assumer
 }
 
 // A SourceUnavailableError reports that the Project's policy forbids refreshing a lost source revision.

@@ -191,7 +191,7 @@ func (b *builder) resolveOnce(in *unitInput) error {
 	if err := b.fill(in, lookup); err != nil || b.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
 		return err
 	}
-	b.assume(in, substituting{present, b.Assumed.Receipt, b.Assumed.Artifact})
+	b.assume(in, assuming{lookup, b.Assumed})
 	return nil
 }
 
@@ -209,6 +209,10 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 		}
 		in.waits = append(in.waits, result.Waits...)
 		in.fallbacks = append(in.fallbacks, result.Fallbacks...)
+		in.assumed = append(in.assumed, result.Assumed...)
+		if template.Typed && len(expression.Placeholders(result.Value)) > 0 { // the driver would use it as an address
+			in.waits = append(in.waits, result.Assumed...)
+		}
 		inputs.Merge(result.Inputs)
 		if result.Value != nil {
 			resolved[template.Pointer] = result.Value

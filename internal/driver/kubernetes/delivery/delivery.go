@@ -96,7 +96,9 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", err)
-	return d.PlanOffline(ctx)
+	plan, err := d.PlanOffline(ctx)
+	plan.Inexact = "it was planned without access to the cluster"
+	return plan, err
 }
 
 // Verify compares the live objects with the manifests. Hooks are not compared.

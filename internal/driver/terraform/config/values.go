@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/ext/typeexpr"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
@@ -100,14 +99,7 @@ func (v Variable) Parse(text string) *document.Node {
 
 // IsStringAt reports whether keys lead to a string in a type constraint such as list(object({id = string})).
 func (v Variable) IsStringAt(keys []string) bool {
-	expression, diagnostics := hclsyntax.ParseExpression([]byte(v.Type), "", hcl.InitialPos)
-	if diagnostics.HasErrors() {
-		return false
-	}
-	at, _, diagnostics := typeexpr.TypeConstraintWithDefaults(expression)
-	if diagnostics.HasErrors() {
-		return false
-	}
+	at, _ := v.constraint()
 	for _, key := range keys {
 		switch i, err := strconv.Atoi(key); {
 		case at.IsCollectionType():

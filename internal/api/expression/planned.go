@@ -1,0 +1,75 @@
+package expression
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Placeholder stands for a value that is known only after an apply. It occurs in plans, and is never published. It is a valid DNS
+// label, so that most charts and API servers accept it.
+const Placeholder = "gitopsctr-known-after-apply"
+
+// An Assumer supplies values for references that would wait. A Lookup may implement it.
+type Assumer interface {
+	// Assume returns the reference's value as the evidence's document, or false if it has to wait.
+	Assume(ref *Reference) (Evidence, bool)
+}
+
+// Placeholders returns the JSON Pointers of the placeholders in a value.
+func Placeholders(n *document.Node) (pointers []string) {
+	if n.Str() == Placeholder {
+		return []string{""}
+	}
+	visit := func(i int, child *document.Node) {
+		for _, pointer := range Placeholders(child) {
+			pointers = append(pointers, "/"+childToken(n, i)+pointer)
+		}
+	}
+	for i, item := range n.Items() {
+		visit(i, item)
+	}
+	for i, f := range n.Fields() {
+		visit(i, f.Value)
+	}
+	return pointers
+}
+
+// PlannedAt follows a pointer into a planned result, and returns nil if it leads nowhere. Any part of a placeholder is a placeholder.
+func PlannedAt(result *document.Node, pointer string) *document.Node {
+	for at := pointer; result != nil && at != ""; at = at[:strings.LastIndexByte(at, '/')] {
+		if value, err := result.At(at); err == nil && (at == pointer || value.Str() == Placeholder) {
+			return value
+		}
+	}
+	return nil
+}
+
+// awaitPlanned returns the wait for a planned value that is not fully known, or nil.
+func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {
+	value := PlannedAt(e.Document, pointer)
+	if value != nil && strings.Count(pointer, "/") >= 2 && len(Placeholders(value)) == 0 {
+		return nil
+	}
+	return &Unavailable{Cause: NotPlanned, Producer: producer, partial: e.KeepPartial && len(value.Items())+len(value.Fields()) > 0}
+}
+
+// assume returns the value that the lookup assumes for a waiting reference, or nil.
+func (r *resolver) assume(wait *Unavailable) *document.Node {
+	ref := wait.Reference
+	assumer, ok := r.lookup.(Assumer)
+	if !ok || !ref.ReadsProducer() {
+		return nil
+	}
+	e, ok := assumer.Assume(ref)
+	if !ok || r.draft && len(Placeholders(e.Document)) > 0 {
+		return nil
+	}
+	if ref.Kind == FromReceipt {
+		r.inputs.Receipts.set(ref.Unit, document.NewString(e.Fingerprint))
+	} else {
+		r.inputs.Artifacts.set(ref.Unit+"/"+ref.Name, document.NewString(e.Fingerprint))
+	}
+	r.assumed = append(r.assumed, wait)
+	return e.Document
+}

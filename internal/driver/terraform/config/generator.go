@@ -1,0 +1,139 @@
+package config
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zclconf/go-cty/cty"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+const (
+	// unknownIndex is unknown during a plan, and out of range if someone applies that plan.
+	unknownIndex = "length(timestamp())"
+	// unknownValue is unknown, and so is its type.
+	unknownValue = "[0][" + unknownIndex + "]"
+)
+
+// A generator writes the local values of a rewritten module. Data is kept out of the expressions, which diagnostics may quote.
+type generator struct {
+	locals  strings.Builder
+	data    []string // JSON
+	indexes map[string]int
+}
+
+// define adds a local value and returns a reference to it.
+func (g *generator) define(name, expression string) string {
+	name = "gitopsctr_" + strings.ReplaceAll(name, ".", "_")
+	fmt.Fprintf(&g.locals, "%s = (\n%s\n)\n", name, expression)
+	return "local." + name
+}
+
+var stringEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\u0024`, "%", `\u0025`, "\n", " ")
+
+func (g *generator) file() []byte {
+	return fmt.Appendf(nil, "locals {\ngitopsctr_data = jsondecode(\"[%s]\")\n%s}\n", stringEscaper.Replace(strings.Join(g.data, ",")), &g.locals)
+}
+
+// literal returns an expression for a JSON value. Equal values have equal expressions.
+func (g *generator) literal(n *document.Node) string {
+	if n.IsNull() {
+		return "null"
+	}
+	return g.json(string(document.CanonicalJSON(n)))
+}
+
+func (g *generator) text(s string) string { return g.literal(document.NewString(s)) }
+
+func (g *generator) json(text string) string {
+	if _, known := g.indexes[text]; !known {
+		g.indexes[text], g.data = len(g.data), append(g.data, text)
+	}
+	return fmt.Sprintf("local.gitopsctr_data[%d]", g.indexes[text])
+}
+
+// value returns an expression with the same type and the same unknown parts as v.
+func (g *generator) value(v cty.Value) string {
+	switch t := v.Type(); {
+	case !v.IsKnown() && t.HasDynamicTypes():
+		return unknownValue
+	case !v.IsKnown():
+		return "tolist([" + g.value(sample(t)) + "])[" + unknownIndex + "]"
+	case v.IsNull() && t.HasDynamicTypes():
+		return "null"
+	case v.IsNull():
+		return "(true ? null : " + g.value(sample(t)) + ")"
+	case t == cty.String:
+		return g.text(v.AsString())
+	case t == cty.Number:
+		return g.json(v.AsBigFloat().Text('f', -1))
+	case t == cty.Bool:
+		return g.literal(document.NewBool(v.True()))
+	}
+	return g.collection(v)
+}
+
+func (g *generator) collection(v cty.Value) string {
+	t := v.Type()
+	keyed := t.IsMapType() || t.IsObjectType()
+	var parts []string
+	for key, element := range v.Elements() {
+		if keyed {
+			parts = append(parts, g.field(key.AsString(), g.value(element)))
+		} else {
+			parts = append(parts, g.value(element))
+		}
+	}
+	expression := tupleOf(parts)
+	if keyed {
+		expression = objectOf(parts)
+	}
+	switch {
+	case !t.IsCollectionType(), t.HasDynamicTypes() && !v.IsWhollyKnown() && !t.IsSetType():
+		return expression
+	case len(parts) == 0 && !t.HasDynamicTypes(): // the other branch supplies the element type
+		return "(true ? " + expression + " : " + g.value(sample(t)) + ")"
+	case t.IsSetType():
+		return "toset(" + expression + ")"
+	case keyed:
+		return "tomap(" + expression + ")"
+	}
+	return "tolist(" + expression + ")"
+}
+
+func (g *generator) field(key, expression string) string {
+	return "(" + g.text(key) + ") = " + expression
+}
+
+func tupleOf(items []string) string   { return "[" + strings.Join(items, ", ") + "]" }
+func objectOf(fields []string) string { return "{" + strings.Join(fields, ", ") + "}" }
+
+// sample returns a value of a concrete type that has no null or empty collection.
+func sample(t cty.Type) cty.Value {
+	switch {
+	case t == cty.Number:
+		return cty.Zero
+	case t == cty.Bool:
+		return cty.False
+	case t.IsListType():
+		return cty.ListVal([]cty.Value{sample(t.ElementType())})
+	case t.IsSetType():
+		return cty.SetVal([]cty.Value{sample(t.ElementType())})
+	case t.IsMapType():
+		return cty.MapVal(map[string]cty.Value{"": sample(t.ElementType())})
+	case t.IsObjectType():
+		fields := map[string]cty.Value{}
+		for name, field := range t.AttributeTypes() {
+			fields[name] = sample(field)
+		}
+		return cty.ObjectVal(fields)
+	case t.IsTupleType():
+		var items []cty.Value
+		for _, item := range t.TupleElementTypes() {
+			items = append(items, sample(item))
+		}
+		return cty.TupleVal(items)
+	}
+	return cty.StringVal("")
+}
