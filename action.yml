@@ -66,7 +66,7 @@ inputs:
     default: "false"
   plan:
     description: >-
-      Plan the Unit without deploying it.
+      Show the resource changes without publishing or deploying anything.
     default: "false"
   fail-on:
     description: >-
@@ -159,7 +159,8 @@ inputs:
   equal-inputs:
     description: >-
       How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it
-      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run.
+      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run. The
+      Environment's policy.equalInputs replaces the default and any looser value.
     default: run
   max-parallel:
     description: >-
@@ -206,8 +207,8 @@ inputs:
   reviewed-plan:
     description: >-
       What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports
-      the difference, off compares nothing. Set it on the step that plans and on every step that deploys. Needs
-      pull-requests read.
+      the difference, off compares nothing. Prefer the Environment's policy.reviewedPlan, which covers every step; this
+      input can only tighten it. Needs pull-requests read.
     default: "off"
   reviewed-plan-author:
     description: >-
@@ -231,13 +232,14 @@ inputs:
   plan-check:
     description: >-
       Shell command that checks each Unit's plan JSON, in a plan and before an apply. The JSON is on standard input and
-      in the file that GITOPSCTR_PLAN_JSON names. A failure blocks the Unit.
+      in the file that GITOPSCTR_PLAN_JSON names. A failure blocks the Unit. Runs in addition to the Environment's
+      policy.planCheck.
     default: ""
   gate-covers:
     description: >-
       Scope of a change gate's approval. step approves the documents in the pull request. chain also approves the
       follow-up changes as their referenced values become available. Set chain on both the proposing and the converging
-      job.
+      job, or use the Environment's policy.gateCovers, which takes precedence.
     default: step
   require-proven-source:
     description: >-

@@ -68,6 +68,7 @@ nav:
   - Guides:
       - how-to.md
       - pull-requests.md
+      - policy.md
       - reviewed-plans.md
       - change-gates.md
       - promotion.md
@@ -134,5 +135,6 @@ nav:
           - spec/attempts.md
           - spec/deployments.md
           - spec/unit-settings.md
+          - spec/policy.md
           - spec/reviewed-plans.md
           - spec/invariants.md

@@ -5,7 +5,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
@@ -52,12 +51,11 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.deletion = &deletion.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
-		Inspect: e.Inspect, Report: e.report}
+		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t Target, candidate string) (Outcome, error) {
+			return e.Plan(ctx, PlanRequest{ApplyRequest: ApplyRequest{Target: t}, Candidate: candidate})
+		}}
 	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 }
-
-// Enforce sets the conditions for applying plans. Call it before an operation.
-func (e *Engine) Enforce(policy review.Policy) { e.runner.Review = policy }
 
 // Apply publishes desired state built from documents.
 func (e *Engine) Apply(ctx context.Context, r ApplyRequest) (Outcome, error) {

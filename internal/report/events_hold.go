@@ -60,3 +60,15 @@ func (NoHold) event() {}
 func (e NoHold) note() Note {
 	return notef("NONE", "nothing holds %s", e.Environment)
 }
+
+// HoldRemains reports documents that were reverted to the state that a rollback restored.
+type HoldRemains struct {
+	Environment string
+	Units       []string
+}
+
+func (HoldRemains) event() {}
+func (e HoldRemains) note() Note {
+	return notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
+		"to lift it: gitopsctr lift-hold --environment %s (the operation lift-hold)", wording.Some(e.Units, 5), e.Environment)
+}

@@ -121,3 +121,11 @@ func (SourceUnproven) event() {}
 func (e SourceUnproven) note() Note {
 	return notef("UNPROVEN", "%s (not proven in %s)", e.Finding, e.Environment)
 }
+
+// ChangesByPromotion reports that a run uses the last promotion instead of its own commit.
+type ChangesByPromotion struct{ Environment string }
+
+func (ChangesByPromotion) event() {}
+func (e ChangesByPromotion) note() Note {
+	return notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote", e.Environment)
+}

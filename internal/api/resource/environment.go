@@ -17,6 +17,8 @@ type Environment struct {
 	AllowedSources []string
 	// MinimumEvidence is the state that a source environment must reach before a promotion.
 	MinimumEvidence MinimumEvidence
+	// Policy is this document's own. Runs also obey that of the source branch.
+	Policy Policy
 	// Document is the whole document as authored.
 	Document *document.Node
 	// value caches ReferenceValue, so that all readers share its nodes.
@@ -50,6 +52,7 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	if _, err := kindOf(file, n, CoreAPI, []string{"Environment"}); err != nil {
 		return nil, err
 	}
+	acceptUnquotedOff(n)
 	if err := checkShape(file, "", environmentShape, n); err != nil {
 		return nil, err
 	}
@@ -71,14 +74,19 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 		CandidateTemplate: refs.Get("candidate").Str(),
 		AllowedSources:    spec.Path("promotion", "allowedSources").Strs(),
 		MinimumEvidence:   MinimumEvidence(or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
+		Policy:            policyOf(spec.Get("policy")),
 		Document:          n,
+	}
+	if e.Policy.ChangesBy == ChangesByPromotion && len(e.AllowedSources) == 0 {
+		return nil, faultAt(file, n, "is promotion, but no environment may be promoted to "+dirName,
+			"set spec.promotion.allowedSources", "spec", "policy", "changesBy")
 	}
 	e.value = e.referenceValue()
 	return e, nil
 }
 
-// ReferenceValue returns the value that fromEnvironment reads: {name, …spec}, without defaults. A node that is read twice is shared, and so
-// written with an anchor (docs/spec/a-documents.md, section 4).
+// ReferenceValue returns the value that fromEnvironment reads: {name, …spec}, without defaults and the policy. A node that is read twice
+// is shared, and so written with an anchor (docs/spec/a-documents.md, section 4).
 func (e *Environment) ReferenceValue() *document.Node {
 	if e.value != nil {
 		return e.value
@@ -89,7 +97,7 @@ func (e *Environment) ReferenceValue() *document.Node {
 func (e *Environment) referenceValue() *document.Node {
 	n := document.NewMap(document.NewField("name", document.NewString(e.Name)))
 	if spec := e.Document.Get("spec"); !spec.IsNull() {
-		n.Add(spec.Without("name").Fields()...)
+		n.Add(spec.Without("name").Without("policy").Fields()...)
 	}
 	return n.Share()
 }
@@ -123,4 +131,5 @@ var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A deploy
 			requiredField("minimumEvidence", oneOf(string(ReconciledEvidence), string(MaterializedEvidence)),
 				"reconciled: all Units have a current Receipt; materialized: their desired state is enough.")),
 			"Requirements on the source environment of a promotion."),
+		policyField(),
 	), "The environment.")))

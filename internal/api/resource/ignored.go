@@ -22,16 +22,20 @@ func Ignored(file string, n *document.Node) []*document.Error {
 	return nil
 }
 
-// CheckGatePlacement refuses an Environment that asks for a change gate outside spec, where it has no effect. DecodeEnvironment
+// CheckPlacement refuses an Environment that asks for a change gate or policy outside spec, where it has no effect. DecodeEnvironment
 // accepts such a document, because stored projection contexts and old commits may contain one.
-func (e *Environment) CheckGatePlacement() error {
-	if e.ChangeGate == PullRequestGate {
-		return nil
-	}
+func (e *Environment) CheckPlacement() error {
 	for _, field := range Ignored(e.File, e.Document) {
 		value, err := e.Document.At(field.Pointer)
 		if err != nil {
 			return err
+		}
+		if e.Policy == (Policy{}) && path.Base(field.Pointer) == "policy" && policyOf(value) != (Policy{}) {
+			field.Message, field.Fix = "policy is outside spec, so it would not be enforced", "indent it under spec"
+			return field
+		}
+		if e.ChangeGate == PullRequestGate {
+			continue
 		}
 		isGate := strings.EqualFold(strings.TrimSpace(path.Base(field.Pointer)), "changeGate")
 		if isGate && value.Str() != string(NoGate) || value.Get("changeGate").Str() == string(PullRequestGate) {

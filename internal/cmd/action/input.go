@@ -54,7 +54,7 @@ func bound[R any](in inputs, fields func(*R) params.Fields) *R {
 func (in inputs) bind(fields params.Fields) {
 	for _, o := range params.Inputs {
 		value := in.text(o.Name)
-		if value == "" {
+		if value == "" || o.InPolicy && value == o.Default {
 			continue
 		}
 		var err error

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -35,7 +36,11 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if err := enforceTrust(ctx, e, req); err != nil {
 		return Result{}, err
 	}
-	e.Enforce(req.Review)
+	if err := e.Enforce(ctx, req.Environment, req.Review); errors.Is(err, review.ErrNothingBlocked) {
+		return Result{}, &InputError{Input: "approve", Problem: "cannot be used: " + err.Error()}
+	} else if err != nil {
+		return Result{}, err
+	}
 	result, err = req.Call.run(ctx, e, sink)
 	if req.ListCommits {
 		result.listCommits(ctx, e)

@@ -46,7 +46,7 @@ func (in inputs) call() Call {
 	target := *bound(in, params.TargetFields)
 	switch in.op {
 	case params.Prepare:
-		r := &prepareCall{ApplyRequest: engine.ApplyRequest{Target: target, Authored: true}}
+		r := &prepareCall{ApplyRequest: engine.ApplyRequest{Target: target, Authored: true, Default: true}}
 		in.bind(params.Fields{"desired-revision": &r.DesiredRevision, "shards": &r.Shards})
 		if r.Shards > maxShards {
 			in.fail("shards", fmt.Sprintf("is %d", r.Shards), fmt.Sprintf("a matrix has at most %d jobs", maxShards))
@@ -59,11 +59,13 @@ func (in inputs) call() Call {
 	case params.Converge:
 		// A step deploys its own commit by default. The commit of a pull request's event may be on a desired branch instead.
 		r := bound(in, params.ConvergeFields)
+		r.Default = r.SelectsNothing()
 		r.Authored = r.Authored || len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest()
 		in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
 		return callOf((*engine.Engine).Converge, r)
 	case params.Plan:
 		r := &planCall{PlanRequest: *bound(in, params.PlanFields)}
+		r.Default = r.SelectsNothing()
 		r.Authored = len(r.Files) == 0
 		if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {
 			r.PullRequest = in.event.Candidate
@@ -120,7 +122,7 @@ func (in inputs) call() Call {
 
 // followUp returns the converge that deploys a rollback or deletion, or nil. It applies no documents, which would undo the change.
 func (in inputs) followUp(first Call) Call {
-	if !params.Named("converge").InputOf(in.op) || in.boolean("dry") || in.text("converge") == "false" {
+	if !params.Named("converge").InputOf(in.op) || in.boolean("dry") || in.boolean("plan") || in.text("converge") == "false" {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
@@ -162,8 +164,6 @@ func (in inputs) reviewPolicy(r Request) review.Policy {
 	if len(policy.Approvals) > 0 && in.event.Name != "workflow_dispatch" {
 		in.fail("approve", "is only accepted in a manual run", "pass it from an input of workflow_dispatch")
 	}
-	if policy.Mode != review.Off {
-		policy.SourceBranch = cmp.Or(strings.TrimPrefix(in.text("source-branch"), "refs/heads/"), in.event.deployedBranch())
-	}
+	policy.SourceBranch = cmp.Or(strings.TrimPrefix(in.text("source-branch"), "refs/heads/"), in.event.deployedBranch())
 	return policy
 }

@@ -35,7 +35,7 @@ func TestInputErrors(t *testing.T) {
 	}{
 		{"booleans come first", map[string]string{"operation": "bogus", "dry": "True", "plan": "yes"}, `input "dry" is "True"; use "true" or "false"`},
 		{"reapply is a boolean", map[string]string{"operation": "bogus", "reapply": "1"}, `input "reapply" is "1"; use "true" or "false"`},
-		{"plan before dry", map[string]string{"operation": "converge", "plan": "true", "dry": "true"}, `input "plan" cannot be used with the operation converge; it is for reconcile`},
+		{"plan before dry", map[string]string{"operation": "converge", "plan": "true", "dry": "true"}, `input "plan" cannot be used with the operation converge; it is for reconcile or rollback`},
 		{"dry before files", map[string]string{"operation": "reconcile", "dry": "true", "files": "a"}, `input "dry" cannot be used with the operation reconcile; it is for apply, rollback, promote or delete`},
 		{"files before partition", map[string]string{"operation": "rollback", "files": "a", "partition": "p"}, `input "files" cannot be used with the operation rollback; it is for apply, converge, promote or plan`},
 		{"partition before required", map[string]string{"operation": "verify", "partition": "p"}, `input "partition" cannot be used with the operation verify; it is for apply, converge, promote or plan`},
@@ -71,7 +71,7 @@ func TestParse(t *testing.T) {
 	t.Parallel()
 	abc, dev := Trust{TrustedCommits: []string{"abc"}}, engine.Target{Environment: "dev"}
 	repo, elsewhere := params.Settings{Directory: "/repo"}, params.Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
-	commit := engine.ApplyRequest{Target: dev, Authored: true, SourceRevision: "abc"}
+	commit := engine.ApplyRequest{Target: dev, Authored: true, Default: true, SourceRevision: "abc"}
 	plan := &planCall{PlanRequest: engine.PlanRequest{ApplyRequest: commit}, UnderReview: underReview{Configured: true}}
 	tests := []struct {
 		name   string
@@ -134,7 +134,7 @@ func TestParse(t *testing.T) {
 			"converge applies nothing with authored false",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev}, Units: []string{"b", "a"}}), Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &engine.ConvergeRequest{ApplyRequest: engine.ApplyRequest{Target: dev, Default: true}, Units: []string{"b", "a"}}), Trust: abc, Settings: repo}}},
 		},
 		{
 			"a rollback is deployed",

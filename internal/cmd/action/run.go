@@ -16,7 +16,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -132,9 +131,7 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 	bus := report.Serial(sink)
 	comment := s.beginComment(ctx, req)
 	stop := bus.Heartbeat(ctx, heartbeat)
-	if req.Review.Mode != review.Off {
-		req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
-	}
+	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
 	req.ListCommits = s.postsOutcome(req)
 	done, err := s.runOnce(ctx, req, bus, ops)
 	err = errors.Join(err, s.keepRecord(req, comment, &done))

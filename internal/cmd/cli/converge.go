@@ -22,7 +22,8 @@ Unit finishes. If a Unit is still waiting at the end, the report gives the
 reason and the exit code is 0.
 
 Use -f to select other documents, or --authored=false to deploy the desired
-branch as it is.
+branch as it is. If the Environment has the policy changesBy: promotion,
+converge deploys the last promotion instead of HEAD.
 
 Converge lists the Units that it will publish, deploy and destroy, and asks for
 confirmation. It asks again if unexpected work appears, for example from another
@@ -31,6 +32,7 @@ run. Without a terminal, --yes is required.`,
   gitopsctr converge -e dev --unit app --yes
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
+			r.Default = r.SelectsNothing()
 			own := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
 			return o.run(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				if own {

@@ -64,6 +64,9 @@ func addFlags(c *cobra.Command, fields params.Fields) {
 		switch field := field.(type) {
 		case *string:
 			f.StringVarP(field, name, o.Short, o.Default, o.Help)
+			if o.InPolicy {
+				*field = ""
+			}
 		case *bool:
 			f.BoolVarP(field, name, o.Short, false, o.Help)
 		case params.Not:

@@ -45,6 +45,7 @@ The plan goes to standard output, and progress to standard error.`,
 			if len(r.Replace) > 0 && len(r.Units) != 1 {
 				return syntaxError(c, "--replace needs exactly one --unit")
 			}
+			r.Default = r.SelectsNothing() && !worktree
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {

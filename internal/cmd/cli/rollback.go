@@ -31,14 +31,15 @@ No driver runs: run converge next. The Action's rollback operation does both.
 Behind a change gate, the rollback takes effect when its pull request is merged.
 
 The published or proposed commit is printed on standard output. --dry-run prints
-the rollback record as JSON instead.`,
+the rollback record as JSON instead. --plan publishes nothing either, and prints
+the resource changes.`,
 		Example: `  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "checkout fails since 12:40"
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 				outcome, err := e.Rollback(ctx, r)
-				if err == nil && r.Dry && !o.structured() {
+				if err == nil && r.Dry && !r.Plan && !o.structured() {
 					_, err = o.io.Out.Write(outcome.Provenance)
 				}
 				return outcome, err

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -93,8 +94,9 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	var outcome engine.Outcome
 	if policy, invalid := o.review.Policy(e.Directory, flagValue(c, "environment")); invalid != nil {
 		err = optionError(c, invalid)
-	} else {
-		e.Enforce(policy)
+	} else if err = e.Enforce(c.Context(), flagValue(c, "environment"), policy); errors.Is(err, review.ErrNothingBlocked) {
+		err = optionError(c, &params.Error{Option: "approve", Problem: "cannot be used: " + err.Error()})
+	} else if err == nil {
 		outcome, err = op(c.Context(), e)
 	}
 	outcome.Run = named(c, outcome.Run)
@@ -116,7 +118,8 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	}
 	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
 	t.Quiet, t.Verbose = o.quiet, o.verbose
-	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true"
+	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true" ||
+		c.Name() == "rollback" && c.Flags().Lookup("plan").Value.String() == "true"
 	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.structured() {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
 	}

@@ -76,6 +76,7 @@ func ReconcileFields(r *engine.ReconcileRequest) Fields {
 func RollbackFields(r *engine.RollbackRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{
 		"rollback-revision": &r.ToDesiredRevision, "reason": &r.Reason, "unit": &r.Units, "stacks": &r.Stacks, "dry": &r.Dry,
+		"plan": &r.Plan,
 	})
 }
 

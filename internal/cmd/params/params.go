@@ -45,7 +45,7 @@ type ops = []Operation
 // Operations that share options.
 var (
 	authoring  = ops{Apply, Converge, Promote, Plan}
-	driving    = ops{Converge, Reconcile, Plan, Verify}
+	driving    = ops{Converge, Reconcile, Plan, Verify, Rollback}
 	reviewing  = ops{Converge, Reconcile, Rollback, Plan, Delete}
 	selecting  = ops{Converge, Reconcile, Rollback, Plan, Verify, Recover, Status}
 	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, LiftHold, Delete, Recover, Status, Get}
@@ -62,6 +62,8 @@ type Option struct {
 	// Group is its section in the help and the manual.
 	Group   string
 	Default string
+	// InPolicy marks an option whose Default yields to the Environment's policy. Its field stays empty unless the user sets it.
+	InPolicy bool
 	// Choices are the valid values; nil allows any.
 	Choices []string
 	List    List

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Settings are the options that configure the engine and its drivers instead of one request.
@@ -48,8 +49,11 @@ func (r *Review) Fields() Fields {
 }
 
 // Policy validates the options and reads the reviewed plans. Relative files start at dir.
-func (r *Review) Policy(dir, environment string) (review.Policy, *Error) {
-	policy := review.Policy{Check: r.Check, ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
+func (r *Review) Policy(dir, environmentName string) (review.Policy, *Error) {
+	policy := review.Policy{ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
+	if r.Check != "" {
+		policy.Checks = []environment.PlanCheck{{Command: r.Check}}
+	}
 	if r.Mode == "warn" {
 		policy.Mode = review.Warn
 	} else if r.Mode == "require" || len(r.Files) > 0 || r.Out != "" {
@@ -59,7 +63,7 @@ func (r *Review) Policy(dir, environment string) (review.Policy, *Error) {
 	if err != nil {
 		return policy, unusable("approve", err)
 	}
-	policy.Files, err = review.ReadFiles(dir, r.Files, environment)
+	policy.Files, err = review.ReadFiles(dir, r.Files, environmentName)
 	return policy, unusable("reviewed", err)
 }
 

@@ -35,6 +35,9 @@ type Request struct {
 	Files []string
 	// Authored adds the environment's own units and stacks directories to Files, and the StackTemplates of those Stacks.
 	Authored bool
+	// Default is set if the user selected neither documents nor a commit. Under changesBy: promotion, the last promotion then
+	// replaces Authored and SourceRevision.
+	Default bool
 	// SourceRevision is a git revision to read everything from; "" reads the worktree.
 	SourceRevision string
 	// Partition, if set, is the partition whose complete membership the documents define.
@@ -56,6 +59,11 @@ type Request struct {
 	Dry bool
 	// Untrusted is nil for trusted code.
 	Untrusted *driver.Distrust
+}
+
+// SelectsNothing reports whether a request names neither documents nor a commit.
+func (r Request) SelectsNothing() bool {
+	return !r.Authored && len(r.Files) == 0 && r.SourceRevision == ""
 }
 
 // WholeEnvironment reports whether a request is about all documents of its environment.
@@ -109,6 +117,7 @@ type Inputs struct {
 	// Proposed are the StackTemplates of a candidate that is replayed, by name.
 	Proposed map[string]*observed.Root
 	// StacksOnly re-expands the Stacks on the desired branch instead of reading documents. stacksOf limits them to a partition.
+	// Documents then holds at most the consumers of the last promotion.
 	StacksOnly bool
 	stacksOf   string
 	partial    bool // see Restrict

@@ -27,7 +27,7 @@ func restoresConsumers(view *environment.View) bool {
 func (in *Inputs) restoredDeclarations(ctx context.Context, view *environment.View) (found []desired.Declaration) {
 	for _, name := range view.State.Names() {
 		u, inputs := view.State.Unit(name), view.State.OutdatedInputs(name, observed.ResolveAgain)
-		if len(inputs) == 0 || u.Metadata.Owner != nil {
+		if len(inputs) == 0 || u.Metadata.Owner != nil || in.Documents.Given[name] {
 			continue
 		}
 		if d := in.findDeclaration(ctx, view, u, inputs); d != nil {

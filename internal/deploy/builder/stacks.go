@@ -3,6 +3,7 @@ package builder
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 
@@ -124,14 +125,27 @@ func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) 
 	c := *in.Documents.context
 	if in.Promoting != nil {
 		c.Promotion = in.Promoting.Document
-		return c.Record()
+	} else if recorded, err := promotion.Recorded(view.Desired); err != nil {
+		return nil, err
+	} else if recorded != nil {
+		c.Promotion = recorded.Node()
 	}
-	recorded, err := promotion.Recorded(view.Desired)
+	stacks, err := view.State.Roots.Stacks()
 	if err != nil {
 		return nil, err
 	}
-	if recorded != nil {
-		c.Promotion = recorded.Node()
+	// A change of policy keeps the record. A new one would rebind all Stacks, which behind a change gate needs a pull request.
+	bound := map[string]bool{}
+	for _, s := range stacks {
+		if slices.ContainsFunc(in.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
+			bound[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
+		}
+	}
+	for _, file := range slices.Sorted(maps.Keys(bound)) {
+		data, _ := view.Desired.ReadFile(file) // a missing or damaged record is replaced
+		if stored, err := stack.DecodeContext(file, c.Environment, data); err == nil && c.SameExceptPolicy(*stored) {
+			return stored.Record()
+		}
 	}
 	return c.Record()
 }
@@ -187,8 +201,8 @@ func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 }
 
 // ForStacks returns a Builder that re-expands the desired Stacks without documents (docs/spec/e-stacks.md, section 7.6). It is nil
-// if there is no live Stack and no rollback to advance.
-func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
+// if there is no live Stack, rollback or promotion to advance.
+func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
 		return nil, err
@@ -197,6 +211,13 @@ func (r *Reader) ForStacks(s *environment.Scope, view *environment.View, q Reque
 	for _, root := range roots {
 		alive = alive || root.Kind == "Stack" && root.Metadata.Deletion == nil &&
 			(q.Partition == "" || root.Metadata.Partition() == q.Partition)
+	}
+	policy, err := r.Environments.Policy(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if policy.ByPromotion() {
+		return r.forPromotion(ctx, s, view, q)
 	}
 	idle := !alive && len(stalled(view)) == 0
 	if idle && !restoresConsumers(view) {

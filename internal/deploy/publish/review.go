@@ -79,17 +79,23 @@ func (p *Publisher) forge() (Forge, error) {
 	return p.OpenForge(server.Host, repository)
 }
 
+// RequireForge returns the remote's forge, or an error that says why it is unavailable.
+func (p *Publisher) RequireForge() (Forge, error) {
+	remote, err := p.forge()
+	if err == nil && remote == nil {
+		err = noForge(p.Environments.Store.Remote.URL())
+	}
+	return remote, err
+}
+
 // reviewTimeout limits the query for the status of pull requests.
 const reviewTimeout = 10 * time.Second
 
 // Reviews returns the redacted open pull requests into a desired branch, by candidate branch.
 func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error) {
-	remote, err := p.forge()
+	remote, err := p.RequireForge()
 	if err != nil {
 		return nil, err
-	}
-	if remote == nil {
-		return nil, noForge(p.Environments.Store.Remote.URL())
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, reviewTimeout, fmt.Errorf("it took more than %s", reviewTimeout))
 	defer cancel()

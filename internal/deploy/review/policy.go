@@ -6,15 +6,19 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Mode says what happens to a change that was not reviewed.
@@ -39,12 +43,23 @@ type Policy struct {
 	ForbidDestroy bool
 	// Approvals are the codes of blocked plans that an operator has approved.
 	Approvals []string
-	// Check is a shell command that must accept each plan, or "".
-	Check string
+	// Checks must all accept each plan.
+	Checks []environment.PlanCheck
+	// Declared is set if the Environment has a policy. A failed check can then be approved. Otherwise only a rollback overrides it.
+	Declared bool
+}
+
+// Under returns the options of a run combined with the policy of its environment. The stricter setting wins.
+func (p Policy) Under(declared *environment.Policy) Policy {
+	p.Mode = max(p.Mode, map[string]Mode{resource.ReviewWarn: Warn, resource.ReviewRequire: Require}[declared.ReviewedPlan])
+	p.ForbidDestroy = p.ForbidDestroy || declared.Destroy == resource.DestroyApprove
+	p.Checks, p.Declared = slices.Concat(declared.Checks, p.Checks), declared.Declared()
+	p.SourceBranch = cmp.Or(p.SourceBranch, declared.Branch)
+	return p
 }
 
 // Active reports whether the policy needs to see plans.
-func (p Policy) Active() bool { return p.Mode != Off || p.ForbidDestroy || p.Check != "" }
+func (p Policy) Active() bool { return p.Mode != Off || p.ForbidDestroy || len(p.Checks) > 0 }
 
 // PullRequests finds reviewed plans on a forge. It is not called concurrently.
 type PullRequests interface {
@@ -62,19 +77,24 @@ type PullRequest struct {
 
 var approvalCode = regexp.MustCompile(`^\S+:[0-9a-f]{16}$`)
 
-// CheckApprovals refuses malformed approval codes, and codes that the policy would never compare with a plan: the operator
-// expects only the approved changes, but the run would apply any.
+// CheckApprovals refuses malformed approval codes.
 func (p Policy) CheckApprovals() error {
 	for _, code := range p.Approvals {
 		if !approvalCode.MatchString(code) {
 			return fmt.Errorf("%q is not an approval code; copy UNIT:CODE from the report of the blocked run", code)
 		}
 	}
-	if len(p.Approvals) > 0 && p.Mode != Require && !p.ForbidDestroy {
-		return errors.New("this run would apply unapproved changes too; keep the option that blocked the Unit: " +
-			"--reviewed or --fail-on-destroy (in the Action, reviewed, reviewed-plan: require or fail-on: destroy)")
-	}
 	return nil
+}
+
+// ErrNothingBlocked refuses approval codes that would never be compared with a plan: the operator expects only the approved
+// changes, but the run would apply any.
+var ErrNothingBlocked = errors.New("this run would apply unapproved changes too; keep the option that blocked the Unit: " +
+	"--reviewed or --fail-on-destroy (in the Action, reviewed, reviewed-plan: require or fail-on: destroy)")
+
+// TakesApprovals reports whether the policy can block a plan until it is approved.
+func (p Policy) TakesApprovals() bool {
+	return p.Mode == Require || p.ForbidDestroy || p.Declared && len(p.Checks) > 0
 }
 
 // ReadFiles reads plan records. Relative names start at dir.

@@ -54,6 +54,10 @@ type Subject struct {
 	Repair bool
 	// Preserve marks other Units of a run that repairs drift. They need a review, and must not destroy anything either.
 	Preserve bool
+	// Rollback marks the deployment of a rollback, which needs no review.
+	Rollback bool
+	// FailedCheck is the error of the plan checks, nil if they passed.
+	FailedCheck error
 }
 
 func (s Subject) deployed() string {
@@ -117,7 +121,14 @@ func (o objection) String() string {
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
 	var objections []objection
-	if r.policy.Mode != Off && !s.Repair {
+	if s.FailedCheck != nil {
+		o := objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}}
+		for _, resource := range p.Resources {
+			o.changes = append(o.changes, resource.Change(r.redact))
+		}
+		objections = append(objections, o)
+	}
+	if r.policy.Mode != Off && !s.Repair && !s.Rollback {
 		switch sources, o := r.compare(ctx, r.initial(s), p); {
 		case o == nil:
 			verdict.Sources = sources
@@ -130,7 +141,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if o := r.destructive(p); o != nil && (s.Repair || s.Preserve) {
 		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, o)
 	} else if o != nil && r.policy.ForbidDestroy {
-		o.summary += " (fail-on: destroy)"
+		o.summary += " (destroy: approve, or fail-on: destroy)"
 		objections = append(objections, *o)
 	}
 	if len(objections) == 0 || ctx.Err() != nil {
@@ -205,6 +216,9 @@ func (r *Reviewer) approval(s Subject, objections []objection) (string, error) {
 			}
 			changes = append(changes, string(data))
 		}
+	}
+	if s.FailedCheck != nil { // an approval of the same changes for another reason does not override the check
+		changes = append(changes, "plan-check")
 	}
 	slices.Sort(changes)
 	identity := append([]string{r.scope.Environment, s.Unit.Blob, s.deployed()}, slices.Compact(changes)...)

@@ -49,7 +49,7 @@ type Config struct {
 	StateDir string
 	// WorkflowRun queries the forge about a workflow run. It is nil without a forge.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
-	// Review holds the conditions for applying a plan.
+	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
 	// Now is the clock.
 	Now func() time.Time

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,16 +11,44 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // maxCheckOutput limits the output of a plan check in reports, in bytes. The log has all of it.
 const maxCheckOutput = 64 << 10
 
-// checkPlan runs the plan check and returns its redacted output. The command runs in the job's checkout, because the Unit's
-// own is pinned to an older commit with older policies.
-func (e *Executor) checkPlan(ctx context.Context, u driver.Unit, p driver.Proposal) (string, error) {
-	if e.Review.Check == "" {
-		return "", nil
+// checkPlan runs all plan checks and returns their redacted output. Two versions of one check that agree are reported once.
+func (w *Session) checkPlan(ctx context.Context, u driver.Unit, p driver.Proposal) (string, error) {
+	var outputs []string
+	var failures []error
+	for _, check := range w.policy.Checks {
+		output, err := w.runCheck(ctx, check, u, p)
+		if outputs = append(outputs, output); err != nil {
+			failures = append(failures, err)
+		}
+	}
+	failures = slices.CompactFunc(failures, func(a, b error) bool { return a.Error() == b.Error() })
+	return strings.Join(slices.Compact(outputs), ""), errors.Join(failures...)
+}
+
+// blockedBy turns the error of a check, which may be nil, into that of a blocked Unit.
+func blockedBy(check error) error {
+	if check == nil {
+		return nil
+	}
+	return fmt.Errorf("%w by %w", review.ErrBlocked, check)
+}
+
+// runCheck never uses the Unit's own checkout, which is pinned to an older commit with older policies.
+func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u driver.Unit, p driver.Proposal) (string, error) {
+	e, dir := w.executor, w.executor.Root
+	if check.Revision != "" {
+		private, release, err := w.checkouts.BuildContext(ctx, check.Revision) // keeps all links, as the worktree does
+		if err != nil {
+			return "", fmt.Errorf("plan-check: %w", err)
+		}
+		defer release()
+		dir = private
 	}
 	file, err := os.CreateTemp(u.TempDir, "plan-*.json")
 	if err != nil {
@@ -30,20 +59,17 @@ func (e *Executor) checkPlan(ctx context.Context, u driver.Unit, p driver.Propos
 		_, err = file.Seek(0, io.SeekStart)
 	}
 	if err != nil {
-		return "", fmt.Errorf("%w: plan-check cannot run: %w", review.ErrBlocked, err)
+		return "", fmt.Errorf("plan-check, which cannot run: %w", err)
 	}
 	var output checkOutput
 	_, _ = fmt.Fprintln(u.Log, "RUN     plan-check")
 	err = driver.Command{
-		Name: "plan-check", Path: "sh", Args: []string{"-e", "-c", e.Review.Check}, Install: "plan-check needs a POSIX shell in PATH",
-		Dir: e.Root, Stdin: file, Log: io.MultiWriter(u.Log, &output), Mask: e.Masker, ReadOnly: true,
+		Name: "plan-check", Path: "sh", Args: []string{"-e", "-c", check.Command}, Install: "plan-check needs a POSIX shell in PATH",
+		Dir: dir, Stdin: file, Log: io.MultiWriter(u.Log, &output), Mask: e.Masker, ReadOnly: true,
 		// Not the Unit's spec.env: a document must not configure the check that judges it.
 		Env: append(slices.Clone(e.Env), "GITOPSCTR_PLAN_JSON="+file.Name(), "GITOPSCTR_UNIT="+u.QualifiedName,
 			"GITOPSCTR_UNIT_KIND="+u.Kind, "GITOPSCTR_ENVIRONMENT="+u.Environment),
 	}.Run(ctx)
-	if err != nil {
-		err = fmt.Errorf("%w by %w", review.ErrBlocked, err)
-	}
 	return output.text.String(), err
 }
 

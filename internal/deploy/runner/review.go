@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -19,9 +20,12 @@ type driverCall func(context.Context, driver.Driver, driver.Unit) (callReport, e
 // Record returns the plans of this session for a later converge, or nil if plans are not recorded.
 func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 
+// Policy returns the conditions that the session enforces.
+func (w *Session) Policy() review.Policy { return w.policy }
+
 // reviewed subjects a driver call to the review policy.
 func (w *Session) reviewed(t Task, action report.Action, call driverCall) driverCall {
-	policy := w.executor.Review
+	policy := w.policy
 	if action == report.Verify || !policy.Active() && !t.Repair && !t.Preserve {
 		return call
 	}
@@ -42,7 +46,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 		case errors.Is(err, review.ErrBlocked):
 			outcome.changes, outcome.text = r.proposal.Changes, r.proposal.Text
 		case err == nil && r.preview:
-			if err = r.failedCheck; err == nil {
+			if err = blockedBy(r.failedCheck); err == nil {
 				w.reviewer.Add(t.subject(), r.proposal)
 			}
 		}
@@ -82,25 +86,32 @@ type unitReview struct {
 
 // Review implements driver.Reviewer.
 func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
-	e := r.session.executor
+	e, policy, subject := r.session.executor, r.session.policy, r.task.subject()
 	r.proposal = p
-	r.checkOutput, r.failedCheck = e.checkPlan(ctx, r.unit, p)
+	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
+	// Without a policy, the exemption lasts as long as the hold. A rollback neither repairs drift nor deletes Units.
+	subject.Rollback = (r.task.Restoring || r.task.RolledBack && !policy.Declared) &&
+		!subject.Repair && !subject.Preserve && r.unit.DeletionGeneration == 0
 	switch {
 	case r.preview: // the driver finishes its plan, which is shown beside a failed check
-		if p.Incomparable != "" && e.Review.Mode != review.Off {
+		if p.Incomparable != "" && policy.Mode != review.Off {
 			r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
 		}
-		return nil
-	case r.task.RolledBack && !r.task.Repair && !r.task.Preserve && r.unit.DeletionGeneration == 0: // a rollback deletes no Units
-		if r.failedCheck != nil {
-			r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+r.failedCheck.Error())
+		if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
+			r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 		}
-		r.log("a rollback needs no review")
 		return nil
-	case r.failedCheck != nil:
-		return r.failedCheck
+	case r.failedCheck == nil || policy.Declared:
+		subject.FailedCheck = r.failedCheck
+	case subject.Rollback:
+		r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+blockedBy(r.failedCheck).Error())
+	default:
+		return blockedBy(r.failedCheck)
 	}
-	verdict, err := r.session.reviewer.Admit(ctx, r.task.subject(), p)
+	if subject.Rollback {
+		r.log("a rollback needs no review")
+	}
+	verdict, err := r.session.reviewer.Admit(ctx, subject, p)
 	if verdict.Warning != "" {
 		r.warnings = append(r.warnings, verdict.Warning)
 	}

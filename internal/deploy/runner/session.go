@@ -22,6 +22,7 @@ type Session struct {
 	scope       *environment.Scope
 	checkouts   *checkout.Sources
 	claims      ClaimChecker
+	policy      review.Policy
 	reviewer    *review.Reviewer
 	inventories journal.Inventories
 	// authoredUnits reads the environment's Unit documents once.
@@ -34,12 +35,17 @@ type ClaimChecker interface {
 }
 
 // NewSession is for the driver calls of one run on one environment. They share checkouts of sources.
-func (e *Executor) NewSession(s *environment.Scope, claims ClaimChecker) (*Session, error) {
+func (e *Executor) NewSession(ctx context.Context, s *environment.Scope, claims ClaimChecker) (*Session, error) {
+	declared, err := e.Environments.Policy(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	policy := e.Review.Under(declared)
 	dir, err := e.tempDir("sources-")
 	if err != nil {
 		return nil, err
 	}
-	w := &Session{executor: e, scope: s, claims: claims, reviewer: review.New(e.Review, s, e.store, e.Masker.String)}
+	w := &Session{executor: e, scope: s, claims: claims, policy: policy, reviewer: review.New(policy, s, e.store, e.Masker.String)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})

@@ -39,8 +39,8 @@ type Task struct {
 	Recorded map[string]*document.Node
 	// Payload and Published are passed to driver.Unit.
 	Payload, Published map[string][]byte
-	// RolledBack is passed to driver.Unit, and exempts an apply from the review policy.
-	RolledBack bool
+	// RolledBack is set while a hold freezes the Unit, and Restoring if this task deploys that rollback.
+	RolledBack, Restoring bool
 	// Candidate is the state that a plan previews; nil means the published state.
 	Candidate *Candidate
 	// Declarations are the Units of the documents that the run applies, if any.

@@ -30,7 +30,7 @@ func (v *validation) file(file string) error {
 	case kind == "Environment":
 		var env *resource.Environment
 		if env, err = resource.DecodeEnvironment(file, data, path.Base(path.Dir(file))); err == nil {
-			err = env.CheckGatePlacement()
+			err = env.CheckPlacement()
 		}
 	case n.Get("apiVersion").Str() == resource.UnitAPI:
 		if _, err = v.unit(file, n); err == nil {

@@ -15,7 +15,7 @@ import (
 // environment checks an Environment's documents, one by one and against each other.
 func (v *validation) environment(env *resource.Environment) {
 	v.lint(env.File, env.Document)
-	v.fail(env.CheckGatePlacement())
+	v.fail(env.CheckPlacement())
 	v.allowedSources(env)
 	own := v.readUnits(env.Name)
 	v.graphs[env.Name] = own

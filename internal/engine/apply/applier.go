@@ -110,7 +110,7 @@ func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*des
 // nil if it could not be built.
 func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	g := a.Guards
-	for _, guard := range []Guard{g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, a.CheckCovered, a.onlySelected} {
+	for _, guard := range []Guard{g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, a.CheckCovered, a.onlySelected} {
 		if err := guard(ctx, view, c); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ package apply
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -47,7 +48,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 		return operation.Outcome{}, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "apply", Environment: r.Environment})
-	a, view, err := svc.ReadWithView(ctx, s, func() (*Applier, error) { return svc.Open(ctx, s, r) })
+	a, view, err := svc.Read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -68,7 +69,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if !r.Dry {
 		svc.Tidy(ctx, view)
 	}
-	run.Problems = append(run.Problems, a.Findings()...)
+	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	run.Result, run.WouldPublish = report.RunUnchanged, r.Dry && len(candidate.Edits()) > 0
 	if publication.Revision != "" {
 		run.Result = publication.Result()
@@ -140,8 +141,8 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 }
 
 // StacksOnly returns an Applier that needs no documents, or nil if it would have nothing to do.
-func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
-	in, err := svc.Builder.ForStacks(s, view, r)
+func (svc *Service) StacksOnly(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
+	in, err := svc.Builder.ForStacks(ctx, s, view, r)
 	if in == nil || err != nil {
 		return nil, err
 	}
@@ -150,13 +151,16 @@ func (svc *Service) StacksOnly(s *environment.Scope, view *environment.View, r R
 	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
+	if !in.Documents.Empty() && view.Hold == nil {
+		purpose.Message = "Advance the promotion to " + s.Environment
+	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))
 	return svc.applier(in, purpose), nil
 }
 
-// ReadWithView reads the documents and the branches concurrently. Errors in the documents take precedence.
-func (svc *Service) ReadWithView(ctx context.Context, s *environment.Scope,
+// readWithView reads the documents and the branches concurrently. Errors in the documents take precedence.
+func (svc *Service) readWithView(ctx context.Context, s *environment.Scope,
 	read func() (*Applier, error)) (a *Applier, view *environment.View, err error) {
 	reading, stop := context.WithCancel(ctx)
 	defer stop()

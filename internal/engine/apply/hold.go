@@ -35,3 +35,12 @@ func (svc *Service) releaseDeleted(ctx context.Context, view *environment.View) 
 	})
 	return holds.Release(ctx, svc.Environments.Store, view.Hold, deleted)
 }
+
+// ReportReverted logs and returns a notice if the applied documents agree with a rollback whose hold is still in force.
+func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
+	if view.Hold == nil || a.StacksOnly || a.Request.LiftHold ||
+		slices.ContainsFunc(view.Hold.Units, func(name string) bool { return !a.Documents.Given[name] }) {
+		return nil
+	}
+	return []report.Problem{a.svc.Report.Problem(report.Notice, report.HoldRemains{Environment: view.Environment, Units: view.Hold.Units})}
+}

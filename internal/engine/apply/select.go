@@ -15,7 +15,7 @@ import (
 // Select limits the documents to those of the selected Units, so that a hotfix releases nothing else. It applies behind a change
 // gate, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	if len(selection.Units) == 0 || !view.Gated() && !selection.WithoutDependencies {
+	if len(selection.Units) == 0 || a.StacksOnly || !view.Gated() && !selection.WithoutDependencies {
 		return nil
 	}
 	if err := a.Expand(ctx, view); err != nil {

@@ -56,7 +56,7 @@ func (l *loop) run(ctx context.Context) error {
 
 // converge previews the run, publishes the documents, cleans up after earlier runs and enters the loop.
 func (l *loop) converge(ctx context.Context) (err error) {
-	if l.session, err = l.svc.Drivers.OpenSession(l.view.Scope); err != nil {
+	if l.session, err = l.svc.Drivers.OpenSession(ctx, l.view.Scope); err != nil {
 		return err
 	}
 	if err := l.source.chooseMode(ctx); err != nil {

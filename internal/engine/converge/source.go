@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -23,7 +24,7 @@ type mode int
 
 const (
 	desiredOnly   mode = iota // nowhere: the desired branch is deployed as it is
-	stacksOnly                // from the Stacks on the desired branch
+	stacksOnly                // from the Stacks, rollback or promotion on the desired branch
 	documents                 // from the documents of the request
 	approvedChain             // from the documents that an earlier merge approved
 	superseded                // nowhere any more: another run applied a newer commit
@@ -36,6 +37,7 @@ type source struct {
 	request Request
 	confirm *confirmation
 	view    *environment.View
+	policy  *environment.Policy
 
 	mode     mode
 	applier  *apply.Applier // nil in desiredOnly
@@ -67,18 +69,25 @@ func (s *source) use(a *apply.Applier) {
 	a.Guards.Observe(s.view)
 }
 
-// open reads the branches and the documents.
+// open reads the branches and the documents, and adjusts the request to the environment's policy.
 func (s *source) open(ctx context.Context, scope *environment.Scope) (err error) {
 	var a *apply.Applier
 	if s.request.hasDocuments() {
-		a, s.view, err = s.apply.ReadWithView(ctx, scope,
-			func() (*apply.Applier, error) { return s.apply.Open(ctx, scope, s.request.ApplyRequest) })
+		a, s.view, err = s.apply.Read(ctx, scope, s.request.ApplyRequest)
 	} else if s.view, err = s.apply.Environments.Read(ctx, scope); err == nil {
-		a, err = s.apply.StacksOnly(scope, s.view, s.request.ApplyRequest)
+		a, err = s.apply.StacksOnly(ctx, scope, s.view, s.request.ApplyRequest)
 	}
-	if err == nil {
-		s.use(a)
+	if err != nil {
+		return err
 	}
+	if s.policy, err = s.apply.Environments.Policy(ctx, scope); err != nil {
+		return err
+	}
+	s.use(a)
+	options := s.policy.WithOptions(resource.Policy{GateCovers: s.request.GateCovers, EqualInputs: string(s.request.EqualInputs)})
+	s.request.GateCovers, s.request.EqualInputs = options.GateCovers, runner.EqualInputs(options.EqualInputs)
+	s.request.Authored = s.request.Authored && s.mode == documents
+	s.problems, err = s.apply.ReportPolicy(ctx, scope, a)
 	return err
 }
 
@@ -90,7 +99,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 			err = s.applier.CheckHold(ctx, s.view)
 		}
 		if held, ok := errors.AsType[*apply.HeldError](err); ok {
-			err = s.setAside(held)
+			err = s.setAside(ctx, held)
 		}
 		if err != nil {
 			return err
@@ -108,9 +117,9 @@ func (s *source) chooseMode(ctx context.Context) error {
 }
 
 // setAside continues without documents, which deploys the rollback.
-func (s *source) setAside(held *apply.HeldError) error {
+func (s *source) setAside(ctx context.Context, held *apply.HeldError) error {
 	s.held, s.candidate, s.initial = held, nil, nil
-	a, err := s.apply.StacksOnly(s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition})
+	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition})
 	s.use(a)
 	return err
 }
@@ -192,7 +201,7 @@ func (s *source) publish(ctx context.Context) error {
 // refused changes the mode if a guard refused a publication and the run can continue without it. Other errors are returned.
 func (s *source) refused(ctx context.Context, err error) error {
 	if held, ok := errors.AsType[*apply.HeldError](err); ok {
-		if err := s.setAside(held); err != nil {
+		if err := s.setAside(ctx, held); err != nil {
 			return err
 		}
 		return s.advance(ctx)
@@ -227,13 +236,16 @@ func (s *source) report(run *report.Run) {
 		}
 	}
 	switch event := (report.DocumentsNotRead{Ref: s.view.Refs.Desired}); {
-	case s.request.hasDocuments() || s.view.Desired.Revision() == "":
+	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "":
 	case s.request.Partition != "": // a partition turns off the default documents, which is easy to miss
 		s.note(report.Notice, event)
 	default:
 		s.apply.Report.Emit(event)
 	}
 	run.Problems = append(run.Problems, s.problems...)
+	if s.mode == documents && run.Result == report.RunClean {
+		run.Problems = append(run.Problems, s.applier.ReportReverted(s.view)...)
+	}
 	if s.mode != desiredOnly {
 		run.SourceRevision = s.applier.Documents.Revision
 		run.Problems = append(run.Problems, s.applier.Findings()...)
@@ -252,7 +264,7 @@ func (s *source) units(state *observed.State) workset.Set {
 // checkSelection refuses a --unit or --partition that selects nothing.
 func (s *source) checkSelection(state *observed.State) error {
 	set := s.units(state)
-	if s.mode == desiredOnly && set.Limited() && len(set.Targets()) == 0 {
+	if (s.mode == desiredOnly || s.mode == stacksOnly && s.policy.ByPromotion()) && set.Limited() && len(set.Targets()) == 0 {
 		return s.view.UnknownPartition(set.Partition, state)
 	}
 	return set.CheckUnits(s.view.Scope)

@@ -118,6 +118,9 @@ func (l *loop) startApply(ctx context.Context, name, reason string) error {
 	if t.Generations, err = l.view.State.InputGenerations(t.Unit); err != nil {
 		return err
 	}
+	if t.Restoring, err = l.view.Restoring(ctx, name); err != nil {
+		return err
+	}
 	t.Contended, t.Images = l.ledger.contended, observed.ArtifactsOf(l.view.State).ImagePins(name)
 	t.Equal = equalInputs(ctx, l.svc.Environments.Store, l.request.EqualInputs, t.Unit, t.Receipt)
 	if attempt, err := l.view.State.Attempt(name); err != nil || attempt != nil {

@@ -55,7 +55,7 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 // progress replays the re-expansion of the desired Stacks.
 func (r *replay) progress(ctx context.Context) (string, error) {
 	for _, partition := range append([]string{""}, r.partitions()...) {
-		a, err := r.svc.Apply.StacksOnly(r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
+		a, err := r.svc.Apply.StacksOnly(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
 		if a == nil || err != nil {
 			return "", err
 		}

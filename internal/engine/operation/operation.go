@@ -3,6 +3,7 @@ package operation
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -24,8 +25,8 @@ type Drivers struct {
 }
 
 // OpenSession prepares the driver calls of one operation in an environment.
-func (d Drivers) OpenSession(s *environment.Scope) (*runner.Session, error) {
-	return d.Runner.NewSession(s, ownership.NewGuard(d.Analyzer, s))
+func (d Drivers) OpenSession(ctx context.Context, s *environment.Scope) (*runner.Session, error) {
+	return d.Runner.NewSession(ctx, s, ownership.NewGuard(d.Analyzer, s))
 }
 
 // An Outcome is the result of an operation: its report and the values for outputs.
@@ -42,6 +43,8 @@ type Outcome struct {
 	Revision string
 	// Record is set by a plan that is recorded for review.
 	Record *changeset.Record
+	// RecordRequired reports that the planned changes cannot be deployed without that record.
+	RecordRequired bool
 	// Gated reports that a converge ran behind a change gate.
 	Gated bool
 	// Drift is the drift that remains after a repair, as a verify run; nil without a repair.

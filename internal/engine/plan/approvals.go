@@ -89,12 +89,12 @@ func (a approvals) changedExternalProducers(ctx context.Context, name string) (c
 // candidateOf builds the desired state of another environment from the planned commit. No driver runs.
 func (p *planning) candidateOf(ctx context.Context, name string) (*desired.Candidate, error) {
 	r := apply.Request{Target: environment.Target{Environment: name, Revision: p.request.Revision},
-		Authored: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}
+		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}
 	scope, err := p.svc.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
-	a, view, err := p.svc.Apply.ReadWithView(ctx, scope, func() (*apply.Applier, error) { return p.svc.Apply.Open(ctx, scope, r) })
+	a, view, err := p.svc.Apply.Read(ctx, scope, r)
 	if err != nil {
 		return nil, err
 	}

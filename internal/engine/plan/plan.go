@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -69,11 +70,12 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "plan", Environment: r.Environment})
 	r.Dry = true
-	a, view, err := svc.Apply.ReadWithView(ctx, s, func() (*apply.Applier, error) { return svc.planApplier(ctx, s, r) })
+	a, view, err := svc.read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
+	r.Authored = r.Authored && !a.StacksOnly
 	p := &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
 		states: map[string]driver.PlannedState{},
@@ -82,6 +84,11 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	a.FinishesDeletions = true
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
+	notices, err := svc.Apply.ReportPolicy(ctx, s, a)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	run.Problems = append(run.Problems, notices...)
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
@@ -161,14 +168,15 @@ func (p *planning) prepare(ctx context.Context) (err error) {
 	}
 	if p.proposed == nil { // a proposed candidate has passed them already
 		p.declined = p.applier.Admit(ctx, p.view, p.candidate)
-		if p.declined != nil && apply.Declined(p.declined) == "" && !errors.As(p.declined, new(*apply.SelectionError)) {
+		if p.declined != nil && apply.Declined(p.declined) == "" && !errors.As(p.declined, new(*apply.SelectionError)) &&
+			!errors.As(p.declined, new(*builder.UnpromotedError)) {
 			return p.declined
 		}
 	}
 	if err := p.units().CheckUnits(p.scope); err != nil {
 		return err
 	}
-	p.work, err = p.svc.Drivers.OpenSession(p.scope)
+	p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope)
 	p.recorded = err == nil && !p.request.Static && p.work.Record() != nil
 	return err
 }
@@ -318,5 +326,6 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Record: p.work.Record()}, operation.DriversFailed(run.Units)
+	return operation.Outcome{Run: run, Record: p.work.Record(), RecordRequired: p.work.Policy().Mode == review.Require},
+		operation.DriversFailed(run.Units)
 }

@@ -111,10 +111,11 @@ func (p *proposal) addCauses(c *desired.Candidate) {
 	}
 }
 
-// planApplier returns the plan's Applier. It has no documents if an existing candidate is planned.
-func (svc *Service) planApplier(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, error) {
+// read returns the plan's Applier and view. The Applier has no documents if an existing candidate is planned.
+func (svc *Service) read(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, *environment.View, error) {
 	if r.Candidate == "" {
-		return svc.Apply.Open(ctx, s, r.ApplyRequest)
+		return svc.Apply.Read(ctx, s, r.ApplyRequest)
 	}
-	return svc.Apply.New(s, r.ApplyRequest, builder.NoDocuments(), apply.Purpose{}), nil
+	view, err := svc.Environments.Read(ctx, s)
+	return svc.Apply.New(s, r.ApplyRequest, builder.NoDocuments(), apply.Purpose{}), view, err
 }

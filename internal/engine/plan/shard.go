@@ -20,11 +20,7 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if err != nil {
 		return nil, err
 	}
-	a, err := svc.Apply.Open(ctx, s, r)
-	if err != nil {
-		return nil, err
-	}
-	view, err := svc.Environments.Read(ctx, s)
+	a, view, err := svc.Apply.Read(ctx, s, r)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 			continue
 		}
 		_, plans := p.svc.Drivers.Runner.Drivers[u.Kind].(driver.DestroyPlanner)
-		if plans && u.Source() != nil || p.svc.Drivers.Runner.Review.Active() { // other kinds are reviewed as a whole
+		if plans && u.Source() != nil || p.work.Policy().Active() { // other kinds are reviewed as a whole
 			names = append(names, name)
 		}
 	}

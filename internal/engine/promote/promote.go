@@ -75,6 +75,12 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	svc.Report.Refs(view)
 	if view.Gated() {
+		policy, err := svc.Environments.Policy(ctx, t.scope)
+		if err != nil {
+			return operation.Outcome{}, err
+		}
+		r.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
+		a.Request.GateCovers = r.GateCovers
 		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
 			return operation.Outcome{}, err
 		}
@@ -99,7 +105,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
 	}
-	run.Problems = append(run.Problems, a.Findings()...)
+	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	for _, text := range t.unproven {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.SourceUnproven{Environment: r.From, Finding: text}))
 	}

@@ -39,7 +39,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		return report.UnitResult{}, false, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}
 	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
-	w, err := svc.Drivers.OpenSession(view.Scope)
+	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}

@@ -41,7 +41,7 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 		return 0, err
 	}
 	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
-	session, err := svc.Drivers.OpenSession(scope)
+	session, err := svc.Drivers.OpenSession(ctx, scope)
 	if err != nil {
 		return 0, err
 	}

@@ -118,7 +118,7 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) e
 	if err := view.Refresh(ctx, nil); err != nil {
 		return err
 	}
-	a, err := svc.Apply.StacksOnly(view.Scope, view, apply.Request{Target: view.Target})
+	a, err := svc.Apply.StacksOnly(ctx, view.Scope, view, apply.Request{Target: view.Target})
 	if a == nil || err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return result, false, failure(result)
 	}
 	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
-	w, err := svc.Drivers.OpenSession(view.Scope)
+	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return none, false, err
 	}
@@ -227,6 +227,11 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if view.Desired.Revision() != head {
 		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state can be deployed; omit --desired-revision, or plan with --plan",
 			view.Desired.Revision(), view.Refs.Desired, head)
+	}
+	if !r.Rebuild && len(r.Replace) == 0 {
+		if t.Restoring, err = view.Restoring(ctx, u.Name); err != nil {
+			return none, false, err
+		}
 	}
 	act := report.PlannedAction{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
 	if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {

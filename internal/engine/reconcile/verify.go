@@ -63,7 +63,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	w, err := svc.Drivers.OpenSession(s)
+	w, err := svc.Drivers.OpenSession(ctx, s)
 	if err != nil {
 		return operation.Outcome{}, err
 	}

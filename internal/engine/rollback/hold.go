@@ -105,7 +105,7 @@ func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publ
 	if err != nil {
 		return nil, err
 	}
-	commit, err := b.Store.Committer.Commit(ctx, tree, nil, "preview") // never published
+	commit, err := b.Store.Committer.Commit(ctx, tree, []string{view.Desired.Revision()}, c.Message) // never published
 	if err != nil {
 		return nil, err
 	}

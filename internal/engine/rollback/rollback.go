@@ -29,6 +29,8 @@ type Service struct {
 	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
+	// Plan plans a commit that is proposed for the desired branch.
+	Plan func(ctx context.Context, t environment.Target, candidate string) (operation.Outcome, error)
 }
 
 // A Request asks to publish an earlier desired state again, whole or for some Units (docs/spec/f-promotion-git-action.md,
@@ -37,6 +39,8 @@ type Request struct {
 	environment.Target
 	Selection
 	Dry bool
+	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
+	Plan bool
 }
 
 // Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
@@ -88,7 +92,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
 	}
 	outcome := operation.Outcome{}
-	if r.Dry {
+	if r.Dry || r.Plan {
 		_, err = build()
 	} else {
 		hold := holder{svc: svc, view: view, reason: r.Reason}
@@ -99,6 +103,11 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	if r.Plan {
+		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision)
+		svc.Report.PinnedInputs(restored, outcome.Run.Units)
+		return operation.Outcome{Run: outcome.Run}, err
 	}
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)

@@ -54,6 +54,23 @@ func (c Context) Record() (*document.Node, error) {
 	return record.With("digest", document.NewString(resource.ProjectionContextDigest(record))), nil
 }
 
+// SameExceptPolicy reports whether at least one of two contexts has a policy, and they have the same content apart from it.
+func (c Context) SameExceptPolicy(other Context) bool {
+	var rest [2]*document.Node
+	hasPolicy := false
+	for i, side := range []Context{c, other} {
+		record, err := side.Record()
+		if err != nil {
+			return false
+		}
+		environment := record.Get("environmentDocument")
+		spec := environment.Get("spec")
+		hasPolicy = hasPolicy || spec.Has("policy")
+		rest[i] = record.Without("digest").Without("environmentBytes").With("environmentDocument", environment.With("spec", spec.Without("policy")))
+	}
+	return hasPolicy && document.Equal(rest[0], rest[1])
+}
+
 // ContextPath returns the path of a record on the desired branch.
 func ContextPath(digest string) string {
 	return ContextsPath + "/" + strings.TrimPrefix(digest, "sha256:") + ".json"

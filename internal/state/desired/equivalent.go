@@ -2,9 +2,11 @@ package desired
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // SameInputs reports whether two decisions, made with the promotions ours and theirs, give a Unit the same spec and
@@ -31,6 +33,20 @@ func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 		_, y, errY := theirs.unit(cmp.Or(r.Unit, d.Unit))
 		same = same && x == y
 		return cmp.Or(errX, errY)
+	})
+	return same && err == nil
+}
+
+// SamePromoted reports whether a desired Unit was resolved from the same promoted documents as the declaration would be.
+func (d *Declaration) SamePromoted(current *resource.Unit, p *Promotion) bool {
+	same, recorded := true, current.ResolvedInputs().Get("promotions").Fields()
+	err := expression.Walk("", d.Unit.Spec, func(r *expression.Reference) error {
+		if r.Kind != expression.FromPromotion {
+			return nil
+		}
+		evidence, err := unitLookup{promotion: p}.Promotion(cmp.Or(r.Unit, d.Name()), false)
+		same = same && slices.ContainsFunc(recorded, func(f document.Field) bool { return f.Value.Str() == evidence.Fingerprint })
+		return err
 	})
 	return same && err == nil
 }

@@ -24,6 +24,8 @@ type Repository struct {
 	Work *authored.Tree
 	// Remote is the remote's name in the clone.
 	Remote string
+	// SourceBranch is the branch that the run deploys or that its pull request targets, "" if unknown.
+	SourceBranch string
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
 	// LeaseOwner is written into effect leases, see lease.Owner.

@@ -33,6 +33,8 @@ type Scope struct {
 	Leases        *lease.Store // nil when the Project has leases off
 	// Reserved are further refs that a candidate must not use.
 	Reserved []resource.RefRole
+
+	policy *Policy // see Repository.Policy
 }
 
 // LeaseRef returns the lease branch, or "" without leases.
@@ -89,7 +91,7 @@ func (s *Scope) ProposalRef(operation, id string) (string, error) {
 // CheckGate refuses a misplaced gate, a candidate ref without a gate, and a candidate ref that is a deployment ref.
 // Operations that publish call it before any work.
 func (s *Scope) CheckGate(operation string) error {
-	if err := s.Configuration.CheckGatePlacement(); err != nil {
+	if err := s.Configuration.CheckPlacement(); err != nil {
 		return err
 	}
 	if s.Configuration.ChangeGate != resource.PullRequestGate {

@@ -57,3 +57,13 @@ func contains(values []*document.Node, want *document.Node) bool {
 			slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return contains([]*document.Node{f.Value}, want) })
 	})
 }
+
+// Follows reports whether now differs from before only by values that occur in the results of producers.
+func Follows(before, now *document.Node, results []*document.Node) bool {
+	if document.Equal(before, now) || contains(results, now) {
+		return true
+	}
+	return len(now.Fields())+len(now.Items()) > 0 &&
+		slices.EqualFunc(before.Items(), now.Items(), func(a, b *document.Node) bool { return Follows(a, b, results) }) &&
+		slices.EqualFunc(before.Fields(), now.Fields(), func(a, b document.Field) bool { return a.Key == b.Key && Follows(a.Value, b.Value, results) })
+}

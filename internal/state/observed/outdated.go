@@ -55,7 +55,7 @@ var outdatedRules = []struct {
 	advice   string
 }{
 	{[]Remedy{ResolveAgain, AwaitProducer}, []Condition{Clean, Materialized, Ready}, Wait, ""},
-	{[]Remedy{ApplyDocuments}, []Condition{Clean, Materialized}, Wait, "; run converge with its document (--authored), or promote again"},
+	{[]Remedy{ApplyDocuments}, []Condition{Clean, Materialized}, Wait, "; run converge with the default documents, or promote again"},
 	{[]Remedy{Rerun}, []Condition{Clean}, Ready, ""},
 }
 

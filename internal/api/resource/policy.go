@@ -1,0 +1,110 @@
+package resource
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
+type Policy struct {
+	ReviewedPlan, PlanCheck, Destroy, ChangesBy, GateCovers, EqualInputs string
+}
+
+// Values of a Policy's fields.
+const (
+	ReviewWarn         = "warn"
+	ReviewRequire      = "require"
+	DestroyApprove     = "approve"
+	ChangesByPromotion = "promotion"
+)
+
+// A policyRule is a field of the Policy whose values are ordered.
+type policyRule struct {
+	name string
+	of   func(*Policy) *string
+	// values start with the loosest. fallback applies if neither the policy nor an option sets the field.
+	values   []string
+	fallback string
+	doc      string
+}
+
+var policyRules = []policyRule{
+	{"reviewedPlan", func(p *Policy) *string { return &p.ReviewedPlan }, []string{"off", ReviewWarn, ReviewRequire}, "off",
+		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference."},
+	{"destroy", func(p *Policy) *string { return &p.Destroy }, []string{"allow", DestroyApprove}, "allow",
+		"approve blocks a Unit that would destroy or replace a resource until an operator approves it."},
+	{"changesBy", func(p *Policy) *string { return &p.ChangesBy }, []string{"commit", ChangesByPromotion}, "commit",
+		"promotion: only promote releases new documents and source files, and converge deploys the last promotion."},
+	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
+		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain)."},
+	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",
+		"If a producer ran but a Unit's inputs are unchanged: run it, run it only if its plan has changes, or carry its last result."},
+}
+
+func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
+func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
+
+// Tighten returns p with those values of other that are at least as strict. Plan checks have no order, so p keeps its own.
+func (p Policy) Tighten(other Policy) Policy {
+	for _, r := range policyRules {
+		if *r.of(&other) != "" && r.strictness(other) >= r.strictness(p) {
+			*r.of(&p) = *r.of(&other)
+		}
+	}
+	return p
+}
+
+// WithOptions is like Tighten, but the options of a run also decide the fields that p does not set.
+func (p Policy) WithOptions(options Policy) Policy {
+	for _, r := range policyRules {
+		*r.of(&p) = cmp.Or(*r.of(&p), *r.of(&options))
+	}
+	return p.Tighten(options)
+}
+
+// LoosenedBy describes each field in which next may allow more than p.
+func (p Policy) LoosenedBy(next Policy) (changes []string) {
+	for _, r := range policyRules {
+		if r.strictness(next) < r.strictness(p) {
+			changes = append(changes, fmt.Sprintf("%s changes from %s to %s", r.name, r.value(p), r.value(next)))
+		}
+	}
+	switch {
+	case p.PlanCheck == "" || p.PlanCheck == next.PlanCheck:
+		return changes
+	case next.PlanCheck == "":
+		return append(changes, "planCheck is removed")
+	}
+	return append(changes, "planCheck is replaced")
+}
+
+func policyOf(n *document.Node) Policy {
+	p := Policy{PlanCheck: n.Get("planCheck").Str()}
+	for _, r := range policyRules {
+		*r.of(&p) = n.Get(r.name).Str()
+	}
+	return p
+}
+
+// acceptUnquotedOff restores "reviewedPlan: off" in an Environment, because YAML 1.1 reads that word as false.
+func acceptUnquotedOff(environment *document.Node) {
+	fields := environment.Path("spec", "policy").Fields()
+	for i, f := range fields {
+		if f.Key == "reviewedPlan" && document.Equal(f.Value, document.NewBool(false)) {
+			fields[i].Value = document.NewString("off")
+		}
+	}
+}
+
+func policyField() field {
+	const doc = "Rules for every deployment to this environment. Flags and Action inputs can only tighten them."
+	var fields []field
+	for _, r := range policyRules {
+		fields = append(fields, omittedField(r.name, oneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
+	}
+	fields = append(fields, omittedField("planCheck", text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
+	return addedField("policy", object(doc, fields...), doc)
+}

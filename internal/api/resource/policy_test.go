@@ -1,0 +1,38 @@
+package resource
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestPolicyOnlyTightens(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ policy, other, byDocument, byOption string }{
+		{"", "carry", "", "carry"},
+		{"carry", "", "carry", "carry"},
+		{"carry", "plan", "plan", "plan"},
+		{"plan", "carry", "plan", "plan"},
+		{"", "run", "run", "run"},
+	} {
+		p, other := Policy{EqualInputs: tt.policy}, Policy{EqualInputs: tt.other}
+		if a, b := p.Tighten(other).EqualInputs, p.WithOptions(other).EqualInputs; a != tt.byDocument || b != tt.byOption {
+			t.Errorf("want %+v, got %q and %q", tt, a, b)
+		}
+	}
+}
+
+func TestInvalidPolicy(t *testing.T) {
+	t.Parallel()
+	for policy, want := range map[string]string{
+		"{reviewedPlan: on}":     "/spec/policy/reviewedPlan",
+		"{reviewPlan: require}":  "reviewedPlan",
+		"{changesBy: promotion}": "allowedSources",
+		"strict":                 "/spec/policy",
+	} {
+		_, err := DecodeEnvironment("environment.yaml",
+			[]byte("{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: dev}, spec: {policy: "+policy+"}}"), "dev")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: want an error with %q, got %v", policy, want, err)
+		}
+	}
+}

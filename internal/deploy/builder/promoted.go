@@ -1,0 +1,128 @@
+package builder
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// forPromotion returns the Builder of a run without documents under changesBy: promotion. A desired Unit outside a Stack has lost
+// its references, so the documents of consumers are read from the promotion's specification revision.
+func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
+	request := Request{Target: q.Target, Dry: q.Dry, Untrusted: q.Untrusted, AllowUnpushed: true} // promote has checked the commit
+	b := r.New(s, request, NoDocuments(), nil)
+	recorded, err := promotion.Recorded(view.Desired)
+	if err != nil {
+		return nil, err
+	}
+	if names := directConsumers(view, q.Partition); recorded != nil && len(names) > 0 {
+		request.Authored, request.SourceRevision = true, recorded.SpecificationRevision
+		if b, err = r.readPromoted(ctx, *s, view, request, names); err != nil {
+			return nil, fmt.Errorf("read the promoted documents at commit %.12s: %w", request.SourceRevision, err)
+		}
+	}
+	b.StacksOnly, b.stacksOf, b.partial = true, q.Partition, len(stalled(view)) == 0
+	return b, nil
+}
+
+// directConsumers returns the Units outside Stacks that wait for values or may need new ones, except deleted and frozen ones.
+func directConsumers(view *environment.View, partition string) []string {
+	return slices.DeleteFunc(slices.Concat(view.State.Names(), view.State.Blocks.Units()), func(name string) bool {
+		u := view.State.Unit(name)
+		if u == nil || resource.StackOf(name) != "" {
+			return resource.StackOf(name) != ""
+		}
+		inputs := u.ResolvedInputs()
+		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
+		return !reads && view.State.Blocks[name] == "" || u.Metadata.Deletion != nil || view.RolledBack(name) ||
+			partition != "" && u.Metadata.Partition() != partition
+	})
+}
+
+// readPromoted returns a Builder for those of the named Units that the commit of a request has released. Its other documents may
+// have been left out of the promotion, or rolled back since.
+func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *environment.View, q Request, names []string) (*Builder, error) {
+	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
+	if err != nil {
+		return nil, err
+	}
+	tree := authored.Follow(commit).Of(r.Work.Home())
+	if s.Project, err = environment.LoadProject(tree); err != nil {
+		return nil, err
+	}
+	then, _, err := environment.Load(tree, s.Project, s.Environment) // for fromEnvironment
+	if err != nil {
+		return nil, err
+	}
+	then.ChangeGate, s.Configuration = s.Configuration.ChangeGate, then
+	documents, err := r.Read(ctx, &s, q)
+	if err != nil {
+		return nil, err
+	}
+	q.Authored, documents.context = false, nil
+	trial := r.New(&s, q, documents, nil)
+	trial.Restrict(names)
+	candidate, err := trial.buildCandidate(ctx, view, Predictions{})
+	if err != nil {
+		return nil, err
+	}
+	source, err := trial.promoted(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	b := r.New(&s, q, documents, nil)
+	b.cache.hasher = trial.cache.hasher
+	b.Restrict(slices.DeleteFunc(names, func(name string) bool { return !released(view, candidate, source, name) }))
+	return b, nil
+}
+
+// released reports whether a Unit waits for its document in a candidate, or has it already apart from the values of its producers.
+func released(view *environment.View, c *desired.Candidate, source *desired.Promotion, name string) bool {
+	current, next := view.State.Unit(name), c.Unit(name)
+	d, _ := c.Decision(name)
+	switch {
+	case d.Declaration == nil || d.Declaration.Unit == nil:
+		return false
+	case view.State.Blocks[name] != "":
+		return true
+	case d.Declaration.Kind() != current.Kind || !d.Declaration.SamePromoted(current.Unit, source):
+		return false
+	}
+	if a, b := d.Source, current.Source(); a != b && (a == nil || b == nil || a.InputHash != b.InputHash || a.Revision != b.Revision) {
+		return false
+	}
+	return next == nil || d.Declaration.EqualExcept(current.Spec, next.Spec, func(r *expression.Reference) bool {
+		return r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact
+	})
+}
+
+// An UnpromotedError refuses documents that no promotion has released.
+type UnpromotedError struct{ Environment string }
+
+func (e *UnpromotedError) Error() string {
+	return fmt.Sprintf("%s has the policy changesBy: promotion, and these documents are not promoted; release them with promote, "+
+		"then run converge without --authored, --file and --source-revision (the inputs authored, files and source-revision)", e.Environment)
+}
+
+// Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
+func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
+	policy, err := g.Environments.Policy(ctx, view.Scope)
+	if err != nil || !policy.ByPromotion() || g.Promoting != nil || g.StacksOnly && g.Documents.Empty() {
+		return err
+	}
+	switch recorded, err := promotion.Recorded(view.Desired); {
+	case err != nil || recorded != nil && recorded.SpecificationRevision == g.Documents.Revision:
+		return err
+	case recorded != nil && g.StacksOnly:
+		return &SupersededError{Ref: view.Refs.Desired, Unit: g.Documents.Units[0].Name(), Ours: g.Documents.Revision,
+			Theirs: recorded.SpecificationRevision}
+	}
+	return &UnpromotedError{view.Environment}
+}

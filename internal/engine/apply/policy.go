@@ -1,0 +1,55 @@
+package apply
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Read returns the Applier for a request under the environment's policy, and the current view.
+func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (*Applier, *environment.View, error) {
+	a, view, err := svc.readWithView(ctx, s, func() (*Applier, error) {
+		if r.Default && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion {
+			return nil, nil // errors in documents that are not promoted must not stop the run
+		}
+		return svc.Open(ctx, s, r)
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	policy, err := svc.Environments.Policy(ctx, s)
+	if err != nil {
+		return nil, nil, err
+	}
+	if r.Default && policy.ByPromotion() {
+		a, err = svc.StacksOnly(ctx, s, view, r)
+		return a, view, err
+	}
+	a.Request.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
+	return a, view, nil
+}
+
+// ReportPolicy logs and returns the effects of the policy that a user may not expect: a looser one in the run's own Environment
+// document is not in force, and edited documents wait for a promotion. The Applier may be nil.
+func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *Applier) (problems []report.Problem, err error) {
+	policy, err := svc.Environments.Policy(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if len(policy.Loosened) > 0 {
+		line, column := s.Configuration.Document.Locate("/spec/policy")
+		problem := report.Problem{Severity: report.Warning,
+			Position: report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)},
+			Message: "this version loosens the policy of " + s.Environment + ": " + strings.Join(policy.Loosened, ", ") +
+				"; that takes effect only once it is on " + policy.Branch}
+		svc.Report.Emit(problem)
+		problems = append(problems, problem)
+	}
+	if policy.ByPromotion() && a != nil && a.StacksOnly {
+		problems = append(problems, svc.Report.Problem(report.Notice, report.ChangesByPromotion{Environment: s.Environment}))
+	}
+	return problems, nil
+}

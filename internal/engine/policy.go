@@ -1,0 +1,43 @@
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Enforce adds the review options of a run to the policy of its environment, which applies in any case. Call it before an
+// operation. It returns review.ErrNothingBlocked for approvals that neither of them would ask for.
+func (e *Engine) Enforce(ctx context.Context, environment string, options review.Policy) error {
+	if options.PullRequests == nil {
+		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: environment, Directory: e.work.Home(), Pause: pause.For,
+			Log: func(text string) { e.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
+	}
+	e.runner.Review, e.environments.SourceBranch = options, options.SourceBranch
+	if len(options.Approvals) == 0 || options.TakesApprovals() {
+		return nil
+	}
+	scope, err := e.environments.Open(ctx, Target{Environment: environment})
+	if err != nil {
+		return err
+	}
+	declared, err := e.environments.Policy(ctx, scope)
+	if err == nil && !options.Under(declared).TakesApprovals() {
+		return review.ErrNothingBlocked
+	}
+	return err
+}
+
+// remoteForge opens the forge that hosts the remote.
+func (e *Engine) remoteForge() (*forge.Repository, error) {
+	found, err := e.changes.RequireForge()
+	if repository, ok := found.(*forge.Repository); ok || err != nil {
+		return repository, err
+	}
+	return nil, errors.ErrUnsupported
+}

@@ -1,0 +1,140 @@
+package environment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+)
+
+// A Policy is the strictest combination of a run's own Environment document and those at the heads of the default branch and the
+// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it.
+type Policy struct {
+	resource.Policy
+	// Checks are the plan checks of all these documents.
+	Checks []PlanCheck
+	// Branch is the last of these branches that has the environment, or "". Loosened lists the fields in which the run's own
+	// document allows more than that branch.
+	Branch   string
+	Loosened []string
+}
+
+// A PlanCheck is a shell command that must accept each plan.
+type PlanCheck struct {
+	Command string
+	// Revision is the commit that the command runs in, "" for the worktree.
+	Revision string
+}
+
+// Declared reports whether any of the documents sets a rule.
+func (p *Policy) Declared() bool { return p.Policy != resource.Policy{} || len(p.Checks) > 0 }
+
+// ByPromotion reports whether only promotions may release new documents.
+func (p *Policy) ByPromotion() bool { return p.ChangesBy == resource.ChangesByPromotion }
+
+func (p *Policy) add(next resource.Policy, revision string) {
+	if p.Branch == "" {
+		p.Policy = next
+	}
+	p.Policy = p.Tighten(next)
+	covers := func(c PlanCheck) bool {
+		return c.Command == next.PlanCheck && (revision == "" || revision == c.Revision)
+	}
+	if next.PlanCheck != "" && !slices.ContainsFunc(p.Checks, covers) {
+		p.Checks = append(p.Checks, PlanCheck{next.PlanCheck, revision})
+	}
+}
+
+// Policy returns the policy in force, which is read once per scope. After a view has been read, that needs the network only if
+// HEAD is not the head of those branches.
+func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error) {
+	if s.policy == nil {
+		if s.policy, err = r.readPolicy(ctx, s); err != nil {
+			return nil, fmt.Errorf("read the policy of %s: %w", s.Environment, err)
+		}
+	}
+	return s.policy, nil
+}
+
+func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err error) {
+	var heads map[string]string
+	if !r.Offline { // an offline run deploys nothing
+		if heads, err = r.Store.Remote.Branches(ctx, ""); err != nil {
+			return nil, err
+		}
+	}
+	p, own := &Policy{}, s.Configuration.Policy
+	defaultBranch := cmp.Or(r.Store.Remote.DefaultBranch(), r.Store.Clone.KnownDefaultBranch(r.Remote), r.Store.Clone.CurrentBranch())
+	for _, branch := range slices.Compact([]string{defaultBranch, r.SourceBranch}) {
+		if heads[branch] == "" {
+			continue
+		}
+		head, known := r.Store.Known(ctx, "HEAD")
+		if !known || head.Revision() != heads[branch] {
+			fetched, err := r.Store.Remote.Fetch(ctx, branch)
+			if err != nil {
+				return nil, err
+			}
+			head = orEmpty(fetched[branch])
+		}
+		env, err := r.lastValid(ctx, head, s.Environment)
+		if err != nil {
+			return nil, fmt.Errorf("branch %s: %w", branch, err)
+		}
+		if env != nil {
+			p.add(env.Policy, head.Revision())
+			p.Branch, p.Loosened = branch, env.Policy.LoosenedBy(own)
+		}
+	}
+	if s.Revision == "" {
+		p.add(own, "")
+		return p, nil
+	}
+	revision, err := r.Store.Resolve(ctx, s.Revision)
+	if err != nil {
+		return nil, err
+	}
+	p.add(own, revision)
+	p.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
+	return p, nil
+}
+
+// maxInvalid limits the commits with invalid configuration that lastValid skips.
+const maxInvalid = 50
+
+// lastValid returns the Environment at a commit, or nil if there is none. For an invalid document it returns the version before,
+// so that a typo neither lifts the policy nor prevents its own fix or a rollback.
+func (r *Repository) lastValid(ctx context.Context, commit *gitstate.Snapshot, name string) (*resource.Environment, error) {
+	for skipped := 0; ; skipped++ {
+		env, err := loadIfPresent(authored.Follow(commit).Of(r.Work.Home()), name)
+		if err == nil || skipped == maxInvalid {
+			return env, err
+		}
+		if len(commit.Parents()) == 0 {
+			return nil, nil
+		}
+		if commit, err = r.Store.SourceSnapshot(ctx, commit.Parents()[0]); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func loadIfPresent(tree *authored.Tree, name string) (*resource.Environment, error) {
+	if _, _, err := resource.FindProject(tree, tree.Home()); errors.Is(err, resource.ErrNoProject) {
+		return nil, nil
+	}
+	project, err := LoadProject(tree)
+	if err != nil {
+		return nil, err
+	}
+	env, _, err := Load(tree, project, name)
+	if errors.As(err, new(*missingEnvironmentError)) {
+		return nil, nil
+	}
+	return env, err
+}

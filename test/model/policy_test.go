@@ -1,0 +1,199 @@
+package model
+
+import (
+	"context"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// setPolicy commits the policy of an environment. The worktree keeps the Environment without one.
+func (w *world) setPolicy(env, policy string) {
+	file := "deployment/environments/" + env + "/environment.yaml"
+	w.extra[file] = strings.Replace(w.files()[file], "spec: {", "spec: {policy: {"+policy+"}, ", 1)
+	w.commit()
+}
+
+// blocked runs a command that has to block a Unit, and returns the approval code.
+func (w *world) blocked(unit string, c command) string {
+	w.t.Helper()
+	j := w.start(c, fault{})
+	for _, u := range j.outcome.Run.Units {
+		if u.Unit == unit && u.Blocked {
+			return regexp.MustCompile(`\S+:[0-9a-f]{16}`).FindString(u.Err)
+		}
+	}
+	w.t.Fatalf("want %s to be blocked, got %s: %v", unit, j.outcome.Run.Result, j.err)
+	return ""
+}
+
+func withOptions(options review.Policy, c command) command {
+	return func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+		if err := e.Enforce(ctx, "dev", options); err != nil {
+			return engine.Outcome{}, err
+		}
+		return c(ctx, e)
+	}
+}
+
+// query is like call for an operation without an Outcome.
+func query[Request, Result any](operation func(*engine.Engine, context.Context, Request) (Result, error), r Request) command {
+	return func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+		_, err := operation(e, ctx, r)
+		return engine.Outcome{}, err
+	}
+}
+
+// operations returns calls of each method of the engine, through which the CLI and the Action do everything. old selects the
+// documents before the policy, and good is the deployed state.
+func operations(w *world, old engine.ApplyRequest, good string) map[string][]command {
+	type E = engine.Engine
+	dev, uid := target("dev"), w.state("dev").Unit("net").Metadata.UID
+	return map[string][]command{
+		"Apply": {call((*E).Apply, w.documents())},
+		"Converge": {w.deploy(), converge("dev"), converge("prod"),
+			call((*E).Converge, engine.ConvergeRequest{ApplyRequest: old}),
+			call((*E).Converge, engine.ConvergeRequest{ApplyRequest: w.documents(), RepairDrift: true}),
+			call((*E).Converge, engine.ConvergeRequest{ApplyRequest: w.documents(), EqualInputs: "carry"})},
+		"Enforce": {withOptions(review.Policy{Mode: review.Warn}, w.deploy()),
+			withOptions(review.Policy{SourceBranch: "old"}, w.deploy()),
+			withOptions(review.Policy{Approvals: []string{"net:0123456789abcdef"}}, w.deploy())},
+		"Reconcile": {replace("net", "id"), call((*E).Reconcile, engine.ReconcileRequest{Target: dev, Unit: "net"}),
+			call((*E).Reconcile, engine.ReconcileRequest{Target: dev, Unit: "net", Reapply: true})},
+		"Promote":  {call((*E).Promote, engine.PromoteRequest{From: "dev", To: "prod", Authored: true, SourceDesiredRevision: good}), converge("prod")},
+		"Rollback": {rollBack("dev", good, "cron"), converge("dev")},
+		"LiftHold": {liftHold("dev")},
+		"Delete": {remove(engine.DeleteRequest{Name: "cron"}), converge("dev"),
+			call((*E).Reconcile, engine.ReconcileRequest{Target: dev, Unit: "cron"}), remove(engine.DeleteRequest{Name: "cron", Cancel: true})},
+		"Plan":               {call((*E).Plan, engine.PlanRequest{ApplyRequest: w.documents()})},
+		"PlanWorktree":       {call((*E).PlanWorktree, engine.PlanRequest{ApplyRequest: w.documents()})},
+		"Verify":             {call((*E).Verify, engine.VerifyRequest{Target: dev, Able: true})},
+		"Status":             {call((*E).Status, engine.StatusRequest{Target: dev})},
+		"Validate":           {call((*E).Validate, validation.Request{})},
+		"Exec":               {query((*E).Exec, engine.ExecRequest{Target: dev, Unit: "net", Invocation: driver.Invocation{Args: []string{"apply"}}})},
+		"RecoverLeases":      {call((*E).RecoverLeases, engine.RecoverLeasesRequest{Target: dev, Units: []string{"net"}, Stopped: true})},
+		"RecoverOpaqueUnit":  {call((*E).RecoverOpaqueUnit, engine.RecoverOpaqueRequest{Target: dev, Unit: "net", UID: uid})},
+		"ResolveOpaqueUnit":  {call((*E).ResolveOpaqueUnit, engine.ResolveOpaqueRequest{Target: dev, Unit: "net", UID: uid, Reason: "gone"})},
+		"RecoverEffectLease": {query((*E).RecoverEffectLease, engine.RecoverRequest{Target: dev, Unit: "net", UID: uid})},
+		"ConfirmRecovery":    {query((*E).ConfirmRecovery, engine.ConfirmRecoveryRequest{Target: dev, Unit: "net"})},
+		// These neither publish nor open a driver session.
+		"CheckCandidate": nil, "EnvironmentBehind": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
+		"Close": nil, "Complete": nil, "Redact": nil,
+	}
+}
+
+func TestNoOperationAppliesABlockedChange(t *testing.T) {
+	t.Parallel()
+	w, good := deployed(t, settings{leases: true}, "net", "app", "cron")
+	w.release("net", "v2")
+	w.release("cron", "v2")
+	old, want := w.documents(), w.cloud.values()
+	w.remote.set("old", old.SourceRevision)
+	w.setPolicy("dev", "reviewedPlan: require")
+	w.setPolicy("prod", "reviewedPlan: require")
+	code := w.blocked("net", w.deploy())
+	w.checkOut("old")
+
+	rows := operations(w, old, good)
+	for method := range reflect.TypeFor[*engine.Engine]().Methods() {
+		commands, listed := rows[method.Name]
+		if !listed {
+			t.Errorf("add a row for Engine.%s to operations", method.Name)
+		}
+		for i, c := range commands {
+			t.Logf("%s, call %d", method.Name, i)
+			w.start(c, fault{})
+			if diff := cmp.Diff(want, w.cloud.values()); diff != "" {
+				t.Fatalf("%s changed the infrastructure (-want +got):\n%s", method.Name, diff)
+			}
+		}
+	}
+	w.must(withOptions(review.Policy{Approvals: []string{code}}, converge("dev")))
+	w.expect("net", observed.Clean, "v2()", "v2()")
+}
+
+func TestInvalidEnvironmentKeepsThePolicy(t *testing.T) {
+	t.Parallel()
+	w, _ := deployed(t, settings{}, "net")
+	w.setPolicy("dev", "reviewedPlan: require")
+	w.release("net", "v2")
+	w.setPolicy("dev", "reviewedPlan: of")
+	w.blocked("net", w.deploy())
+	w.setPolicy("dev", "reviewedPlan: off")
+	w.must(w.deploy())
+	w.expect("net", observed.Clean, "v2()", "v2()")
+}
+
+func TestChangeOfPolicyPublishesNothing(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, settings{devGate: true}, versions{"net": "v1", "shop": "v1"})
+	w.extra[templateFile] = template("db: " + unit("", `{fromParameter: {name: version}}, all: {fromEnvironment: {pointer: ""}}`, ""))
+	w.commit()
+	w.settle(w.deploy())
+	for _, policy := range []string{"destroy: approve", "reviewedPlan: require, gateCovers: chain", ""} {
+		w.setPolicy("dev", policy)
+		want := w.remote.branches()
+		w.must(w.deploy())
+		if diff := cmp.Diff(want, w.remote.branches()); diff != "" {
+			t.Errorf("policy {%s} moved branches (-want +got):\n%s", policy, diff)
+		}
+	}
+	w.release("shop", "v2")
+	w.check(w.checkCandidate(w.must(w.deploy()).Publication))
+}
+
+func TestRollbackNeedsNoReviewOnce(t *testing.T) {
+	t.Parallel()
+	for name, interruption := range map[string]fault{"complete release": {}, "partial release": {event: fail, at: "second net"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, good := deployed(t, settings{}, "net", "app", "edge", "cron", "shop")
+			w.release("net", "v2")
+			w.release("shop", "v2")
+			w.start(w.deploy(), interruption)
+			w.setPolicy("dev", "reviewedPlan: require")
+			w.must(rollBack("dev", good))
+			for _, step := range []string{"second net", "second app"} {
+				if w.start(converge("dev"), fault{event: fail, at: step}).err == nil {
+					t.Fatalf("want a failure at %s", step)
+				}
+			}
+			w.must(converge("dev"))
+			w.expect("edge", observed.Clean, "v1(v1(v1()))", "v1(v1(v1()))")
+			w.expect("shop/web", observed.Clean, "v1(v1())", "v1(v1())")
+			w.expectCurrentID("dev", "app")
+
+			w.blocked("net", replace("net", "id"))
+			w.blocked("net", call((*engine.Engine).Reconcile, engine.ReconcileRequest{Target: target("dev"), Unit: "net", Reapply: true}))
+
+			w.release("net", "v1")
+			w.release("shop", "v1")
+			problems := w.must(w.deploy()).Run.Problems
+			if !slices.ContainsFunc(problems, func(p report.Problem) bool { return strings.Contains(p.Message, "its hold remains") }) {
+				t.Errorf("want a notice about the hold, got %v", problems)
+			}
+			w.release("cron", "v2") // the rollback covered it without a change
+			w.blocked("cron", w.deploy())
+		})
+	}
+}
+
+// expectCurrentID checks that a consumer runs with the live ID of its producer.
+func (w *world) expectCurrentID(env, consumer string) {
+	w.t.Helper()
+	want, _ := w.cloud.credentials(env + "/" + producers[consumer])
+	if _, got := w.cloud.credentials(env + "/" + consumer); got.id != want.id {
+		w.t.Fatalf("%s: want the ID %s, got %s", consumer, want.id, got.id)
+	}
+}
