@@ -28,8 +28,9 @@ type CommentOptions struct {
 	Limit int
 }
 
-// Comment renders a plan as a pull request comment, with destructive changes first. External text is escaped and cannot mention
-// users. The result fits the limit, lists the omitted parts and always counts the destroyed resources.
+// Comment renders a plan as a pull request comment, in dependency order below a warning about destructive changes.
+// External text is escaped and cannot mention users. The result fits the limit, lists the omitted parts and
+// always counts the destroyed resources.
 func Comment(run report.Run, o CommentOptions) string {
 	return planPage{run: run, limit: cmp.Or(o.Limit, CommentLimit), fullText: o.FullText,
 		site: newSite(o.ServerURL, o.Repository), untrusted: o.Untrusted, reviewed: o.Head, baseRef: o.BaseRef, base: o.Base}.render()
@@ -74,8 +75,7 @@ type planPage struct {
 }
 
 func (p planPage) render() string {
-	results := slices.Clone(p.run.Units)
-	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(planRank(a), planRank(b)) })
+	results, consumers := arrange(p.run.Units)
 	head := "### " + wording.Capitalize(p.run.Operation) + " " + codeSpan(shorten(p.run.Environment, 100)) + "\n\n" + PlanHeadline(p.run) + "\n"
 	if p.untrusted {
 		head += "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
@@ -83,8 +83,9 @@ func (p planPage) render() string {
 	page := page{
 		head:  head + p.losses(results),
 		where: p.where(),
-		sections: []section{p.table(results), p.problems(), p.details(results), p.checks(results), unauthored(results), nextSteps(p.run),
-			p.idle(results), p.unchanged(results), summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()},
+		sections: []section{p.table(results), p.consumers(consumers), p.problems(), p.details(results), p.checks(slices.Concat(results, consumers)),
+			unauthored(p.run.Units), nextSteps(p.run), p.idle(results), p.unchanged(results),
+			summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()},
 	}
 	return page.render(p.limit)
 }
@@ -116,8 +117,7 @@ func planRank(u report.UnitResult) int {
 
 // idles reports whether the Unit runs without changing anything.
 func idles(u report.UnitResult) bool {
-	return u.Outcome == report.Planned && !u.Changes.Any() && !u.Approximate() && !u.Unplanned() && !u.Teardown() && u.Err == "" &&
-		!u.Changes.Unrefreshed
+	return keepsResources(u) && !u.Changes.Any() && !u.Approximate() && !u.Changes.Unrefreshed
 }
 
 func (p planPage) table(results []report.UnitResult) section {

@@ -10,8 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-const documentHead = "Desired document:\n\n"
-
 // Errors and plans of up to shortPlan lines are expanded, until the page has expandedLines of them.
 const (
 	shortPlan     = 50
@@ -33,8 +31,7 @@ func (p planPage) details(results []report.UnitResult) section {
 		if body := p.body(u, share); planRank(u) != rankUnchanged && body != "\n" {
 			head := codeHTML(u.Unit) + ": " + detailTitle(u)
 			text := folded(head, body)
-			visible, _, _ := strings.Cut(body, "<details><summary>Desired document")
-			if lines := strings.Count(visible, "\n"); lines <= min(shortPlan, room) {
+			if lines := strings.Count(body, "\n"); lines <= min(shortPlan, room) {
 				room -= lines
 				text = strings.Replace(text, "<details>", "<details open>", 1)
 			}
@@ -80,27 +77,33 @@ func detailTitle(u report.UnitResult) string {
 func (p planPage) body(u report.UnitResult, share int) string {
 	var b strings.Builder
 	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Forecast != nil || u.Changes.Any()) {
-		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(u.Template, 300)) + ".\n\n")
+		template, _, _ := strings.Cut(u.Template, "@")
+		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(template, 300)) + ".\n\n")
 	}
 	if u.Err != "" {
 		b.WriteString(p.block(u.Err, "", share/2) + "\n")
 	}
 	b.WriteString(changedResources(u, share/4))
 	b.WriteString(externalChanges(u.Changes, share/8))
-	document := ""
-	if f := u.Forecast; f != nil {
+	if u.Forecast != nil {
 		b.WriteString(assumptions(u, share/8))
-		if f.Diff != "" && !sameButDigests(f.Diff) {
-			document = documentHead + p.block(f.Diff, "diff", share/4)
-		}
 	}
-	if u.PlanText != "" && (u.Changes.Any() || u.Outcome != report.Planned) {
-		if document != "" { // the plan is more useful
-			document = folded("Desired document", strings.TrimPrefix(document, documentHead))
-		}
-		b.WriteString(p.planBlock(u, max(500, share-b.Len()-len(document)-100)) + "\n")
+	switch {
+	case u.PlanText != "" && (u.Changes.Any() || u.Outcome != report.Planned):
+		b.WriteString(p.planBlock(u, max(500, share-b.Len()-100)))
+	case needsDocument(u):
+		b.WriteString("Desired document:\n\n" + p.block(u.Forecast.Diff, "diff", share/2))
 	}
-	return strings.TrimRight(b.String()+document, "\n") + "\n"
+	return strings.TrimRight(b.String(), "\n") + "\n"
+}
+
+// needsDocument reports whether only the diff of the desired document can explain the change of a Unit without plan text.
+func needsDocument(u report.UnitResult) bool {
+	f := u.Forecast
+	if f == nil || u.Outcome == report.Failed || keepsResources(u) || f.Teardown && !f.Remade {
+		return false
+	}
+	return f.Diff != "" && !sameButDigests(f.Diff)
 }
 
 // planBlock renders a Unit's plan. If it is truncated, destructive changes come first.

@@ -21,6 +21,23 @@ func errorLine(text string) string {
 	return firstLine(text)
 }
 
+// exitStatus ends the first line of a failed command's error. The last lines of its output follow.
+var exitStatus = regexp.MustCompile(`exit status \d+:?$`)
+
+// failureMessage returns the cause of a failure in one line, with the command's message in place of its exit status.
+func failureMessage(u report.UnitResult) string {
+	line := errorLine(cmp.Or(u.Err, u.Reason))
+	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
+	message := output[strings.LastIndexByte(output, '\n')+1:]
+	if u.Blocked { // checks print their findings first, and totals last
+		message = cmp.Or(u.CheckOutput, message)
+	}
+	if words := strings.Fields(message); len(words) > 0 {
+		return exitStatus.ReplaceAllLiteralString(line, strings.Join(words, " "))
+	}
+	return line
+}
+
 // digestLine is a changed line of a document whose value is a digest, a commit or the ID of a future Receipt.
 var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
 
@@ -117,7 +134,7 @@ func usesLastValues(u report.UnitResult) bool {
 func why(u report.UnitResult) string {
 	text := cmp.Or(u.Reason, errorLine(u.Err))
 	if u.Outcome == report.Failed {
-		text = errorLine(cmp.Or(u.Err, u.Reason))
+		text = failureMessage(u)
 	}
 	text = strings.Join(strings.Fields(firstLine(text)), " ")
 	if runes := []rune(text); len(runes) > 160 {

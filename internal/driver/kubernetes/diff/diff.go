@@ -3,7 +3,6 @@ package diff
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 
@@ -94,9 +93,7 @@ func changedFields(path string, before, after any) (paths []string) {
 	switch old := before.(type) {
 	case map[string]any:
 		if next, ok := after.(map[string]any); ok {
-			both := maps.Clone(old)
-			maps.Copy(both, next)
-			for _, key := range slices.Sorted(maps.Keys(both)) {
+			for _, key := range keysOfBoth(old, next) {
 				paths = append(paths, changedFields(path+"."+key, old[key], next[key])...)
 			}
 			return paths

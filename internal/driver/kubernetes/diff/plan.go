@@ -57,12 +57,22 @@ func (c Change) text() string {
 	if strings.EqualFold(c.Kind, "Secret") {
 		hideValues(before, after)
 	}
+	text := unified(before, after)
+	if c.IsCRD() && strings.Count(text, "\n") > maxCRDLines {
+		text = summarizeSchemas(before, after)
+		text += unified(before, after)
+	}
+	return title + "\n" + text
+}
+
+// unified returns the hunks of a diff of two objects as YAML.
+func unified(before, after map[string]any) string {
 	const headerLines = 3
 	lines := strings.SplitAfterN(string(diff.Diff("before", encode(before), "after", encode(after))), "\n", headerLines+1)
 	if len(lines) <= headerLines {
-		return title + "\n"
+		return ""
 	}
-	return title + "\n" + lines[headerLines]
+	return lines[headerLines]
 }
 
 func encode(object map[string]any) []byte {
