@@ -63,7 +63,10 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 		return List{}, err
 	}
 	g.list.Sort()
-	return g.list, nil
+	if q.Overview {
+		g.list.Overview = r.overview(ctx, g.list.Names())
+	}
+	return g.list, ctx.Err()
 }
 
 // keepNamed keeps the documents that were asked for by several names.

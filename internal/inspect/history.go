@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -133,23 +134,10 @@ func HistoryTable(events []Event, now time.Time) string {
 	}
 	var rows [][]string
 	for _, e := range events {
-		rows = append(rows, []string{e.Revision[:min(12, len(e.Revision))], ago(now.Sub(e.Time)), orDash(e.By),
+		rows = append(rows, []string{e.Revision[:min(12, len(e.Revision))], report.Age(now.Sub(e.Time)), orDash(e.By),
 			orDash(strings.Join(e.Units, ", ")), e.What})
 	}
 	var b strings.Builder
 	writeTable(&b, []string{"REVISION", "AGE", "BY", "UNITS", "WHAT"}, rows)
 	return b.String()
-}
-
-// ago formats an age in its largest unit, as kubectl does.
-func ago(d time.Duration) string {
-	switch {
-	case d < 2*time.Minute:
-		return fmt.Sprintf("%ds", int(max(0, d).Seconds()))
-	case d < 2*time.Hour:
-		return fmt.Sprintf("%dm", int(d.Minutes()))
-	case d < 48*time.Hour:
-		return fmt.Sprintf("%dh", int(d.Hours()))
-	}
-	return fmt.Sprintf("%dd", int(d.Hours()/24))
 }

@@ -39,6 +39,8 @@ type List struct {
 	Faults []error
 	// Notes explain missing information. They are not errors.
 	Notes []report.Note
+	// Overview is nil unless the query asks for it.
+	Overview report.Overview
 }
 
 // Add appends the answer for another environment.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -17,7 +18,7 @@ func (q *Query) Write(w io.Writer, list List) error {
 	case q.Output == Name:
 		out = names(list)
 	case q.rows():
-		out = q.tables(list)
+		out = append(q.tables(list), overviewText(list.Overview, time.Now())...)
 	case q.Output == CustomColumns:
 		if out, err = q.customTable(list); err != nil {
 			return err
@@ -53,11 +54,15 @@ func (q *Query) node(list List) *document.Node {
 	for i := range list.Items {
 		items[i] = list.Items[i].node()
 	}
-	return document.NewMap(
+	n := document.NewMap(
 		document.NewField("apiVersion", document.NewString("inspection.gitopsctr.io/v1")),
 		document.NewField("kind", document.NewString("ResourceList")),
 		document.NewField("metadata", document.NewMap()),
 		document.NewField("items", document.NewList(items...)))
+	if list.Overview != nil {
+		n = n.With("environments", document.From(list.Overview))
+	}
+	return n
 }
 
 // node is an entry of a ResourceList.

@@ -51,6 +51,8 @@ type Query struct {
 	Expression string
 	// SortBy is a heading of the table, "" for the order by names.
 	SortBy string
+	// Overview adds the Units by environment to a list of environments.
+	Overview bool
 	// AsList asks for a ResourceList where one document would be printed.
 	AsList bool
 	// Artifact and Artifacts select the artifacts of a Receipt.

@@ -45,6 +45,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if req.ListCommits {
 		result.listCommits(ctx, e)
 	}
+	result.listEndpoints(ctx, e, req)
 	if result.Drift != nil {
 		*result.Drift = report.MaskedRun(*result.Drift, e.Masker.String)
 	}
@@ -127,7 +128,8 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 	if result.Text, err = inForm(table, list); err != nil {
 		return Result{}, err
 	}
-	if table.Family() != inspect.CandidateFamily { // both forms of candidates are the same, and the forge is asked once
+	result.Overview = list.Overview
+	if table.Family() != inspect.CandidateFamily && !table.OfEnvironments() { // these have their documents already
 		if list, err = e.Inspect.Get(ctx, data); err != nil {
 			return Result{}, err
 		}

@@ -111,6 +111,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 		}
 	case *engineCall[engine.ConvergeRequest]:
 		c.Request.RepairDrift = p.repairsDrift()
+		req.ListEndpoints = p.event.PullRequest != 0 && !p.event.Closed
 	case *engineCall[engine.VerifyRequest]:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent
 	case *getCall:

@@ -144,7 +144,7 @@ func (in inputs) query(selector string) Call {
 		in.fail("kind", "cannot be used: "+err.Error(), "")
 	}
 	q := bound(in, params.GetFields)
-	q.Selector, q.Output = selector, inspect.Table
+	q.Selector, q.Output, q.Overview = selector, inspect.Table, in.op == params.Status
 	return (*getCall)(q)
 }
 

@@ -5,6 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A Request is one validated operation of a step.
@@ -37,6 +38,8 @@ type Reporting struct {
 	DriftIssue bool
 	// ListCommits asks for Result.Commits.
 	ListCommits bool
+	// ListEndpoints asks for Result.Endpoints.
+	ListEndpoints bool
 }
 
 // A Result is the outcome of a Request.
@@ -48,6 +51,10 @@ type Result struct {
 	Shards [][]string
 	// Text is the table of get. JSON is the result of get or status.
 	Text, JSON string
+	// Overview is set by the status of all environments.
+	Overview report.Overview
+	// Endpoints are the URLs of a preview.
+	Endpoints []report.Endpoint
 	// Commits are the recent commits that a converge may have delivered.
 	Commits notify.RecentCommits
 }

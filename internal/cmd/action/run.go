@@ -171,6 +171,7 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
+	s.postPreview(ctx, req, done)
 	s.summarize(req, done, of)
 	return code
 }
@@ -226,6 +227,9 @@ func (s *step) summarize(req Request, done Result, of int) {
 	if done.Promotion != nil {
 		text = done.Promotion.Summary
 	}
+	if len(done.Endpoints) > 0 {
+		text += markdown.Preview(done.Run, done.Endpoints, markdown.CommentOptions{}) + "\n"
+	}
 	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
 		drawn, size := dependencyGraph(done.Run)
 		text += markdown.Summary(done.Run, markdown.SummaryOptions{
@@ -233,7 +237,12 @@ func (s *step) summarize(req Request, done Result, of int) {
 			Limit: max(1000, markdown.SummaryLimit/of-len(text)-1),
 		})
 	}
-	if done.Text != "" {
+	if done.Overview != nil {
+		environments, _, _ := strings.Cut(done.Text, "\n\n") // the rest is the overview as text
+		table := "\n" + markdown.CodeBlock(environments)
+		text += markdown.Overview(done.Overview, time.Now(), markdown.SummaryOptions{
+			ServerURL: s.event.ServerURL, Repository: s.event.Repository, Limit: markdown.SummaryLimit - len(table)}) + table
+	} else if done.Text != "" {
 		text += markdown.CodeBlock(done.Text)
 	}
 	if text != "" {

@@ -24,7 +24,8 @@ func newStatus(o *globalOptions) *cobra.Command {
 For a ready Unit it lists the commits, files and fields that changed. NEXT names
 the Units that converge would run first.
 
-Without --environment it prints a table of all environments. Flags such as
+Without --environment it lists all environments, the deployed version of each
+Unit in each, and the changes that a promotion would bring. Flags such as
 --exit-code and --unit select the only environment if there is just one.
 
 Unit states affect the exit code only with --exit-code.`,
@@ -87,7 +88,7 @@ func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name str
 
 // statusOfAll prints the table of all environments.
 func (o *globalOptions) statusOfAll(c *cobra.Command) error {
-	q := inspect.Query{Selector: "environments", Output: inspect.Table}
+	q := inspect.Query{Selector: "environments", Output: inspect.Table, Overview: true}
 	switch strings.ToLower(o.output) {
 	case "json":
 		q.Output = inspect.JSON

@@ -144,10 +144,12 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(statuses, func(u observed.Status) bool {
-		return u.Condition == observed.Clean || u.Condition == observed.Materialized &&
-			s.Environment.MinimumEvidence == resource.MaterializedEvidence
-	}), nil
+	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) }), nil
+}
+
+// Promotable reports whether a Unit's status meets the minimum evidence of its environment.
+func Promotable(source *resource.Environment, u observed.Status) bool {
+	return u.Condition == observed.Clean || u.Condition == observed.Materialized && source.MinimumEvidence == resource.MaterializedEvidence
 }
 
 var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)

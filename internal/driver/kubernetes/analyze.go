@@ -18,8 +18,12 @@ import (
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := config.Decode(s.Spec)
-	return driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec),
+	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec),
 		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
+	if spec.Helm() {
+		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }
+	}
+	return a
 }
 
 // checkSpec refuses values that the schema accepts: paths that leave the source, empty strings and timeouts that are not positive.

@@ -187,6 +187,30 @@ func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, err
 	return r.objects.snapshot(id)
 }
 
+// Prefetch downloads the missing commits with their trees in one request. It is only an optimization: after a failure, each
+// commit is fetched when it is read.
+func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
+	var missing, wants []plumbing.Hash
+	for _, revision := range slices.Compact(slices.Sorted(slices.Values(revisions))) {
+		if id, err := parseRevision(revision); err == nil && !r.objects.hasSnapshot(id) {
+			missing = append(missing, id)
+		}
+	}
+	if len(missing) == 0 {
+		return
+	}
+	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+		wants = slices.DeleteFunc(slices.Clone(missing), func(id plumbing.Hash) bool { return !a.Serves(id) })
+		return transport.Request{Wants: wants, Depth: 1}
+	}, r.objects.disk.receive)
+	if err != nil {
+		return
+	}
+	for _, id := range wants {
+		_, _ = r.objects.snapshot(id) // marks it as complete
+	}
+}
+
 // fetchCommit downloads one commit with its tree, or all refs if the server serves only their tips.
 func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {

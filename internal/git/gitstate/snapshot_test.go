@@ -2,6 +2,7 @@ package gitstate_test
 
 import (
 	"io/fs"
+	"os"
 	"path/filepath"
 	"testing"
 	"testing/fstest"
@@ -194,5 +195,25 @@ func TestSourceSnapshotOfPartialClone(t *testing.T) {
 	}
 	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "2\n"}, contents(t, snapshot)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestPrefetchedCommitsNeedNoRemote(t *testing.T) {
+	t.Parallel()
+	remote, ids := sourceRemote(t, 5)
+	gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", "true")
+	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote)})
+	s.Remote.Prefetch(t.Context(), []string{ids[0], "", ids[2], ids[0]})
+	if err := os.RemoveAll(remote); err != nil {
+		t.Fatal(err)
+	}
+	for id, want := range map[string]string{ids[0]: "0\n", ids[2]: "2\n"} {
+		commit, err := s.SourceSnapshot(t.Context(), id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := contents(t, commit)["n"]; got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
 	}
 }

@@ -32,15 +32,48 @@ type View struct {
 
 // Read fetches a consistent view of an environment, and refuses branches that have another use.
 func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
-	var refs []string
-	for _, own := range s.stateRefs() {
-		refs = append(refs, own.Ref)
-	}
-	held := holds.Ref(s.Refs.Desired)
-	heads, err := r.Heads(ctx, append(refs, held)...)
+	heads, err := r.Heads(ctx, s.viewRefs()...)
 	if err != nil {
 		return nil, err
 	}
+	return r.viewOf(ctx, s, heads)
+}
+
+// ReadAll reads the named environments of the worktree with one fetch. Each has either a view or a failure.
+func (r *Repository) ReadAll(ctx context.Context, names []string) (views map[string]*View, failures map[string]error) {
+	views, failures = map[string]*View{}, map[string]error{}
+	var scopes []*Scope
+	var refs []string
+	for _, name := range names {
+		if s, err := r.Open(ctx, Target{Environment: name}); err != nil {
+			failures[name] = err
+		} else {
+			scopes, refs = append(scopes, s), append(refs, s.viewRefs()...)
+		}
+	}
+	slices.Sort(refs)
+	heads, err := r.Heads(ctx, slices.Compact(refs)...)
+	for _, s := range scopes {
+		if err != nil {
+			failures[s.Environment] = err
+		} else if view, err := r.viewOf(ctx, s, heads); err != nil {
+			failures[s.Environment] = err
+		} else {
+			views[s.Environment] = view
+		}
+	}
+	return views, failures
+}
+
+// viewRefs returns the branches that a View is read from.
+func (s *Scope) viewRefs() (refs []string) {
+	for _, own := range s.stateRefs() {
+		refs = append(refs, own.Ref)
+	}
+	return append(refs, holds.Ref(s.Refs.Desired))
+}
+
+func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*gitstate.Snapshot) (*View, error) {
 	if err := r.NotFetched(s.Refs.Desired, heads[s.Refs.Desired]); err != nil {
 		return nil, err
 	}
@@ -51,7 +84,7 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := v.readHold(ctx, heads[held]); err != nil {
+	if err := v.readHold(ctx, heads[v.HoldRef()]); err != nil {
 		return nil, err
 	}
 	if err := r.ReadExternal(ctx, s, v.State); err != nil {

@@ -1,0 +1,31 @@
+package action
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// listEndpoints sets r.Endpoints after a converge. A failure only makes a warning, because the deployment is done.
+func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Request) {
+	call, converged := req.Call.(*engineCall[engine.ConvergeRequest])
+	if !converged || !req.ListEndpoints || len(r.Run.Units) == 0 || ctx.Err() != nil {
+		return
+	}
+	var err error
+	if r.Endpoints, err = e.Inspect.Endpoints(ctx, call.Request.Target, call.Request.Partition, r.Run.Units); err != nil {
+		r.Run.Problems = append(r.Run.Problems, report.Problem{Severity: report.Warning, Message: "cannot list the preview's URLs: " + err.Error()})
+	}
+}
+
+// postPreview reports a converge on the pull request that started it.
+func (s *step) postPreview(ctx context.Context, req Request, done Result) {
+	call, converged := req.Call.(*engineCall[engine.ConvergeRequest])
+	if !converged || s.event.PullRequest == 0 || req.CommentMode == "off" || !s.hasForge() || req.Token == "" || ctx.Err() != nil {
+		return
+	}
+	s.warnOf(s.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: s.event.PullRequest, Head: s.event.HeadSHA,
+		Partition: call.Request.Partition, Run: done.Run, Endpoints: done.Endpoints}), "cannot post the preview's URLs")
+}

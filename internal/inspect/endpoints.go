@@ -1,0 +1,50 @@
+package inspect
+
+import (
+	"context"
+	"net/url"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Endpoints returns the public URLs in the Receipts of a run's Units. A partition, if given, limits the Units.
+func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition string, units []report.UnitResult) ([]report.Endpoint, error) {
+	s, err := r.Environments.Open(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	view, err := r.Environments.Read(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	var endpoints []report.Endpoint
+	for _, result := range units {
+		u := view.State.Unit(result.Unit)
+		if u == nil || u.Metadata.Deletion != nil || partition != "" && view.State.Roots.PartitionOf(u) != partition {
+			continue
+		}
+		receipt, err := view.State.Receipt(u.Name)
+		if err != nil {
+			return nil, err
+		}
+		if receipt == nil || !receipt.Current(u.Blob) { // an older source may have had other sensitive outputs
+			continue
+		}
+		r.Runner.Secrets.RedactRecorded(ctx, view.State, u.Name)
+		for pointer, value := range descendants(receipt.Result) {
+			if text := value.Str(); isPublicURL(text) && r.redact(text) == text {
+				name := strings.TrimPrefix(strings.TrimPrefix(pointer, "/outputs/"), "/")
+				endpoints = append(endpoints, report.Endpoint{Unit: u.Name, Name: r.redact(name), URL: text})
+			}
+		}
+	}
+	return endpoints, nil
+}
+
+// isPublicURL accepts web addresses without a user, parameters or a fragment, any of which may be a credential.
+func isPublicURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && u.Host != "" && !strings.ContainsAny(text, "@?#;= ")
+}

@@ -1,0 +1,231 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A comparison finds the changes that a promotion would take from its source. It compares the two desired states and builds no
+// candidate, so it renders nothing, and it does not see edits of the target's own documents.
+type comparison struct {
+	reader         *Reader
+	source, target *environment.View
+	// promotedRevision is the source's desired commit at the last promotion, or "". promoted is nil if it is not available.
+	promotedRevision string
+	promoted         *gitstate.Snapshot
+	files            sourceHistory
+	// The roots are the Stacks and StackTemplates, by kind and name.
+	sourceRoots, targetRoots, promotedRoots map[string]*observed.Root
+}
+
+// newComparison compares with the source of the last promotion, or else the first allowed one. It returns nil without a source.
+func (r *Reader) newComparison(target *environment.View, views map[string]*environment.View) *comparison {
+	allowed := target.Configuration.AllowedSources
+	c := &comparison{reader: r, target: target, source: views[cmp.Or(allowed...)],
+		files: sourceHistory{reader: r, scope: target.Scope, analyzer: ownership.NewAnalyzer(r.Environments, r.Runner.Drivers)}}
+	if last, err := promotion.Recorded(target.Desired); err == nil && last != nil && slices.Contains(allowed, last.Environment) {
+		c.source, c.promotedRevision = views[last.Environment], last.DesiredRevision
+	}
+	if c.source == nil || c.source == target {
+		return nil
+	}
+	return c
+}
+
+// commits lists the commits of this repository that pending reads.
+func (c *comparison) commits() []string {
+	commits := []string{c.promotedRevision}
+	for _, name := range c.target.State.Names() {
+		u := c.target.State.Unit(name)
+		if from, to, differ := c.revisions(u); differ && c.target.State.Roots.SourceRepository(u) == "." {
+			commits = append(commits, from, to)
+		}
+	}
+	return commits
+}
+
+// pending compares the named Units of the target, which may have no desired document yet.
+func (c *comparison) pending(ctx context.Context, names []string) (*report.PendingPromotion, error) {
+	c.readRoots(ctx)
+	p := &report.PendingPromotion{Source: c.source.Environment, Unclean: []string{}, Changes: []report.PromotedChange{}}
+	for _, name := range c.source.State.Names() {
+		if status, err := c.source.State.Status(name); err != nil || !promotion.Promotable(c.source.Configuration, status) {
+			p.Unclean = append(p.Unclean, name)
+		}
+	}
+	for _, name := range names {
+		switch u := c.target.State.Unit(name); {
+		case u == nil && c.isNew(name):
+			p.Changes = append(p.Changes, report.PromotedChange{Unit: name, Subject: "new Unit"})
+		case u != nil && u.Metadata.Deletion == nil:
+			p.Changes = slices.Concat(p.Changes, c.values(u), c.imports(u), c.template(u), c.sourceFiles(ctx, u))
+		}
+	}
+	stacks, err := authored.ByName(c.reader.Environments.Work, authored.StacksOf(c.target.Project.EnvironmentsPath, c.target.Environment))
+	for _, name := range slices.Sorted(maps.Keys(stacks)) {
+		if c.targetRoots["Stack "+name] == nil && c.sourceRoots["Stack "+name] != nil {
+			p.Changes = append(p.Changes, report.PromotedChange{Unit: name, Subject: "new Stack"})
+		}
+	}
+	return p, err
+}
+
+// readRoots leaves unreadable roots out. The table of environments reports them.
+func (c *comparison) readRoots(ctx context.Context) {
+	c.sourceRoots, _ = c.source.State.Roots.All()
+	c.targetRoots, _ = c.target.State.Roots.All()
+	if c.promoted = c.reader.commit(ctx, c.promotedRevision); c.promoted != nil && len(c.targetRoots) > 0 {
+		if state, err := c.reader.Environments.LoadDesired(c.source.Scope, c.promoted); err == nil {
+			c.promotedRoots, _ = state.Roots.All()
+		}
+	}
+}
+
+// isNew reports whether a Unit without a desired document needs a promotion, and does not just wait for a promoted producer.
+func (c *comparison) isNew(name string) bool {
+	theirs := c.source.State.Unit(name)
+	_, waits := c.target.State.Blocks[name]
+	return theirs != nil && (!waits || c.promoted == nil || c.promoted.BlobID(theirs.Path) == "")
+}
+
+// values compares the values that a Unit took with fromPromotion.
+func (c *comparison) values(u *observed.Unit) (changes []report.PromotedChange) {
+	for _, input := range u.ResolvedInputs().Get("promotions").Fields() {
+		name, pointer, _ := strings.Cut(input.Key, "#")
+		var before, now *document.Node // nil for a value that is gone or not available
+		if theirs := c.source.State.Unit(name); theirs != nil {
+			now, _ = theirs.Spec.At(pointer)
+			if old := unitOfBlob(c.source.Desired, theirs.Path, input.Value.Str()); old != nil {
+				before, _ = old.Spec.At(pointer)
+			}
+		}
+		if now != nil && (document.Equal(before, now) || before == nil && occursIn(specification(u.Unit), now)) {
+			continue
+		}
+		if name != u.Name {
+			pointer = input.Key
+		}
+		if now == nil {
+			pointer += " (missing in " + c.source.Environment + ")"
+		}
+		changes = append(changes, c.change(u, pointer, before, now))
+	}
+	return changes
+}
+
+func occursIn(spec, value *document.Node) bool {
+	for _, n := range descendants(spec) {
+		if document.Equal(n, value) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *comparison) change(u *observed.Unit, subject string, before, now *document.Node) report.PromotedChange {
+	change := report.PromotedChange{Unit: u.Name, Subject: subject}
+	if from, to := c.reader.versionLabel(before), c.reader.versionLabel(now); from != to {
+		change.From, change.To = from, to
+	}
+	return change
+}
+
+// imports compares the Artifacts that a Unit's Stack imported for it.
+func (c *comparison) imports(u *observed.Unit) (changes []report.PromotedChange) {
+	for _, entry := range specOf(c.targetRoots, "Stack", resource.StackOf(u.Name)).Get("artifactImports").Items() {
+		stack, unit, name := entry.Path("fromPromotion", "stack").Str(), entry.Get("unit").Str(), entry.Get("name").Str()
+		ours := importOf(u.ResolvedInputs().Get("importedArtifactEvidence"), unit, name)
+		if ours == nil {
+			continue
+		}
+		if digest, now := c.artifact(stack, unit, name); digest != "" && digest != ours.Get("artifactDigest").Str() {
+			changes = append(changes, c.change(u, "artifact "+unit+"/"+name, ours.Get("artifactDocument"), now))
+		}
+	}
+	return changes
+}
+
+// artifact returns an Artifact that a Stack of the source built or imported. The digest is "" if there is none.
+func (c *comparison) artifact(stack, unit, name string) (digest string, content *document.Node) {
+	if receipt, err := c.source.State.Receipt(stack + "/" + unit); err == nil && receipt != nil {
+		descriptor, _ := receipt.Artifact(name)
+		payloads, _ := observed.ArtifactsOf(c.source.State).Last(stack + "/" + unit) // only for the label
+		return descriptor.Digest, payloads[name]
+	}
+	evidence := importOf(specOf(c.sourceRoots, "Stack", stack).Get("resolvedArtifactImports"), unit, name)
+	return evidence.Get("artifactDigest").Str(), evidence.Get("artifactDocument")
+}
+
+func importOf(evidence *document.Node, unit, name string) *document.Node {
+	for _, f := range evidence.Fields() {
+		if f.Value.Get("sourceUnit").Str() == unit && f.Value.Get("artifactName").Str() == name {
+			return f.Value
+		}
+	}
+	return nil
+}
+
+// template compares a Unit's StackTemplate, if it is promoted or both environments had the same one at the last promotion.
+func (c *comparison) template(u *observed.Unit) []report.PromotedChange {
+	name := specOf(c.targetRoots, "Stack", resource.StackOf(u.Name)).Path("templateRef", "name").Str()
+	digest := func(roots map[string]*observed.Root) string {
+		return specOf(roots, "StackTemplate", name).Get("contentDigest").Str()
+	}
+	ours, theirs := digest(c.targetRoots), digest(c.sourceRoots)
+	promoted := !specOf(c.targetRoots, "StackTemplate", name).Path("acquisition", "requestedSource", "fromPromotion").IsNull()
+	if theirs == "" || ours == theirs || !promoted && ours != digest(c.promotedRoots) {
+		return nil
+	}
+	return []report.PromotedChange{{Unit: u.Name, Subject: "template " + name}}
+}
+
+func specOf(roots map[string]*observed.Root, kind, name string) *document.Node {
+	if root := roots[kind+" "+name]; root != nil {
+		return root.Spec
+	}
+	return nil
+}
+
+// revisions returns the source commits of a Unit and of the source's Unit with its name.
+func (c *comparison) revisions(u *observed.Unit) (from, to string, differ bool) {
+	theirs := c.source.State.Unit(u.Name)
+	if theirs == nil || c.source.State.Roots.SourceRepository(theirs) != c.target.State.Roots.SourceRepository(u) {
+		return "", "", false
+	}
+	from, to = pinnedRevision(u.Unit), pinnedRevision(theirs.Unit)
+	return from, to, from != "" && to != "" && from != to
+}
+
+// sourceFiles reports whether the source environment is at a later commit, in which the Unit's files or shared modules differ.
+func (c *comparison) sourceFiles(ctx context.Context, u *observed.Unit) []report.PromotedChange {
+	from, to, differ := c.revisions(u)
+	if !differ {
+		return nil
+	}
+	change := report.PromotedChange{Unit: u.Name, Subject: "source", From: report.Abbreviate(from), To: report.Abbreviate(to)}
+	later := *u.Unit
+	later.Spec = u.Spec.With("source", u.Spec.Get("source").With("revision", document.NewString(to)))
+	switch before, now := c.reader.commit(ctx, from), c.reader.commit(ctx, to); {
+	case before == nil || now == nil:
+		change.Subject = "source (not compared)"
+	case now.Time().Before(before.Time()): // ancestry would need the history between them
+		return nil
+	case len(c.files.changedFiles(ctx, from, to, u.Unit)) == 0 &&
+		len(c.files.analyzer.ExternalInputCauses(ctx, c.target.Environment, u.Unit, &later)) == 0:
+		return nil
+	}
+	return []report.PromotedChange{change}
+}

@@ -1,0 +1,122 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"iter"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// deployment describes the last successful deployment of a Unit, or returns nil if there was none.
+func (r *Reader) deployment(ctx context.Context, state *observed.State, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
+	d, deployed := &report.Deployment{Version: "unknown"}, u.Unit
+	if condition != observed.Materialized {
+		receipt, err := state.Receipt(u.Name)
+		if err != nil || receipt == nil {
+			return nil, err
+		}
+		d.Time = receipt.Controller.Get("observed_at").Str()
+		if !receipt.Current(u.Blob) {
+			if deployed = unitOfBlob(r.commit(ctx, receipt.DesiredRevision), u.Path, receipt.UnitBlob); deployed == nil {
+				return d, nil
+			}
+		}
+	}
+	artifacts, err := observed.ArtifactsOf(state).Last(u.Name)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(artifacts)) {
+		d.Images = append(d.Images, r.imagesIn(artifacts[name])...)
+	}
+	if d.Images == nil {
+		d.Images = r.imagesIn(specification(deployed))
+	}
+	d.SourceRevision = pinnedRevision(deployed)
+	label := imagesLabel(d.Images)
+	if version := r.versionReader(deployed); version != nil {
+		if source := r.commit(ctx, d.SourceRevision); source != nil {
+			label = strings.TrimSpace(version(source) + " " + label)
+		}
+	}
+	d.Version = cmp.Or(label, report.Abbreviate(d.SourceRevision), "deployed")
+	return d, nil
+}
+
+func (r *Reader) versionReader(u *resource.Unit) func(fs.FS) string {
+	return r.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Version
+}
+
+var (
+	// taggedImage requires a registry host, to exclude other strings with a colon.
+	taggedImage = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?(/[a-z0-9._-]+)+:\w[\w.-]*$`)
+	// versionNumber matches v2, r17, 1.4 and 1.4.0-rc.1.
+	versionNumber = regexp.MustCompile(`^([vr]\d{1,6}|v?\d+(\.\d+){1,2}(-[a-z]+\.?\d*)?)$`)
+)
+
+// imagesIn returns the distinct image references in a value, redacted.
+func (r *Reader) imagesIn(value *document.Node) (images []string) {
+	for _, n := range descendants(value) {
+		if text := n.Str(); (observed.IsImagePin(text) || taggedImage.MatchString(text)) && !slices.Contains(images, text) {
+			images = append(images, text)
+		}
+	}
+	for i := range images {
+		images[i] = r.redact(images[i])
+	}
+	return images
+}
+
+// imagesLabel abbreviates the first image and counts the others: "web@1f7829d19124 +2".
+func imagesLabel(images []string) string {
+	if len(images) == 0 {
+		return ""
+	}
+	label, digest, pinned := strings.Cut(path.Base(images[0]), "@sha256:")
+	if pinned {
+		label += "@" + report.Abbreviate(digest)
+	}
+	if len(images) > 1 {
+		label += fmt.Sprintf(" +%d", len(images)-1)
+	}
+	return label
+}
+
+// versionLabel abbreviates a version number or the images in a value. It returns "" for other values, which may be secret.
+func (r *Reader) versionLabel(value *document.Node) string {
+	if versionNumber.MatchString(value.Str()) {
+		return r.redact(value.Str())
+	}
+	return imagesLabel(r.imagesIn(value))
+}
+
+// descendants yields a value and all values below it, with their JSON Pointers.
+func descendants(root *document.Node) iter.Seq2[string, *document.Node] {
+	return func(yield func(string, *document.Node) bool) {
+		var visit func(pointer string, n *document.Node) bool
+		visit = func(pointer string, n *document.Node) bool {
+			more := yield(pointer, n)
+			for _, f := range n.Fields() {
+				more = more && visit(pointer+"/"+document.PointerToken(f.Key), f.Value)
+			}
+			for i, item := range n.Items() {
+				more = more && visit(pointer+"/"+strconv.Itoa(i), item)
+			}
+			return more
+		}
+		visit("", root)
+	}
+}

@@ -1,0 +1,53 @@
+package notify
+
+import (
+	"context"
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// A Preview is a converge that a pull request's own workflow ran.
+type Preview struct {
+	PullRequest     int
+	Head, Partition string
+	Run             report.Run
+	Endpoints       []report.Endpoint
+}
+
+// PostPreview keeps a comment with a preview's URLs. Without URLs it only updates an existing comment, so that a teardown leaves
+// no dead links. The comment is separate from the plan's, whose outcome means that the merge was deployed.
+func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	f, err := n.Open()
+	if err != nil {
+		return nil //nolint:nilerr // the token belongs to another forge
+	}
+	thread := &comments.Thread{Forge: f, Number: p.PullRequest, Pause: n.Pause}
+	key := n.key() + " preview " + p.Partition
+	if len(p.Endpoints) == 0 {
+		status, err := thread.Status(ctx, key)
+		if denied(err) {
+			return nil
+		}
+		if err != nil || status.Line == "" {
+			return err
+		}
+	}
+	_, err = thread.Put(ctx, comments.Text{Key: key, By: n.runAt(p.Head), Line: markdown.OutcomeHeadline(p.Run),
+		Body: func(limit int) string {
+			page := n.page(limit)
+			page.Head = p.Head
+			return markdown.Preview(p.Run, p.Endpoints, page)
+		}})
+	switch {
+	case denied(err):
+		n.Log("to post the preview's URLs on the pull request, give the job pull-requests: write")
+	case !errors.As(err, new(*comments.OutdatedError)):
+		return err
+	}
+	return nil
+}

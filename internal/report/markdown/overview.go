@@ -1,0 +1,50 @@
+package markdown
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Overview renders the table of Units by environment for a job summary. Rows with flags are omitted last.
+func Overview(overview report.Overview, now time.Time, o SummaryOptions) string {
+	p := page{head: "## Status\n"}
+	for _, grid := range overview.Grids() {
+		p.sections = append(p.sections, gridSection(grid, now, newSite(o.ServerURL, o.Repository)))
+	}
+	remarks := section{name: "remark"}
+	for _, remark := range overview.Remarks() {
+		text := "\n" + inline(shorten(remark.Text, 2000)) + "\n"
+		for _, item := range remark.Items {
+			text += "- " + codeSpan(shorten(item, 1000)) + "\n"
+		}
+		remarks.parts = append(remarks.parts, part{text, rankWaiting})
+	}
+	p.sections = append(p.sections, remarks)
+	return p.render(cmp.Or(o.Limit, SummaryLimit))
+}
+
+func gridSection(grid report.Grid, now time.Time, links site) section {
+	s := section{name: "row", open: "\n| Unit |"}
+	for _, name := range grid.Environments {
+		s.open += " " + inline(name) + " |"
+	}
+	s.open += "\n| --- |" + strings.Repeat(" --- |", len(grid.Environments)) + "\n"
+	for _, row := range grid.Rows {
+		text, rank := "| "+cellCode(row.Unit)+" |", rankUnchanged
+		for _, u := range row.Cells {
+			version, age, flags := u.Cell(now)
+			if version != "" {
+				version = link(cellCode(shorten(version, 300)), links.commit(u.Deployed.SourceRevision))
+			}
+			if flags != "" {
+				flags, rank = "**"+flags+"**", rankAttention
+			}
+			text += " " + cmp.Or(strings.TrimSpace(version+" "+age+" "+flags), "–") + " |"
+		}
+		s.parts = append(s.parts, part{text + "\n", rank})
+	}
+	return s
+}
