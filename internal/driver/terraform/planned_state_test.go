@@ -1,0 +1,45 @@
+package terraform
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+func TestStateAddresses(t *testing.T) {
+	at := func(backend, workspace string, settings ...string) state {
+		st := state{backend: backend, workspace: workspace, settings: map[string]string{}}
+		for pair := range slices.Chunk(settings, 2) {
+			st.settings[pair[0]] = pair[1]
+		}
+		return st
+	}
+	s3, pg := at("s3", "dev", "bucket", "b", "key", "net"), at("pg", "", "conn_str", "one")
+	for name, test := range map[string]struct {
+		producer, read state
+		want           bool
+	}{
+		"the same workspace":       {s3, s3, true},
+		"the workspace in the key": {s3, at("s3", "default", "bucket", "b", "key", "env:/dev/net"), true},
+		"another workspace":        {s3, at("s3", "default", "bucket", "b", "key", "net"), false},
+		"another bucket":           {s3, at("s3", "dev", "bucket", "c", "key", "net"), false},
+		"an explicit default":      {pg, at("pg", "default", "conn_str", "one", "table_name", "states"), true},
+		"another server":           {pg, at("pg", "default", "conn_str", "two"), false},
+		"a trailing slash":         {at("gcs", "", "prefix", "net/"), at("gcs", "default", "prefix", "net"), true},
+		"an Azure workspace":       {at("azurerm", "dev", "key", "net"), at("azurerm", "default", "key", "netenv:dev"), true},
+		"a cloud block":            {at("cloud", "net", "organization", "o"), at("remote", "default", "organization", "o", "workspaces.name", "net"), true},
+	} {
+		got := slices.ContainsFunc(test.producer.addresses(), func(a config.StateAddress) bool {
+			for name, values := range a.Settings {
+				if !slices.Contains(values, test.read.settings[name]) {
+					return false
+				}
+			}
+			return a.Backend == test.read.backend && a.Workspace == test.read.workspace
+		})
+		if got != test.want {
+			t.Errorf("%s: want a match: %t, got %t", name, test.want, got)
+		}
+	}
+}
