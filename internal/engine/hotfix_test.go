@@ -38,7 +38,7 @@ func TestHotfixReleasesOnlyTheSelectedUnit(t *testing.T) {
 			s.merge(s.converge(report.RunWaiting, hotfix))
 		}
 		s.converge(report.RunClean, hotfix)
-		s.converge(report.RunClean, func(r *ConvergeRequest) { r.Authored = false })
+		s.converge(report.RunWaiting, func(r *ConvergeRequest) { r.Authored = false }) // web has the old output of app
 		s.wantLive("hotfix", "app")
 		s.wantLive("first", "net", "web")
 	}

@@ -124,7 +124,7 @@ func TestPlanVerifyAndRepair(t *testing.T) {
 	}
 	f.blobs.Close()
 	plan, err = d.Plan(t.Context(), f.unit(uri))
-	if err != nil || !plan.Changes.Any() || !strings.Contains(plan.Text, "is not known") {
+	if err != nil || !plan.Changes.Any() || !strings.Contains(plan.Text, "The changes are unknown") {
 		t.Errorf("a plan that cannot look: %v, %q", err, plan.Text)
 	}
 }
