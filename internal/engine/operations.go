@@ -51,8 +51,8 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.deletion = &deletion.Service{Environments: e.environments, Apply: e.apply, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Service{Environments: e.environments, Apply: e.apply, Rollbacks: rollbacks, Runner: e.runner,
-		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t Target, candidate string) (Outcome, error) {
-			return e.Plan(ctx, PlanRequest{ApplyRequest: ApplyRequest{Target: t}, Candidate: candidate})
+		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t Target, candidate string, restored []string) (Outcome, error) {
+			return e.Plan(ctx, PlanRequest{ApplyRequest: ApplyRequest{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
 	e.recovery = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -151,6 +152,19 @@ func TestChangeOfPolicyPublishesNothing(t *testing.T) {
 	}
 	w.release("shop", "v2")
 	w.check(w.checkCandidate(w.must(w.deploy()).Publication))
+}
+
+func TestOptionTightensEqualInputs(t *testing.T) {
+	t.Parallel()
+	w, _ := deployed(t, settings{}, "net", "app")
+	w.setPolicy("dev", "equalInputs: carry")
+	for option, want := range map[runner.EqualInputs][]string{"": {"net"}, runner.RunEqual: {"net", "app"}} {
+		w.release("net", "v1, unused: x"+string(option))
+		run := w.must(call((*engine.Engine).Converge, engine.ConvergeRequest{ApplyRequest: w.documents(), EqualInputs: option})).Run
+		if !slices.Equal(want, run.DriversRan) {
+			t.Errorf("option %q: want drivers for %v, got %v", option, want, run.DriversRan)
+		}
+	}
 }
 
 func TestRollbackNeedsNoReviewOnce(t *testing.T) {

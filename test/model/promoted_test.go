@@ -92,6 +92,12 @@ func TestBareConvergeReleasesNothingElse(t *testing.T) {
 			w.must(promoteNet)
 			return "v1(v1())"
 		},
+		"a document that the promotion left out": func(w *world) string {
+			w.extra[prodUnits+"app.yaml"] = unit("app", "v3", "net")
+			w.commit()
+			w.must(promoteNet)
+			return "v1(v1())"
+		},
 		"a Unit that was deleted": func(w *world) string {
 			w.must(call((*engine.Engine).Delete, engine.DeleteRequest{Target: target("prod"), Name: "app"}))
 			return ""

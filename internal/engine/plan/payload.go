@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -18,6 +19,8 @@ func (p *planning) attachPayloads(t *runner.Task) (err error) {
 	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
 		t.RolledBack = p.view.RolledBack(name)
+	} else {
+		t.RolledBack = slices.Contains(p.request.RolledBack, name)
 	}
 	if t.Receipt, err = p.next.Receipt(name); err != nil {
 		return err

@@ -53,6 +53,8 @@ type Request struct {
 	ReportDir string
 	// Candidate is a proposed desired commit to plan instead of documents.
 	Candidate string
+	// RolledBack are the Units that Candidate restores, if it previews a rollback.
+	RolledBack []string
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
@@ -177,7 +179,7 @@ func (p *planning) prepare(ctx context.Context) (err error) {
 		return err
 	}
 	p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope)
-	p.recorded = err == nil && !p.request.Static && p.work.Record() != nil
+	p.recorded = err == nil && !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
 	return err
 }
 

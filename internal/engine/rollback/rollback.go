@@ -29,8 +29,8 @@ type Service struct {
 	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
-	// Plan plans a commit that is proposed for the desired branch.
-	Plan func(ctx context.Context, t environment.Target, candidate string) (operation.Outcome, error)
+	// Plan plans the unpublished commit of a rollback.
+	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error)
 }
 
 // A Request asks to publish an earlier desired state again, whole or for some Units (docs/spec/f-promotion-git-action.md,
@@ -105,7 +105,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	if r.Plan {
-		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision)
+		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)
 		svc.Report.PinnedInputs(restored, outcome.Run.Units)
 		return operation.Outcome{Run: outcome.Run}, err
 	}
