@@ -49,7 +49,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 			Position: report.Position{File: d.File, Line: int(line), Column: int(column)},
 			Message: fmt.Sprintf("was promoted from %[1]s, but these documents move it to %[2]s at %[3]s, which %[1]s has not run",
 				upstream.Environment, dir, report.Abbreviate(revision)),
-			Fix: `to deploy only promoted changes, converge with --authored=false (authored: "false" in the Action)`})
+			Fix: `to deploy only promoted changes, set spec.policy.changesBy to promotion, or converge with --authored=false (authored: "false" in the Action)`})
 	}
 	return warnings
 }

@@ -15,7 +15,7 @@ var remedies = []struct {
 }{
 	{report.RemedyConverge, "converge finishes the deletion of %s"},
 	{report.RemedyApply, "apply or converge publishes %s"},
-	{report.RemedyMerge, "apply proposes, and merging publishes %s"},
+	{report.RemedyMerge, "apply or converge proposes, and merging publishes %s"},
 	{report.RemedyPromote, "promote again for %s"},
 	{report.RemedyConsumer, "delete or change the consumers of %s first"},
 	{report.RemedyRecover, "an operator must recover %s"},

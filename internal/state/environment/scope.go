@@ -123,6 +123,9 @@ func (s *Scope) UnknownUnit(name string, known []string) error {
 
 // NoDesired returns the error for a missing desired branch.
 func (s *Scope) NoDesired() error {
+	if s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion {
+		return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; promote to it first", s.Environment, s.Refs.Desired)
+	}
 	return fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored)",
 		s.Environment, s.Refs.Desired, s.Environment)
 }
