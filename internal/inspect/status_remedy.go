@@ -31,7 +31,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	case u != nil && u.Metadata.Deletion != nil:
 		return report.RemedyConverge
 	case !blocked && len(state.OutdatedInputs(status.Unit, observed.ResolveAgain, observed.AwaitProducer)) > 0:
-		return report.RemedyConverge
+		return report.RemedyRollback
 	case !blocked:
 		return apply
 	case strings.Contains(strings.ToLower(reason), "promotion"):

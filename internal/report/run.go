@@ -132,6 +132,7 @@ const (
 	RemedyMerge    Remedy = "merge"    // the same, behind a change gate
 	RemedyPromote  Remedy = "promote"  // its promotion is missing or no longer valid
 	RemedyConverge Remedy = "converge" // its teardown is ready to run
+	RemedyRollback Remedy = "rollback" // it needs the new values of restored producers
 	RemedyConsumer Remedy = "consumer" // its deletion waits for Units that read from it
 	RemedyRecover  Remedy = "recover"  // an operator must recover it
 )

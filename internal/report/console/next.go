@@ -14,6 +14,7 @@ var remedies = []struct {
 	words  string
 }{
 	{report.RemedyConverge, "converge finishes the deletion of %s"},
+	{report.RemedyRollback, "converge continues the rollback of %s"},
 	{report.RemedyApply, "apply or converge publishes %s"},
 	{report.RemedyMerge, "apply or converge proposes, and merging publishes %s"},
 	{report.RemedyPromote, "promote again for %s"},
