@@ -4,7 +4,7 @@ project_name: gitopsctr
 
 before:
   hooks:
-    - go test ./internal/cmd/cli -run TestManPages -man {{ .Env.PWD }}/dist-extra/man
+    - sh -c 'go test ./internal/cmd/cli -run TestManPages -man "$PWD/dist-extra/man"'
     - sh -c "mkdir -p dist-extra/completions && for s in bash zsh fish; do go run . completion $s > dist-extra/completions/gitopsctr.$s; done"
 
 builds:

@@ -20,7 +20,8 @@ if [ "$#" -gt 0 ]; then
     sed -e "s/^    goos: .*/    targets: [${targets%, }]/" -e '/^    goarch:/d' .goreleaser.yaml >"$config"
 fi
 (cd "$work" && COSIGN_PASSWORD='' cosign generate-key-pair)
-COSIGN_PASSWORD='' COSIGN_KEY=$work/cosign.key goreleaser release --snapshot --clean --config "$config"
+# In the workflow no shell starts GoReleaser, so PWD is not set.
+env -u PWD COSIGN_PASSWORD='' COSIGN_KEY=$work/cosign.key goreleaser release --snapshot --clean --config "$config"
 
 cd dist
 sha256sum --check checksums.txt

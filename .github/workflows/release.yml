@@ -28,11 +28,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions:
-      contents: read
+      contents: write
     steps:
       - uses: actions/checkout@v7
         with:
-          persist-credentials: false
           fetch-depth: 0
       - name: Require a new version on main
         run: |
@@ -40,6 +39,9 @@ jobs:
             echo "::error::run this workflow on main, with a version such as v1.2.3 that has no tag yet"
             exit 1
           fi
+      # The job's token can push a tag only if its workflow files are on some branch, and main may change them during the build.
+      - name: Keep the source commit on a branch
+        run: git push --force origin "HEAD:refs/heads/releasing/$VERSION"
 
   # Each platform is built on its own kind of machine: emulation would take hours for OpenTofu.
   platform:
@@ -210,3 +212,4 @@ jobs:
           gh release view "$VERSION" >/dev/null 2>&1 || gh release create "$VERSION" --verify-tag --generate-notes dist/*
           # The moving tags follow only when the archives can be downloaded.
           git push --atomic --force origin "refs/tags/${VERSION%.*}" "refs/tags/${VERSION%%.*}"
+          git push origin --delete "refs/heads/releasing/$VERSION"
