@@ -72,9 +72,10 @@ inputs:
     description: >-
       Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a
       rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run
-      or needs state recovery. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit
-      verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one)
-      destroys or replaces resources; a deployment blocks the Unit before its apply.
+      or needs state recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit
+      has drifted, which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy:
+      unplanned, or a plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before
+      its apply.
     default: failed,unpublished,stuck
   working-directory:
     description: >-

@@ -127,3 +127,8 @@ func (co *Checkout) KnownNames() (branches, tags []string) {
 func (co *Checkout) FirstParents(ctx context.Context, revision string, limit int) ([]string, error) {
 	return co.store.History.FirstParents(ctx, revision, limit)
 }
+
+// RemoteHead returns the current commit of a remote branch, and whether the branch exists.
+func (co *Checkout) RemoteHead(ctx context.Context, branch string) (revision string, exists bool, err error) {
+	return co.store.Remote.Head(ctx, branch)
+}

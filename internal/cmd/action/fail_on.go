@@ -10,18 +10,18 @@ import (
 )
 
 // FailOn selects the outcomes that fail the step although the operation succeeded. The input fail-on describes them.
-type FailOn struct{ Unpublished, Stuck, Waiting, Drift, Destroy, Unplanned bool }
+type FailOn struct{ Unpublished, Stuck, Stale, Waiting, Drift, Destroy, Unplanned bool }
 
 func (in inputs) failOn() (f FailOn) {
 	outcomes := map[string]*bool{"failed": new(bool), "unpublished": &f.Unpublished, "stuck": &f.Stuck, "waiting": &f.Waiting,
-		"drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
+		"stale": &f.Stale, "drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
 	followsConverge := in.op == params.Verify && in.get("operation") != string(params.Verify)
 	for _, name := range in.names("fail-on", cmp.Or(in.text("fail-on"), params.Named("fail-on").Default)) {
 		problem := fmt.Sprintf("has the element %q", name)
 		unused := fmt.Sprintf("%s, which the operation %s does not use", problem, in.op)
 		switch {
 		case outcomes[name] == nil:
-			in.fail("fail-on", problem, "use failed, unpublished, stuck, waiting, drift, destroy and unplanned, separated by commas")
+			in.fail("fail-on", problem, "use failed, unpublished, stuck, stale, waiting, drift, destroy and unplanned, separated by commas")
 		case name == "destroy" && !params.Named("plan-check").InputOf(in.op) && !followsConverge:
 			in.fail("fail-on", unused, "it is for plan and the operations that deploy")
 		case name == "unplanned" && in.op != params.Plan:
@@ -55,6 +55,9 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 	}
 	if failOn.Drift && run.Result == report.RunDrifted {
 		add("units that have drifted fail this step: %s", strings.Join(report.Named(run, report.Drifted), ", "))
+	}
+	if failOn.Stale && run.Result == report.RunStale {
+		add("a newer commit was already applied, which fails this step")
 	}
 	if failOn.Unpublished {
 		switch p := done.Publication; {

@@ -42,6 +42,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	result, err = req.Call.run(ctx, e, sink)
+	result.Run.Problems = append(result.Run.Problems, req.Queued.warnings(ctx, e, result.Run)...)
 	if req.ListCommits {
 		result.listCommits(ctx, e)
 	}

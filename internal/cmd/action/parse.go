@@ -96,7 +96,7 @@ func oneOf(operations []params.Operation) string {
 // applyEvent adjusts a request to the event: its trust, and the commit under review.
 func (p *parser) applyEvent(req *Request, byEvent bool) {
 	op := req.Operation
-	req.Trust = p.trust(op)
+	req.Trust, req.Queued = p.trust(op), p.event.queuedRun(op)
 	switch c := req.Call.(type) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)

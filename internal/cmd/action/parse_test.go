@@ -48,7 +48,7 @@ func TestInputErrors(t *testing.T) {
 		{"units and partition", map[string]string{"operation": "converge", "environment": "dev", "units": "a", "partition": "p"}, `input "partition" cannot be used together with unit; remove one of them`},
 		{"empty element", map[string]string{"operation": "verify", "environment": "dev", "units": "a, ,b"}, `input "units" has an empty element; separate names by single commas`},
 		{"only a comma", map[string]string{"operation": "verify", "environment": "dev", "units": ","}, `input "units" has an empty element; separate names by single commas`},
-		{"fail-on", map[string]string{"operation": "verify", "environment": "dev", "fail-on": "drifted"}, `input "fail-on" has the element "drifted"; use failed, unpublished, stuck, waiting, drift, destroy and unplanned, separated by commas`},
+		{"fail-on", map[string]string{"operation": "verify", "environment": "dev", "fail-on": "drifted"}, `input "fail-on" has the element "drifted"; use failed, unpublished, stuck, stale, waiting, drift, destroy and unplanned, separated by commas`},
 		{"max-parallel", map[string]string{"operation": "verify", "environment": "dev", "max-parallel": "0"}, `input "max-parallel" is "0"; use a whole number from 1`},
 		{"lock-timeout", map[string]string{"operation": "verify", "environment": "dev", "lock-timeout": "60"}, `input "lock-timeout" is "60"; use a duration such as "90s" or "5m"`},
 		{"event without default", map[string]string{"environment": "dev"}, `input "operation" is empty, and the event "issues" has no default operation; set it`},

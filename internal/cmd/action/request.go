@@ -40,6 +40,8 @@ type Reporting struct {
 	ListCommits bool
 	// ListEndpoints asks for Result.Endpoints.
 	ListEndpoints bool
+	// Queued identifies the run in its concurrency group.
+	Queued QueuedRun
 }
 
 // A Result is the outcome of a Request.

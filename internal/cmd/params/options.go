@@ -49,7 +49,7 @@ var Options = slices.Concat(
 			Text: "Show the resource changes without publishing or deploying anything.",
 			Help: "show the resource changes without making them"},
 		{Name: "fail-on", Default: "failed,unpublished,stuck", ActionOnly: ending, Strict: true,
-			Text: "Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run or needs state recovery. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before its apply."},
+			Text: "Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run or needs state recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before its apply."},
 		{Name: "working-directory", Flag: "repository", Default: ".", ActionOnly: Operations,
 			Text: "Directory of the Project, relative to the workspace. Paths in files are relative to it."},
 		{Name: "source-branch", ActionOnly: Operations,

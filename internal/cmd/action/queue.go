@@ -1,0 +1,44 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A QueuedRun is a run that deploys a commit of a branch. A forge keeps only the last job that joined a concurrency group, so a
+// re-run or a late run may have cancelled the job of a newer commit. The zero value is any other run.
+type QueuedRun struct {
+	Branch, Commit string
+	Rerun          bool
+}
+
+func (e Event) queuedRun(op params.Operation) QueuedRun {
+	branch, ok := strings.CutPrefix(e.Ref, "refs/heads/")
+	if !ok || op != params.Converge && op != params.Apply && op != params.Promote {
+		return QueuedRun{}
+	}
+	return QueuedRun{Branch: branch, Commit: e.SHA, Rerun: e.Attempt > 1}
+}
+
+// warnings names the commit whose job this run may have cancelled.
+func (q QueuedRun) warnings(ctx context.Context, e *engine.Engine, run report.Run) []report.Problem {
+	if q.Commit == "" || !q.Rerun && run.Result != report.RunStale || ctx.Err() != nil {
+		return nil
+	}
+	head, exists, err := e.Checkout.RemoteHead(ctx, q.Branch)
+	switch {
+	case err != nil:
+		return []report.Problem{{Severity: report.Warning, Message: fmt.Sprintf("cannot check %s for newer commits: %v", q.Branch, err)}}
+	case !exists || head == q.Commit:
+		return nil
+	}
+	return []report.Problem{{Severity: report.Warning,
+		Message: fmt.Sprintf("this run is for commit %s, but %s is now at %s, whose queued job it may have cancelled",
+			report.Abbreviate(q.Commit), q.Branch, report.Abbreviate(head)),
+		Fix: "if the run of that commit was cancelled, re-run it"}}
+}
