@@ -78,6 +78,7 @@ nav:
       - inspection.md
       - runbook.md
       - troubleshooting.md
+      - workflow.md
       - runners.md
       - authentication.md
       - terraform-in-jobs.md

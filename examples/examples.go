@@ -11,13 +11,3 @@ var Quickstart embed.FS
 
 // StatePlaceholder stands for an absolute directory in the Quickstart's Units.
 const StatePlaceholder = "/STATE"
-
-// PlanWorkflow plans the pull requests of the environment dev. Its job is part of the workflow that init writes.
-//
-//go:embed workflows/pull-request.yml
-var PlanWorkflow string
-
-// DeliverWorkflow deploys pushes to the environment dev. Its job is part of the workflow that init writes.
-//
-//go:embed workflows/push.yml
-var DeliverWorkflow string

@@ -7,9 +7,12 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 GITEA_VERSION=1.25.5
+CONDA_ACT_VERSION=0.2.87
 
 need git git
 need_terraform
+need_node
+need_conda act "$CONDA_ACT_VERSION" "act=$CONDA_ACT_VERSION" || need_go act github.com/nektos/act "$ACT_VERSION"
 
 # conda NAME VERSION PACKAGE PROGRAM: the program's path. The other programs that come with it stay off PATH.
 conda() { (need_conda "$1" "$2" "$3=$2" && command -v "$4"); }

@@ -4,13 +4,16 @@ name: Preview
 
 on:
   pull_request:
-    types: [opened, reopened, synchronize, labeled]
+    types: [opened, reopened, synchronize, labeled, unlabeled, closed]
   # pull_request does not fire while there is a merge conflict. These runs only tear down, and check out the base branch.
+  # Public repositories block this event by default. Allow it under Settings > Actions > Policies, or remove it and resolve
+  # conflicts before you close a pull request.
   pull_request_target:
     types: [unlabeled, closed]
 
 permissions:
   contents: write
+  pull-requests: write # posts the URLs
   actions: read
 
 jobs:
@@ -70,8 +73,8 @@ jobs:
       # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
       # repository can download it. In a public repository, add a step that copies it to private storage.
       - name: Upload recovery files
-        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
-        uses: actions/upload-artifact@v7
+        if: (failure() || cancelled()) && github.event.repository.private
+        uses: actions/upload-artifact@v7 # github.com only; see "Other forges" in docs/workflow.md
         with:
           name: gitopsctr-recovery-preview
           path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery

@@ -1,10 +1,19 @@
 # Post the plans of forks, whose own token cannot comment. This workflow runs from the default branch and treats the plan as
 # untrusted data: it checks out nothing, escapes all text and looks the pull request up through the API.
+#
+# In the job "check" of gitopsctr.yml, give the gitopsctr step the input "report: plans", and add this step. Upload only that one
+# file, because the other report files are not redacted.
+#
+#     - if: (!cancelled()) && github.event.pull_request.head.repo.fork
+#       uses: actions/upload-artifact@v7
+#       with:
+#         name: gitopsctr-plan-${{ matrix.environment }}
+#         path: plans/plan-${{ matrix.environment }}.json
 name: Comment on plans of forks
 
 on:
   workflow_run:
-    workflows: [Plan, gitopsctr] # pull-request.yml, or the workflow that init writes
+    workflows: [gitopsctr]
     types: [completed]
 
 permissions:

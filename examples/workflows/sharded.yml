@@ -7,6 +7,7 @@ on:
 
 permissions:
   contents: write
+  pull-requests: write # reads the reviewed plans and reports the result
   actions: read # checks whether the run that holds a lease has ended
 
 concurrency:
@@ -59,8 +60,8 @@ jobs:
       # State that Terraform could not store is otherwise lost with the runner. It is not redacted: anyone who can read the
       # repository can download it. In a public repository, add a step that copies it to private storage.
       - name: Upload recovery files
-        if: (failure() || cancelled()) && github.event.repository.visibility != 'public'
-        uses: actions/upload-artifact@v7
+        if: (failure() || cancelled()) && github.event.repository.private
+        uses: actions/upload-artifact@v7 # github.com only; see "Other forges" in docs/workflow.md
         with:
           name: gitopsctr-recovery-${{ matrix.shard }}
           path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery

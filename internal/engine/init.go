@@ -3,10 +3,7 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -68,11 +65,13 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or configures a provider; " +
 			"use gitopsctr create for single documents, or gitopsctr demo for an example"}
 	}
-	if result.Files, err = co.proposedFiles(r.Project, proposal, layout); err != nil {
+	if result.Files, err = co.proposedFiles(r, proposal, layout); err != nil {
 		return result, err
 	}
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
-		co.addWorkflow(&result, r.Workflow, proposal)
+		if err := co.addWorkflow(&result, r.Workflow, proposal.Stages); err != nil {
+			return result, err
+		}
 	}
 	for _, f := range result.Files {
 		if !f.Kept && !r.Dry {
@@ -84,21 +83,10 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 	return result, nil
 }
 
-func (co *Checkout) addWorkflow(result *InitResult, dir string, proposal adopt.Proposal) {
-	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml"), Data: []byte(proposal.Workflow(co.trunk()))}
-	if _, err := fs.Stat(co.work, file.Path); err == nil {
-		file.Data, file.Kept = nil, true
-		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
-			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path}, Text: "add the new environments to this workflow"})
-		}
-	}
-	result.Files = append(result.Files, file)
-}
-
-func (co *Checkout) proposedFiles(project string, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
-	documents := []scaffold.Document{scaffold.Project{Name: project}}
+func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
+	documents := []scaffold.Document{scaffold.Project{Name: r.Project}}
 	for _, name := range proposal.Environments {
-		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate)})
+		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != ""})
 	}
 	for _, u := range proposal.Units {
 		documents = append(documents, u)
@@ -123,35 +111,6 @@ func (co *Checkout) propose(d scaffold.Document, layout scaffold.Layout) (Writte
 	file := stem + ".yaml"
 	data, err := scaffold.Text(d, file)
 	return WrittenFile{Path: file, Data: data}, err
-}
-
-// trunk returns the default branch.
-func (co *Checkout) trunk() string {
-	for _, name := range []string{co.store.Clone.KnownDefaultBranch("origin"), co.store.Clone.CurrentBranch()} {
-		if name != "" {
-			return name
-		}
-	}
-	return "main"
-}
-
-// WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
-func (co *Checkout) WorkflowsOf() string {
-	for _, dir := range []string{".github", ".gitea", ".forgejo"} {
-		if info, err := fs.Stat(co.work, dir); err == nil && info.IsDir() {
-			return dir + "/workflows"
-		}
-	}
-	remote := co.store.Remote.URL()
-	switch {
-	case strings.Contains(remote, "github"):
-		return ".github/workflows"
-	case strings.Contains(remote, "codeberg.org"), strings.Contains(remote, "forgejo"):
-		return ".forgejo/workflows"
-	case strings.Contains(remote, "gitea"):
-		return ".gitea/workflows"
-	}
-	return ""
 }
 
 // Summary counts the files: "7 files, 2 kept, 1 Unit skipped".

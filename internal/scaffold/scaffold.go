@@ -71,6 +71,8 @@ type Environment struct {
 	Name string
 	// ChangeGate is "none" or "pullRequest".
 	ChangeGate string
+	// Reviewed adds a policy that compares deployments with the plans of their pull requests.
+	Reviewed bool
 }
 
 // Stem implements Document.
@@ -86,10 +88,17 @@ func (e Environment) Check(file string, data []byte) error {
 
 // YAML implements Document.
 func (e Environment) YAML() string {
+	policy := ""
+	if e.Reviewed {
+		policy = `
+  policy:
+    # warn reports changes that no pull request's plan showed; require blocks them until they are approved.
+    reviewedPlan: warn`
+	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.
   # pullRequest: they wait on a candidate branch until they are merged.
-  changeGate: ` + scalar(e.ChangeGate) + `
+  changeGate: ` + scalar(e.ChangeGate) + policy + `
   # Branches of this environment, in place of the Project's.
   # refs:
   #   desired: gitopsctr/desired/` + e.Name + `

@@ -29,11 +29,13 @@ const (
 func TestPushDelivers(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
-	repo := newRepository(t, r, image, "push.yml")
-	repo.rewrite(t, ".github/workflows", func(workflow string) string { return workflow + showOutputs })
+	repo := newRepository(t, r, image, mainWorkflow)
+	repo.rewrite(t, ".github/workflows", func(workflow string) string {
+		return strings.Replace(workflow, "with: {environment: dev", "id: gitopsctr\n        with: {environment: dev", 1) + showOutputs
+	})
 	repo.commit(t, r, "Show the outputs")
 
-	first := runWorkflow(t, repo, r, "push", "push.yml")
+	first := runWorkflow(t, repo, r, "push", mainWorkflow)
 	if !first.succeeded {
 		t.Fatalf("the first run failed")
 	}
@@ -61,7 +63,7 @@ func TestPushDelivers(t *testing.T) {
 	}
 
 	refs, writes := r.refs(t), r.states.writeCount()
-	second := runWorkflow(t, repo, r, "push", "push.yml")
+	second := runWorkflow(t, repo, r, "push", mainWorkflow)
 	if !second.succeeded {
 		t.Fatalf("the second run failed")
 	}
@@ -80,7 +82,7 @@ func TestPushDelivers(t *testing.T) {
 
 	repo.write(t, "app/check.tf", failingCheck)
 	repo.commit(t, r, "Break the app")
-	third := runWorkflow(t, repo, r, "push", "push.yml")
+	third := runWorkflow(t, repo, r, "push", mainWorkflow)
 	if third.succeeded {
 		t.Errorf("the run with a broken Unit succeeded")
 	}
@@ -121,12 +123,12 @@ resource "terraform_data" "check" {
 func TestPullRequestPlans(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
-	repo := newRepository(t, r, image, "pull-request.yml")
+	repo := newRepository(t, r, image, mainWorkflow)
 	event := pullRequestEvent(t, repo)
 	before := r.refs(t)
 
 	for range 2 {
-		run := runWorkflow(t, repo, r, "pull_request", "pull-request.yml", "--eventpath", event)
+		run := runWorkflow(t, repo, r, "pull_request", mainWorkflow, "--eventpath", event)
 		if !run.succeeded {
 			t.Errorf("the plan failed")
 		}
@@ -160,21 +162,21 @@ func TestPullRequestPlans(t *testing.T) {
 func TestScheduleVerifies(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
-	repo := newRepository(t, r, image, "push.yml", "schedule.yml")
-	if !runWorkflow(t, repo, r, "push", "push.yml").succeeded {
+	repo := newRepository(t, r, image, mainWorkflow)
+	if !runWorkflow(t, repo, r, "push", mainWorkflow).succeeded {
 		t.Fatal("the delivery failed")
 	}
 
 	refs := r.refs(t)
-	if clean := runWorkflow(t, repo, r, "schedule", "schedule.yml"); !clean.succeeded {
+	if clean := runWorkflow(t, repo, r, "schedule", mainWorkflow); !clean.succeeded {
 		t.Errorf("the schedule failed without drift")
 	}
 
 	r.states.rewrite(t, "app", `"input":{"value":"https://dev.example.test"`, `"input":{"value":"https://by.hand"`)
 	writes := r.states.writeCount()
-	drifted := runWorkflow(t, repo, r, "schedule", "schedule.yml")
+	drifted := runWorkflow(t, repo, r, "schedule", mainWorkflow)
 	if drifted.succeeded {
-		t.Errorf("the schedule succeeded with drift, although fail-on says drift")
+		t.Errorf("the schedule succeeded with drift")
 	}
 	if !strings.Contains(drifted.summary, "app") {
 		t.Errorf("the summary does not name the drifted Unit:\n%s", drifted.summary)

@@ -28,12 +28,11 @@ func useHostVariant(t *testing.T, repo *gitDir, r *remote) []string {
 func TestHostVariantDelivers(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
-	repo := newRepository(t, r, image, "push.yml")
-	repo.rewrite(t, ".github/workflows", strings.NewReplacer("      - name: Converge\n",
-		"      - run: touch ~/login\n      - name: Converge\n").Replace)
+	repo := newRepository(t, r, image, mainWorkflow)
+	repo.rewrite(t, ".github/workflows", strings.NewReplacer("# Log in to your cloud here.", "- run: touch ~/login").Replace)
 	repo.write(t, "app/login.tf", `resource "terraform_data" "login" { input = file(pathexpand("~/login")) }`)
 
-	run := runWorkflow(t, repo, r, "push", "push.yml", useHostVariant(t, repo, r)...)
+	run := runWorkflow(t, repo, r, "push", mainWorkflow, useHostVariant(t, repo, r)...)
 	if !run.succeeded {
 		t.Fatal("the run failed")
 	}

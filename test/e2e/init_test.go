@@ -17,7 +17,7 @@ func TestGeneratedWorkflow(t *testing.T) {
 	adopted := &gitDir{path: t.TempDir()}
 	adopted.write(t, "envs/dev/main.tf", "terraform {\n  backend \"http\" { address = \""+r.url+"/state/dev\" }\n}\n")
 	adopted.write(t, ".github/CODEOWNERS", "")
-	gittest.Clone(t, adopted.path, r.repositoryURL())
+	gittest.Clone(t, adopted.path, r.path) // a URL would select the workflow for self-hosted forges
 	gittest.Commit(t, adopted.path, "Add Terraform")
 	runCommand(t, adopted.path, imageBinary(t), "init")
 
@@ -26,12 +26,12 @@ func TestGeneratedWorkflow(t *testing.T) {
 	repo.write(t, file, useLocalAction(t, file, readFile(t, filepath.Join(adopted.path, file))))
 	repo.commit(t, r, "Add the workflow")
 
-	plan := runWorkflow(t, repo, r, "pull_request", "gitopsctr.yml", "--eventpath", pullRequestEvent(t, repo),
+	plan := runWorkflow(t, repo, r, "pull_request", mainWorkflow, "--eventpath", pullRequestEvent(t, repo),
 		"--actor", "dependabot[bot]", "--env", "TF_HTTP_PASSWORD=")
 	if comments := r.forge.comments(); !plan.succeeded || len(comments) != 1 || !strings.Contains(comments[0].Body, "infrastructure") {
 		t.Errorf("want a successful plan that lists the Units, got %v", comments)
 	}
-	push := runWorkflow(t, repo, r, "push", "gitopsctr.yml")
+	push := runWorkflow(t, repo, r, "push", mainWorkflow)
 	if !push.succeeded {
 		t.Fatal("the push failed")
 	}

@@ -88,10 +88,11 @@ func TestPreviewOfPullRequest(t *testing.T) {
 		t.Error("a push to the pull request did not reach its preview")
 	}
 
-	event("pull_request_target", "closed", "closed", label)
+	event("pull_request", "closed", "closed", label)
 	if got := r.git(t, "ls-tree", "-r", "--name-only", "refs/heads/gitopsctr/desired/preview", "units", "stacks", "stack-templates"); got != "" {
 		t.Errorf("the preview is still desired:\n%s", got)
 	}
+	event("pull_request_target", "closed", "closed", label) // where it is allowed, both events fire
 	for name := range r.refs(t) {
 		if strings.Contains(name, "pr-7") {
 			t.Errorf("%s is left of the preview", name)

@@ -102,17 +102,18 @@ func TestDispatchPromotes(t *testing.T) {
 	r := newRemote(t)
 	requests := &pulls{}
 	requests.serve(r.forge)
-	repo := newRepository(t, r, image, "push.yml", "dispatch.yml")
+	repo := newRepository(t, r, image, mainWorkflow)
 	repo.write(t, "deployment/environments/production/environment.yaml", productionEnvironment)
 	repo.write(t, "deployment/environments/production/units/infrastructure.yaml", strings.ReplaceAll(productionUnit, "STATE_URL", r.url+"/state"))
 	repo.commit(t, r, "Describe production")
-	if run := runWorkflow(t, repo, r, "push", "push.yml"); !run.succeeded {
+	if run := runWorkflow(t, repo, r, "push", mainWorkflow); !run.succeeded {
 		t.Fatal("dev was not delivered")
 	}
 
 	dispatch := func(operation string) job {
 		t.Helper()
-		run := runWorkflow(t, repo, r, "workflow_dispatch", "dispatch.yml", "--input", "environment=production", "--input", "operation="+operation)
+		run := runWorkflow(t, repo, r, "workflow_dispatch", mainWorkflow,
+			"--input", "from=dev", "--input", "environment=production", "--input", "operation="+operation)
 		if !run.succeeded {
 			t.Fatalf("%s failed", operation)
 		}

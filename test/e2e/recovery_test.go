@@ -22,13 +22,16 @@ func TestRejectedStateIsUploaded(t *testing.T) {
 	for _, variant := range variants {
 		t.Run(variant, func(t *testing.T) {
 			r := newRemote(t)
-			repo := newRepository(t, r, image, "push.yml")
+			repo := newRepository(t, r, image, mainWorkflow)
 			options := []string{"--env", "TF_PLUGIN_CACHE_DIR=/github/home/providers"} // must not stay root's either
 			if variant == "host" {
 				options = useHostVariant(t, repo, r)
 			}
+			event := filepath.Join(t.TempDir(), "event.json")
+			gittest.Write(t, event, `{"repository": {"private": true, "default_branch": "main"}}`)
+			options = append(options, "--eventpath", event)
 			r.states.readOnly.Store(true)
-			if run := runWorkflow(t, repo, r, "push", "push.yml", options...); run.succeeded || !strings.Contains(run.log, "uploaded errored.tfstate") {
+			if run := runWorkflow(t, repo, r, "push", mainWorkflow, options...); run.succeeded || !strings.Contains(run.log, "uploaded errored.tfstate") {
 				t.Error("want a failed run that uploads errored.tfstate")
 			}
 		})

@@ -11,12 +11,15 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
 const (
 	projectRoot = "../.."
 	// actionDir is where a workflow of the test repository finds the Action.
 	actionDir = ".gitopsctr-action"
+	// mainWorkflow is the workflow that init writes. The tests render it for dev alone.
+	mainWorkflow = "gitopsctr.yml"
 )
 
 // newRepository makes the clone that a runner would have: testdata/repository with one of the project's own example
@@ -32,6 +35,14 @@ func newRepository(t *testing.T, r *remote, image string, workflows ...string) *
 	})
 	for _, name := range workflows {
 		text := readFile(t, filepath.Join(projectRoot, "examples", "workflows", name))
+		if name == mainWorkflow {
+			data, err := scaffold.Workflow{Branch: "main", Stages: [][]string{{"dev"}}}.YAML()
+			if err != nil {
+				t.Fatal(err)
+			}
+			text = string(data)
+			repo.write(t, "deployment/environments/dev/environment.yaml", scaffold.Environment{Name: "dev", ChangeGate: "none", Reviewed: true}.YAML())
+		}
 		repo.write(t, filepath.Join(".github", "workflows", name), useLocalAction(t, name, text))
 	}
 	repo.write(t, filepath.Join(actionDir, "upload", "action.yml"), uploadStandIn)

@@ -1,0 +1,55 @@
+# Checks and plans the candidates of a gated environment, and deploys them after the merge.
+# Commit this file to the environment's desired branch, where gitopsctr keeps it. If that branch does not exist yet, create it with
+# only this file. Then require the check "candidate" for the branch.
+name: Gate production
+
+on:
+  pull_request: {branches: [gitopsctr/desired/production]}
+  merge_group:
+  push:
+    branches: [gitopsctr/desired/production]
+    paths-ignore: [".github/**", ".gitea/**", ".forgejo/**"]
+
+permissions: {contents: read}
+
+jobs:
+  candidate:
+    if: github.event_name != 'push'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The candidate itself, not the forge's merge commit.
+          ref: ${{ github.event.pull_request.head.sha || github.event.merge_group.head_sha }}
+          persist-credentials: false
+      - uses: gitopsctr/gitopsctr@v1
+        with: {operation: check-candidate}
+
+  plan:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    permissions: {contents: read, pull-requests: write}
+    steps:
+      - {uses: actions/checkout@v7, with: {ref: main, persist-credentials: false}}
+      # Log in to your cloud here, with a read-only role.
+      - uses: gitopsctr/gitopsctr@v1
+        with: {operation: plan, environment: production}
+
+  deploy:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-latest
+    permissions: {contents: write, pull-requests: write, actions: read}
+    concurrency: gitopsctr-production
+    steps:
+      - {uses: actions/checkout@v7, with: {ref: main, persist-credentials: false}}
+      # Log in to your cloud here.
+      - uses: gitopsctr/gitopsctr@v1
+        with: {operation: converge, environment: production, authored: "false"}
+      # Saves state that Terraform could not store. It contains secrets: in a public repository, copy it to private storage instead.
+      - if: (failure() || cancelled()) && github.event.repository.private
+        uses: actions/upload-artifact@v7 # github.com only; see "Other forges" in docs/workflow.md
+        with:
+          name: gitopsctr-recovery-production
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
