@@ -8,11 +8,11 @@ package forge
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/go-github/v88/github"
@@ -36,6 +36,10 @@ type Options struct {
 
 // A Repository is an authenticated client for one repository. It is safe for concurrent use.
 type Repository struct {
+	// Merges finds merged pull requests.
+	Merges *Merges
+
+	login       atomic.Pointer[string]
 	client      *github.Client
 	owner, name string
 	sleep       func(context.Context, time.Duration) error
@@ -70,7 +74,9 @@ func Open(o Options) (*Repository, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the forge: %w", err)
 	}
-	return &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep, maxWait: cmp.Or(o.MaxWait, time.Minute)}, nil
+	r := &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep, maxWait: cmp.Or(o.MaxWait, time.Minute)}
+	r.Merges = newMerges(r)
+	return r, nil
 }
 
 // authorized adds the token to requests for one host, and to no others.
@@ -85,25 +91,4 @@ func (a authorized) RoundTrip(req *http.Request) (*http.Response, error) {
 		req.Header.Set("Authorization", "Bearer "+a.token)
 	}
 	return a.next.RoundTrip(req)
-}
-
-// Login returns the token's user, or "" if it has none, like a job's own token.
-func (r *Repository) Login(ctx context.Context) (string, error) {
-	var user *github.User
-	err := r.do(ctx, "look up the token's user", retryable, func() (resp *github.Response, err error) {
-		user, resp, err = r.client.Users.Get(ctx, "")
-		return resp, err
-	})
-	if errors.Is(err, ErrForbidden) || errors.Is(err, ErrNotFound) {
-		return "", nil
-	}
-	return user.GetLogin(), err
-}
-
-// IsOwnAuthor reports whether an author is the token's user. login is "" for a job's own token, which writes as a bot.
-func IsOwnAuthor(author string, bot bool, login string) bool {
-	if login != "" {
-		return author == login
-	}
-	return bot || author == "gitea-actions" || author == "forgejo-actions"
 }

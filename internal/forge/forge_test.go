@@ -227,6 +227,7 @@ func TestLogin(t *testing.T) {
 		t.Errorf("a job's token: want no user, got %q, %v", got, err)
 	}
 	s.User = "robot"
+	r, _ = open(t, s.URL)
 	if got, err := r.Login(t.Context()); got != "robot" || err != nil {
 		t.Errorf("want robot, got %q, %v", got, err)
 	}

@@ -2,7 +2,6 @@ package forge
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 
@@ -48,33 +47,6 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 		p.HeadRef = ""
 	}
 	return p, nil
-}
-
-// MergedPullRequest returns the number of the pull request that brought a commit into a branch, 0 for none.
-func (r *Repository) MergedPullRequest(ctx context.Context, sha, branch string) (int, error) {
-	var found []*github.PullRequest
-	err := r.do(ctx, "find the pull request of a commit", retryable, func() (resp *github.Response, err error) {
-		found, resp, err = r.client.PullRequests.ListPullRequestsWithCommit(ctx, r.owner, r.name, sha,
-			&github.ListOptions{PerPage: pageSize})
-		return resp, err
-	})
-	if errors.Is(err, ErrNotFound) { // Gitea and Forgejo have a different endpoint
-		one := &github.PullRequest{}
-		_, err = r.get(ctx, "find the pull request of a commit", "commits/"+sha+"/pull", one)
-		if errors.Is(err, ErrNotFound) {
-			return 0, nil
-		}
-		found = []*github.PullRequest{one}
-	}
-	if err != nil {
-		return 0, err
-	}
-	for _, p := range found {
-		if p.MergedAt != nil && p.GetBase().GetRef() == branch {
-			return p.GetNumber(), nil
-		}
-	}
-	return 0, nil
 }
 
 // FindPullRequest returns the open pull request of two branches of this repository, or nil.

@@ -30,6 +30,30 @@ func (r *Repository) get(ctx context.Context, op, path string, out any) (next in
 	return r.request(ctx, op, http.MethodGet, path, nil, out)
 }
 
+// query sends a GraphQL query and decodes its result into data.
+func (r *Repository) query(ctx context.Context, op, query string, variables map[string]string, data any) error {
+	body := struct {
+		Query     string            `json:"query"`
+		Variables map[string]string `json:"variables,omitempty"`
+	}{query, variables}
+	answer := struct {
+		Errors []struct{ Message string }
+		Data   any
+	}{Data: data}
+	err := r.do(ctx, op, retryable, func() (*github.Response, error) {
+		req, err := r.client.NewRequest(ctx, http.MethodPost, "graphql", body)
+		if err != nil {
+			return nil, err
+		}
+		req.URL = req.URL.JoinPath("../../graphql") // /graphql on github.com, /api/graphql beside /api/v3 on Enterprise Server
+		return r.client.Do(req, &answer)
+	})
+	if err == nil && len(answer.Errors) > 0 {
+		return &Error{Op: op, Status: http.StatusOK, Message: answer.Errors[0].Message}
+	}
+	return err
+}
+
 const pageSize = 100
 
 // list visits each item of a paginated list once, until visit returns false. A page without a new item ends the list, because a

@@ -18,7 +18,7 @@ const Timeout = 3 * time.Minute
 
 // A Notifier reports one workflow run for one environment.
 type Notifier struct {
-	// Open returns the repository on the forge. It makes no request.
+	// Open returns the repository on the forge. It makes no request. Reports share cached answers if it returns the same one.
 	Open func() (*forge.Repository, error)
 	// ServerURL, APIURL and Repository ("owner/name") are used for links.
 	ServerURL, APIURL, Repository string

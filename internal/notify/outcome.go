@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
@@ -38,6 +39,7 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 		Key: n.key(), By: n.runAt(deployed.Commit), Line: markdown.OutcomeHeadline(deployed.Run),
 		Body: func(limit int) string { return markdown.OutcomePage(deployed.Run, n.page(limit)) },
 	}}
+	d.resolves = markdown.Settled(d.text.Line) || slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
 	if err := d.announce(ctx, deployed); !denied(err) {
 		return d.url, err
 	}
@@ -51,13 +53,15 @@ type delivery struct {
 	text     comments.Text
 	seen     map[int]bool
 	url      string
+	resolves bool // the outcome replaces earlier failures
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
-func (d *delivery) announce(ctx context.Context, deployed Deployment) (err error) {
+func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	number := deployed.Merged
 	if deployed.Pushed {
-		if number, err = d.forge.MergedPullRequest(ctx, deployed.Commit, deployed.Branch); err != nil {
+		pull, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
+		if number = pull.Number; err != nil {
 			return nil //nolint:nilerr // no pull request is known to miss the outcome
 		}
 	}
@@ -73,23 +77,29 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) (err error
 }
 
 // catchUp posts on pull requests whose plan has changes but no outcome, because their run was skipped or cancelled. A success
-// also replaces earlier failures. Any other outcome of an earlier run ends the search.
+// or an approval also replaces earlier failures. Any other outcome of an earlier run ends the search.
 func (d *delivery) catchUp(ctx context.Context, branch string, commits []string) error {
 	for _, commit := range commits {
-		number, err := d.forge.MergedPullRequest(ctx, commit, branch)
+		pull, err := d.forge.Merges.Find(ctx, commit, branch)
 		if err != nil {
 			return nil //nolint:nilerr // no pull request is known to miss the outcome
 		}
-		if number == 0 || d.seen[number] {
+		if pull.Number == 0 || d.seen[pull.Number] {
 			continue
 		}
-		d.seen[number] = true
-		thread := d.thread(number)
-		status, err := thread.Status(ctx, d.text.Key)
+		d.seen[pull.Number] = true
+		all, err := d.forge.Merges.Comments(ctx, pull)
+		if errors.Is(err, forge.ErrSearchLimit) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		thread := d.thread(pull.Number)
+		status, err := thread.Status(ctx, all, d.text.Key)
 		switch settled := markdown.Settled(status.Line); {
 		case err != nil:
 			return err
-		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !markdown.Settled(d.text.Line)):
+		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !d.resolves):
 			return nil
 		case status.HasOutcome, status.Line != "" && !settled:
 			if err := d.post(ctx, thread); err != nil {

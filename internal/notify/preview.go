@@ -29,11 +29,13 @@ func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
 	thread := &comments.Thread{Forge: f, Number: p.PullRequest, Pause: n.Pause}
 	key := n.key() + " preview " + p.Partition
 	if len(p.Endpoints) == 0 {
-		status, err := thread.Status(ctx, key)
+		all, err := f.Comments(ctx, p.PullRequest)
 		if denied(err) {
 			return nil
+		} else if err != nil {
+			return err
 		}
-		if err != nil || status.Line == "" {
+		if status, err := thread.Status(ctx, all, key); err != nil || status.Line == "" {
 			return err
 		}
 	}

@@ -79,7 +79,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
 	u.Details, u.CheckOutput = maskedNotes(u.Details, hide), hide(u.CheckOutput)
 	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
-	u.Approval = hide(u.Approval)
+	u.Approval, u.Approver, u.NeededApproval = hide(u.Approval), hide(u.Approver), hide(u.NeededApproval)
 	u.Changes.OutputNames = masked(u.Changes.OutputNames, hide, maskedText)
 	u.Changes.Resources = masked(u.Changes.Resources, hide, maskedChange)
 	u.Changes.External = masked(u.Changes.External, hide, maskedChange)

@@ -49,6 +49,8 @@ type UnitResult struct {
 	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code that lifted such a block.
 	Blocked  bool
 	Approval string
+	// Approver gave that Approval. NeededApproval is the code that would lift the block, if one can.
+	Approver, NeededApproval string
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.

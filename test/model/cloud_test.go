@@ -97,18 +97,21 @@ const toolOutput = "raw tool output"
 // A simulator is the driver of one job.
 type simulator struct {
 	drivertest.Stub
-	cloud *cloud
-	job   *job
+	cloud    *cloud
+	job      *job
+	deferred string
 }
 
 func (simulator) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true, Replaces: true}
 }
 
+func (simulator) Plan(context.Context, driver.Unit) (driver.Plan, error) { return driver.Plan{}, nil }
+
 func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	source, value := u.Spec.Get("source"), valueOf(u.Spec)
 	id, err := s.change(ctx, u, "update", value)
-	return driver.Result{Result: document.NewMap(
+	return driver.Result{Deferred: s.deferred, Result: document.NewMap(
 		document.NewField("applied", document.NewMap(
 			document.NewField("sourceRevision", source.Get("revision")), document.NewField("path", source.Get("path")))),
 		document.NewField("outputs", document.NewMap(document.NewField("value", document.NewString(value+s.job.outputSuffix)),

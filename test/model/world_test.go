@@ -39,6 +39,8 @@ type world struct {
 	extra map[string]string
 	// outputSuffix is that of the jobs that start from now on.
 	outputSuffix string
+	// deferred is the work that their drivers postpone.
+	deferred string
 
 	remote *remote
 	cloud  *cloud

@@ -5,12 +5,6 @@
 // The package knows nothing about tools, Git or forges.
 package changeset
 
-import (
-	"maps"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-)
-
 // An Action is one thing that happens to a resource.
 type Action string
 
@@ -35,46 +29,28 @@ func (a Action) includes(b Action) bool {
 	return a == b || a == Replace && (b == Update || b == Create)
 }
 
+// An Order says which half of a replacement comes first. It is empty for other actions, and if the driver has no choice.
+type Order string
+
+// The orders.
+const (
+	CreateFirst  Order = "create-first"
+	DestroyFirst Order = "destroy-first"
+)
+
+// OutputPrefix begins the address of a Terraform output.
+const OutputPrefix = "output."
+
 // A Resource is one planned action. A resource that is moved and updated appears twice.
 type Resource struct {
 	Address       string
 	Action        Action
+	Order         Order
 	Before, After Value
+	// LeftoverOf is the address of the resource whose failed creation or replacement left this object behind, or "".
+	// A tainted object has that address itself, and a deposed one has its own.
+	LeftoverOf string
 }
 
 // A Redactor replaces the secrets in a string.
 type Redactor func(string) string
-
-// attributes returns the new values of the attributes that the action sets, by JSON Pointer.
-func (r Resource) attributes() map[string]Value {
-	changed := map[string]Value{}
-	if r.Action == Replace {
-		diff(changed, "", Value{}, r.After)
-	}
-	if r.Action != Destroy && r.Action != Forget {
-		diff(changed, "", r.Before, r.After)
-	}
-	return changed
-}
-
-// diff descends into objects and single nested blocks. Any other list is one attribute, because its indexes are not stable.
-func diff(changed map[string]Value, path string, before, after Value) {
-	switch {
-	case equal(before, after):
-	case before.sensitive || after.sensitive: // even its keys are secret
-		changed[path] = after.Sensitive()
-	case before.objectOrNull() && after.objectOrNull() && len(before.fields)+len(after.fields) > 0:
-		keys := map[string]Value{}
-		maps.Copy(keys, before.fields)
-		maps.Copy(keys, after.fields)
-		for key := range keys {
-			diff(changed, path+"/"+document.PointerToken(key), before.fields[key], after.fields[key])
-		}
-	case after.block() && before.block():
-		diff(changed, path+"/0", before.items[0], after.items[0])
-	case after.block() && before.null():
-		diff(changed, path+"/0", Value{}, after.items[0])
-	default:
-		changed[path] = after
-	}
-}

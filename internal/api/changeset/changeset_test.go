@@ -49,27 +49,45 @@ func TestCompare(t *testing.T) {
 	update := func(after string, unknown ...string) []Resource { return change(Update, old, after, unknown...) }
 	resize, retag, both := update("{size: 2, tags: {a: x}}"), update("{size: 1, tags: {a: z}}"), update("{size: 2, tags: {a: z}}")
 	rules := update("{rules: [{port: 22, from: '?'}, {port: 443, from: all}]}", "/rules/0/from")
+	pod := func(app, proxy string) string { return "{c: [{name: app, " + app + "}, {name: proxy, " + proxy + "}]}" }
+	base, newApp, newBoth := pod("v: 1", "v: 1"), pod("v: 2", "v: 1"), pod("v: 2", "v: 2")
+	app, proxy := change(Update, base, newApp), change(Update, base, pod("v: 1", "v: 2"))
+	added := func(item string) []Resource {
+		return change(Update, base, strings.Replace(base, "]", ", "+item+"]", 1))
+	}
+	replace, create, bare := change(Replace, old, "{size: 2, tags: {a: x}}"), change(Create, "{}", old), change(Create, "{}", "{size: 1}")
 	for name, c := range map[string]struct {
 		reviewed, plan []Resource
 		want           string
 	}{
-		"fewer attributes":           {both, resize, ""},
-		"two pull requests":          {slices.Concat(resize, retag), both, ""},
-		"another attribute":          {resize, both, "update db: unreviewed value for tags/a"},
-		"another value":              {resize, update("{size: 3, tags: {a: x}}"), "update db: unreviewed value for size"},
-		"another type":               {resize, update("{size: '2', tags: {a: x}}"), "update db: unreviewed value for size"},
-		"a removed attribute":        {resize, update("{size: 2}"), "update db: unreviewed value for tags/a"},
-		"reverted drift":             {resize, change(Update, "{size: 1, tags: {a: q}}", "{size: 2, tags: {a: x}}"), "update db: unreviewed value for tags/a"},
-		"unknown at review":          {update(old, "/tags"), retag, ""},
-		"unknown only at apply":      {resize, update(old, "/size"), "update db: unreviewed value for size"},
-		"unknown forces replacement": {update(old, ""), change(Replace, old, old), "replace db: not in the reviewed plan"},
-		"replacement is not needed":  {change(Replace, old, "{size: 2, tags: {a: x}}"), resize, ""},
-		"replacement is resumed":     {change(Replace, old, old), change(Create, "{}", old), ""},
-		"replacement is no deletion": {change(Replace, old, old), change(Destroy, old, "{}"), "destroy db: not in the reviewed plan"},
-		"a set is sorted again":      {rules, update("{rules: [{port: 443, from: all}, {port: 22, from: vpn}]}"), ""},
-		"one pattern, two elements":  {rules, update("{rules: [{port: 22, from: all}, {port: 22, from: vpn}]}"), "update db: unreviewed value for rules"},
-		"a known list is reordered":  {update("{args: [a, b]}"), update("{args: [b, a]}"), "update db: unreviewed value for args"},
-		"large numbers are exact":    {update("{size: 9007199254740992}"), update("{size: 9007199254740993}"), "update db: unreviewed value for size"},
+		"replacement after another deployment": {replace, change(Replace, "{size: 1, tags: {a: z}}", "{size: 2, tags: {a: z}}"), ""},
+		"replacement with another change":      {replace, change(Replace, old, "{size: 2, tags: {a: z}}"), "replace db: unreviewed value for tags/a"},
+		"created without an attribute":         {create, bare, "create db: unreviewed value for tags/a"},
+		"the omission was reviewed":            {slices.Concat(create, bare), bare, ""},
+		"an unknown value is null":             {change(Create, "{}", old, "/tags"), bare, ""},
+		"two named items together":             {slices.Concat(app, proxy), change(Update, base, newBoth), ""},
+		"two named items in turn":              {proxy, change(Update, newApp, newBoth), ""},
+		"another named item":                   {app, change(Update, base, newBoth), "update db: unreviewed value for c"},
+		"named items are reordered":            {app, change(Update, base, "{c: [{name: proxy, v: 1}, {name: app, v: 2}]}"), "update db: unreviewed value for c"},
+		"part of a new item":                   {added("{name: log, root: false}"), added("{name: log}"), "update db: unreviewed value for c"},
+		"a repeated name":                      {app, added("{name: app, v: 2}"), "update db: unreviewed value for c"},
+		"fewer attributes":                     {both, resize, ""},
+		"two pull requests":                    {slices.Concat(resize, retag), both, ""},
+		"another attribute":                    {resize, both, "update db: unreviewed value for tags/a"},
+		"another value":                        {resize, update("{size: 3, tags: {a: x}}"), "update db: unreviewed value for size"},
+		"another type":                         {resize, update("{size: '2', tags: {a: x}}"), "update db: unreviewed value for size"},
+		"a removed attribute":                  {resize, update("{size: 2}"), "update db: unreviewed value for tags/a"},
+		"reverted drift":                       {resize, change(Update, "{size: 1, tags: {a: q}}", "{size: 2, tags: {a: x}}"), "update db: unreviewed value for tags/a"},
+		"unknown at review":                    {update(old, "/tags"), retag, ""},
+		"unknown only at apply":                {resize, update(old, "/size"), "update db: unreviewed value for size"},
+		"unknown forces replacement":           {update(old, ""), change(Replace, old, old), "replace db: not in the reviewed plan"},
+		"replacement is not needed":            {change(Replace, old, "{size: 2, tags: {a: x}}"), resize, ""},
+		"replacement is resumed":               {change(Replace, old, old), change(Create, "{}", old), ""},
+		"replacement is no deletion":           {change(Replace, old, old), change(Destroy, old, "{}"), "destroy db: not in the reviewed plan"},
+		"a set is sorted again":                {rules, update("{rules: [{port: 443, from: all}, {port: 22, from: vpn}]}"), ""},
+		"one pattern, two elements":            {rules, update("{rules: [{port: 22, from: all}, {port: 22, from: vpn}]}"), "update db: unreviewed value for rules"},
+		"a known list is reordered":            {update("{args: [a, b]}"), update("{args: [b, a]}"), "update db: unreviewed value for args"},
+		"large numbers are exact":              {update("{size: 9007199254740992}"), update("{size: 9007199254740993}"), "update db: unreviewed value for size"},
 	} {
 		if got := fmt.Sprint(Compare(c.plan, stored(t, c.reviewed...), redact)); got != "["+c.want+"]" {
 			t.Errorf("%s: want [%s], got %s", name, c.want, got)
@@ -78,9 +96,14 @@ func TestCompare(t *testing.T) {
 }
 
 func TestRecordsDoNotDependOnSecrets(t *testing.T) {
+	item := func(name, value Value) Value { return Object(map[string]Value{"name": name, "value": value}) }
+	named := List(item(String("a"), String("old")), item(String("c"), String("old")))
+	before := Object(map[string]Value{"env": named, "users": named})
 	plan := func(marked, known string) Resource {
 		secret := String(marked).Sensitive()
-		return Resource{Address: "user[" + known + "]", Action: Create, After: Object(map[string]Value{
+		return Resource{Address: "user[" + known + "]", Action: Update, Before: before, After: Object(map[string]Value{
+			"env":      List(item(String("a"), secret), item(String(known), String("b")), item(String("c"), String(known))),
+			"users":    List(item(String("a"), secret), item(secret, String("b"))),
 			"password": secret,
 			"list":     List(String("a"), secret, Object(map[string]Value{known: String("b")})),
 			"keys":     Object(map[string]Value{marked: String("c")}).Sensitive(),
@@ -174,15 +197,15 @@ func TestRandomPlans(t *testing.T) {
 		expect("the same plan", 0, plan...)
 		expect("a part of it", 0, plan[g.IntN(len(plan)):]...)
 		r := plan[0]
-		expect("resolved unknowns", 0, Resource{r.Address, r.Action, r.Before, g.resolve(r.After)})
+		expect("resolved unknowns", 0, Resource{Address: r.Address, Action: r.Action, Before: r.Before, After: g.resolve(r.After)})
 		for _, action := range actions {
-			expect("an added resource", 1, append(slices.Clone(plan), Resource{"other", action, r.Before, r.After})...)
+			expect("an added resource", 1, append(slices.Clone(plan), Resource{Address: "other", Action: action, Before: r.Before, After: r.After})...)
 			if lesser := r.Action == Replace && (action == Update || action == Create); action != r.Action && !lesser {
-				expect("an added action", 1, append(slices.Clone(plan), Resource{r.Address, action, r.Before, r.After})...)
+				expect("an added action", 1, append(slices.Clone(plan), Resource{Address: r.Address, Action: action, Before: r.Before, After: r.After})...)
 			}
 		}
 		if r.Action != Destroy && r.Action != Forget {
-			expect("an added attribute", 1, Resource{r.Address, r.Action, r.Before, r.After.With("other", g.value(0))})
+			expect("an added attribute", 1, Resource{Address: r.Address, Action: r.Action, Before: r.Before, After: r.After.With("other", g.value(0))})
 		}
 	}
 }

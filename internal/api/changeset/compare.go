@@ -1,7 +1,6 @@
 package changeset
 
 import (
-	"maps"
 	"slices"
 	"strings"
 )
@@ -27,29 +26,110 @@ func Compare(plan []Resource, reviewed []Change, redact Redactor) []Difference {
 	for _, c := range reviewed {
 		byAddress[c.Address] = append(byAddress[c.Address], c)
 	}
+	reviewOf := func(address string) review {
+		if byAddress[address] == nil {
+			address = redact(address)
+		}
+		return review{byAddress[address], redact}
+	}
 	var differences []Difference
 	for _, r := range plan {
-		shown := byAddress[r.Address]
-		if shown == nil {
-			shown = byAddress[redact(r.Address)]
+		shown := reviewOf(r.Address)
+		reviewedAction := slices.ContainsFunc(shown.changes, func(c Change) bool { return c.Action.includes(r.Action) })
+		var paths []string
+		if reviewedAction {
+			paths = shown.unreviewed(r)
 		}
-		if !slices.ContainsFunc(shown, func(c Change) bool { return c.Action.includes(r.Action) }) {
-			differences = append(differences, Difference{Change: r.Change(redact)})
-		} else if paths := r.unreviewed(shown, redact); len(paths) > 0 {
+		if r.LeftoverOf != "" && (!reviewedAction || len(paths) > 0) && reviewOf(r.LeftoverOf).leaves(r) {
+			if reviewedAction, paths = true, nil; r.Action == Replace {
+				paths = shown.unreviewed(r.creation())
+			}
+		}
+		if !reviewedAction || len(paths) > 0 {
 			differences = append(differences, Difference{Change: r.Change(redact), Unreviewed: paths})
 		}
 	}
 	return differences
 }
 
-func (r Resource) unreviewed(shown []Change, redact Redactor) []string {
+// A review holds the reviewed changes of one address.
+type review struct {
+	changes []Change
+	redact  Redactor
+}
+
+// has reports whether an action was reviewed. A change without an order matches any.
+func (v review) has(action Action, order Order) bool {
+	return slices.ContainsFunc(v.changes, func(c Change) bool { return c.Action == action && (c.Order == "" || c.Order == order) })
+}
+
+// leaves reports whether the removal of a leftover only finishes a reviewed change that failed.
+func (v review) leaves(r Resource) bool {
+	switch {
+	case r.Action == Forget:
+		return v.has(Create, "")
+	case !r.Action.Destructive(), v.has(Forget, ""): // it may be the object that was to be kept
+		return false
+	case r.Action == Destroy:
+		return v.has(Create, "") || v.has(Replace, CreateFirst)
+	}
+	return v.has(Create, "") || v.has(Replace, r.Order)
+}
+
+// unreviewed returns the redacted names of the attributes that no reviewed change allows.
+func (v review) unreviewed(r Resource) []string {
+	changed := r.edits()
+	if r.Action == Create || r.Action == Run {
+		for _, path := range v.omitted(r) {
+			changed[path] = edit{}
+		}
+	}
+	var names []string
+	for path, e := range changed {
+		if !v.allows(r.After, path, e) {
+			names = append(names, strings.TrimPrefix(redactPath(path, v.redact), "/"))
+		}
+	}
+	if r.Action == Replace && !v.has(Replace, r.Order) {
+		names = append(names, "(order)")
+	}
+	slices.Sort(names)
+	return names
+}
+
+// omitted returns the attributes that a new object lacks although every review showed them. Leaving one out is not doing less:
+// it selects a default that nobody saw.
+func (v review) omitted(r Resource) []string {
+	reviews, count := 0, map[string]int{}
+	for _, c := range v.changes {
+		if c.Action.includes(r.Action) {
+			reviews++
+			for path := range c.Attributes {
+				count[path]++
+			}
+		}
+	}
 	var paths []string
-	for _, path := range slices.Sorted(maps.Keys(r.attributes())) {
-		if !slices.ContainsFunc(shown, func(c Change) bool { return c.allows(r.After, path, redact) }) {
-			paths = append(paths, strings.TrimPrefix(redactPath(path, redact), "/"))
+	for path, n := range count {
+		if n == reviews && r.After.lacks(path) {
+			paths = append(paths, path)
 		}
 	}
 	return paths
+}
+
+// allows reports whether an edit was reviewed as a whole or item by item.
+func (v review) allows(resource Value, path string, e edit) bool {
+	if slices.ContainsFunc(v.changes, func(c Change) bool { return c.allows(resource, path, v.redact) }) {
+		return true
+	}
+	items := e.items(path)
+	for path, item := range items {
+		if !v.allows(resource, path, item) {
+			return false
+		}
+	}
+	return len(items) > 0
 }
 
 // allows reports whether the change has a matching pattern for an attribute of a resource, or for one of its parents.

@@ -38,7 +38,8 @@ type Unit struct {
 type Change struct {
 	Address    string             `json:"address"`
 	Action     Action             `json:"action"`
-	Attributes map[string]Pattern `json:"attributes,omitempty"`
+	Order      Order              `json:"order,omitempty"`
+	Attributes map[string]Pattern `json:"attributes,omitzero"`
 }
 
 // NewRecord returns a record that allows nothing.
@@ -48,15 +49,26 @@ func NewRecord(environment string) *Record {
 
 // Change returns the stored form of the resource.
 func (r Resource) Change(redact Redactor) Change {
-	c := Change{Address: redact(r.Address), Action: r.Action, Attributes: map[string]Pattern{}}
-	for path, value := range r.attributes() {
+	c := Change{Address: redact(r.Address), Action: r.Action, Order: r.Order}
+	if r.Action != Destroy && r.Action != Forget {
+		c.Attributes = map[string]Pattern{}
+	}
+	if r.Action == Replace { // an interrupted replacement resumes as a creation
+		c.store(r.creation().edits(), redact)
+	}
+	c.store(r.edits(), redact)
+	return c
+}
+
+func (c Change) store(changed edits, redact Redactor) {
+	for path, e := range changed {
 		redacted := redactPath(path, redact)
 		if redacted != path { // several attributes may now share this path
-			value = value.Sensitive()
+			e.after = e.after.Sensitive()
 		}
-		c.Attributes[redacted] = patternOf(value, redact)
+		c.Attributes[redacted] = patternOf(e.after, redact)
+		c.store(e.items(path), redact)
 	}
-	return c
 }
 
 // redactPath redacts the unescaped keys of a JSON Pointer.
@@ -90,6 +102,13 @@ func Decode(from io.Reader) (*Record, error) {
 	}
 	if r.Format != format {
 		return nil, fmt.Errorf("not a plan record: the field \"format\" must be %q", format)
+	}
+	for _, unit := range r.Units {
+		for i, c := range unit.Changes { // earlier releases recorded only the address of these
+			if c.Attributes == nil && (c.Action == Run || c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)) {
+				unit.Changes[i].Attributes = map[string]Pattern{"": {Any: true}}
+			}
+		}
 	}
 	return &r, nil
 }

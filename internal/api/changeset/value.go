@@ -85,13 +85,22 @@ func (v Value) block() bool        { return len(v.items) == 1 && len(v.items[0].
 func (v Value) at(path string) Value {
 	keys, _ := document.ParsePointer(path) // diff builds valid pointers
 	for _, key := range keys {
-		if v.block() {
-			v = v.items[0]
-		} else {
+		switch {
+		case v.items == nil:
 			v = v.fields[key]
+		case key == "0" && v.block():
+			v = v.items[0]
+		default:
+			v = v.byName()[key]
 		}
 	}
 	return v
+}
+
+// lacks reports whether the part at a path is null. The path comes from a record, and may be malformed.
+func (v Value) lacks(path string) bool {
+	_, err := document.ParsePointer(path)
+	return err == nil && v.at(path).null()
 }
 
 func (v Value) contains(matches func(Value) bool) bool {

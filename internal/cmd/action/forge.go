@@ -16,12 +16,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// openForge opens the job's repository on the forge.
+// openForge opens the job's repository on the forge, once.
 func (s *step) openForge() (*forge.Repository, error) {
 	if !s.hasForge() {
 		return nil, errors.New("there is no forge to ask: GITHUB_REPOSITORY is not set")
 	}
-	return s.process.Forge(s.event.APIURL, s.event.Repository, s.gh.GetInput("github-token"))
+	var err error
+	if s.forge == nil {
+		s.forge, err = s.process.Forge(s.event.APIURL, s.event.Repository, s.gh.GetInput("github-token"))
+	}
+	return s.forge, err
 }
 
 func (s *step) hasForge() bool { return s.process.Forge != nil && s.event.Repository != "" }

@@ -77,6 +77,7 @@ type step struct {
 	event   Event
 	gh      *githubactions.Action
 	log     *workflow
+	forge   *forge.Repository // see openForge
 	// all collects the results of all operations, because the runner limits annotations per step.
 	all   report.Run
 	tally tally

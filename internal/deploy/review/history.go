@@ -5,13 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// maxCommits bounds the search for pull requests. Each commit costs up to three requests.
+// maxCommits bounds the search for pull requests.
 const maxCommits = 100
 
 // A reviewedPlan is the part of one record that concerns one Unit.
@@ -30,9 +32,15 @@ func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[revie
 	return func(yield func(reviewedPlan, error) bool) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if len(r.policy.Files) > 0 || r.policy.PullRequests == nil {
-			r.fromFiles(s, yield)
-		} else if err := r.fromPullRequests(ctx, s, yield); err != nil {
+		start, versions, err := r.beforeDeferral(ctx, s)
+		switch {
+		case err != nil:
+		case len(r.policy.Files) > 0 || r.policy.PullRequests == nil:
+			r.fromFiles(s.Unit.Name, versions, yield)
+		default:
+			err = r.fromPullRequests(ctx, start, yield)
+		}
+		if err != nil {
 			yield(reviewedPlan{}, fmt.Errorf("the search for reviewed plans stopped: %w", err))
 		}
 	}
@@ -49,11 +57,12 @@ func (r *Reviewer) initial(s Subject) Subject {
 	return s
 }
 
-func (r *Reviewer) fromFiles(s Subject, yield func(reviewedPlan, error) bool) {
+// fromFiles accepts the plans that were made while one of the given versions of the Unit was deployed.
+func (r *Reviewer) fromFiles(name string, versions []string, yield func(reviewedPlan, error) bool) {
 	for _, record := range r.policy.Files {
-		unit, planned := record.Units[s.Unit.Name]
+		unit, planned := record.Units[name]
 		var problem error
-		if unit.Deployed != s.deployed() {
+		if !slices.Contains(versions, unit.Deployed) {
 			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
 		}
 		if planned && !yield(reviewedPlan{"the plan file", unit.Changes}, problem) {
@@ -68,7 +77,7 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	if err != nil {
 		return err
 	}
-	seen := map[int]bool{0: true}
+	offers := offers{unit: s.Unit.Name, yield: yield, seen: map[int]bool{0: true}}
 	for range maxCommits {
 		commit, err := r.commit(ctx, revision)
 		if err != nil {
@@ -85,10 +94,10 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 		if pull.err != nil {
 			return pull.err
 		}
-		if !seen[pull.Number] && !pull.offer(s.Unit.Name, yield) || len(commit.Parents()) == 0 {
+		if !offers.add(ctx, pull.PullRequest) || len(commit.Parents()) == 0 {
 			return nil
 		}
-		seen[pull.Number], revision = true, commit.Parents()[0]
+		revision = commit.Parents()[0]
 	}
 	return fmt.Errorf("only the last %d commits of %s are searched", maxCommits, branch)
 }
@@ -109,14 +118,36 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 	return r.store.History.IsAncestor(ctx, revision, deployed)
 }
 
-// offer yields the pull request's plan for a Unit, if it has one, and reports whether to continue.
-func (p PullRequest) offer(name string, yield func(reviewedPlan, error) bool) bool {
-	source := fmt.Sprintf("pull request #%d", p.Number)
-	if p.Record == nil {
-		return yield(reviewedPlan{}, fmt.Errorf("%s does not count: %w", source, p.Problem))
+// offers yields the plans of one Unit from pull requests.
+type offers struct {
+	unit  string
+	yield func(reviewedPlan, error) bool
+	seen  map[int]bool
+	plans [][]changeset.Change
+}
+
+// add yields a pull request's plan if it is new, and reports whether to continue. A pending change gives every later pull
+// request the same plan.
+func (o *offers) add(ctx context.Context, p PullRequest) bool {
+	if o.seen[p.Number] {
+		return true
 	}
-	unit, planned := p.Record.Units[name]
-	return !planned || yield(reviewedPlan{source, unit.Changes}, nil)
+	o.seen[p.Number] = true
+	plan, problem := reviewedPlan{source: fmt.Sprintf("pull request #%d", p.Number)}, p.Problem
+	if p.Record != nil {
+		plan.changes = p.Record.Units[o.unit].Changes
+		if len(plan.changes) == 0 || slices.ContainsFunc(o.plans, func(c []changeset.Change) bool { return reflect.DeepEqual(c, plan.changes) }) {
+			return true
+		}
+		if p.Verify != nil {
+			problem = p.Verify(ctx)
+		}
+	}
+	if problem != nil {
+		return o.yield(reviewedPlan{}, fmt.Errorf("%s does not count: %w", plan.source, problem))
+	}
+	o.plans = append(o.plans, plan.changes)
+	return o.yield(plan, nil)
 }
 
 // undeployedRange returns the reviewed branch, its commit that is being deployed, and the one that the Unit was last deployed

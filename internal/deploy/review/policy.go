@@ -1,8 +1,9 @@
 // Package review decides whether a plan may be applied: it must stay within the reviewed plans, destroy nothing if that is
 // forbidden, and pass the user's plan check.
 //
-// No verdict is stored. Every run compares a Unit's current plan with the plans reviewed since its last Receipt, so a blocked
-// change stays blocked and a deployed plan allows nothing a second time. Anything that cannot be compared is not reviewed.
+// No verdict is stored. Every run compares a Unit's current plan with the plans reviewed since its last complete deployment,
+// so a blocked change stays blocked and a deployed plan allows nothing a second time.
+// Anything that cannot be compared is not reviewed.
 package review
 
 import (
@@ -73,6 +74,8 @@ type PullRequest struct {
 	// Record is nil if there is no valid one. Problem then says why.
 	Record  *changeset.Record
 	Problem error
+	// Verify, if set, must succeed before the Record counts. It costs a request, so call it only for a Record that is needed.
+	Verify func(context.Context) error
 }
 
 var approvalCode = regexp.MustCompile(`^\S+:[0-9a-f]{16}$`)

@@ -229,6 +229,12 @@ func (r *Reviewer) approval(s Subject, objections []objection) (string, error) {
 	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
 		texts = append(texts, "The given approval is for a different plan.")
 	}
-	return "", fmt.Errorf("%w: %s\nTo apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to %s",
-		ErrBlocked, strings.Join(texts, "\n"), code)
+	return "", fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"), &ApprovalError{Code: code})
+}
+
+// An ApprovalError asks for the code that lifts a block.
+type ApprovalError struct{ Code string }
+
+func (e *ApprovalError) Error() string {
+	return "To apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to " + e.Code
 }

@@ -43,6 +43,11 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 	result.Duration = e.Now().Sub(start)
 	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, outcome.warnings
 	result.CheckOutput, result.Approval, result.Blocked = outcome.checkOutput, outcome.approval, errors.Is(err, review.ErrBlocked)
+	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
+		result.NeededApproval = needed.Code
+	} else if result.Approval != "" {
+		result.Approver = e.approver()
+	}
 	if err != nil {
 		result.Outcome, result.Err = report.Failed, err.Error()
 	}

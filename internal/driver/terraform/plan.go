@@ -31,9 +31,10 @@ type plan struct {
 	// found reports that resources exist already, in the state or as imports, and remains that some exist after the apply.
 	found, remains bool
 
-	// resources holds every change with its values, if detailed is set.
-	resources []changeset.Resource
-	detailed  bool
+	// resources and outputChanges hold every change with its values, if detailed is set.
+	resources     []changeset.Resource
+	outputChanges map[string]*document.Node
+	detailed      bool
 	// listed holds the changed resources by action.
 	listed map[string][]driver.ResourceChange
 	// outputs holds the output changes without their values, and values the planned values with exact numbers.

@@ -10,7 +10,6 @@ import (
 
 	tfjson "github.com/hashicorp/terraform-json"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -41,7 +40,7 @@ func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
 func newPlan() *plan {
 	return &plan{
 		listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, values: map[string]*document.Node{},
-		declared: map[string]bool{}, variables: map[string]secrets{},
+		declared: map[string]bool{}, variables: map[string]secrets{}, outputChanges: map[string]*document.Node{},
 		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
 	}
 }
@@ -102,18 +101,27 @@ func (p *plan) readChange(a *jsonReader) error {
 	if err != nil {
 		return fmt.Errorf("the change of %s is too large or too deeply nested to review", r.Address)
 	}
-	p.resources = append(p.resources, resourcesOf(&r, doc.Get("change"))...)
+	p.resources = append(p.resources, resourcesOf(&r, doc)...)
 	return nil
 }
 
 // readAction reads one invocation of an action block.
 func (p *plan) readAction(a *jsonReader) error {
-	var invocation struct {
-		Address string `json:"address"`
+	var raw json.RawMessage
+	if err := a.Decode(&raw); err != nil {
+		return err
 	}
-	err := a.Decode(&invocation)
-	p.resources = append(p.resources, changeset.Resource{Address: invocation.Address, Action: changeset.Run})
-	return err
+	var config struct {
+		Values    any `json:"config_values"`
+		Sensitive any `json:"config_sensitive"`
+	}
+	doc, err := document.DecodeLenient("plan.json", raw)
+	if err != nil || json.Unmarshal(raw, &config) != nil {
+		return errors.New("action_invocations has an invalid entry") // not wrapped: it may quote a value
+	}
+	p.secrets.addSensitive(config.Values, config.Sensitive)
+	p.resources = append(p.resources, invocationOf(doc))
+	return nil
 }
 
 // readDrift reads one change that the refresh detected.
@@ -159,6 +167,9 @@ func (p *plan) readOutput(a *jsonReader, name string) error {
 	p.previous[name], p.values[name] = doc.Get("before"), doc.Get("after")
 	change.Before, change.After = nil, nil
 	p.outputs[name] = change
+	if p.detailed {
+		p.outputChanges[name] = doc
+	}
 	return nil
 }
 

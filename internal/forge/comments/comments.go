@@ -47,7 +47,7 @@ type Text struct {
 	Line string
 	// Body renders the report in at most limit bytes.
 	Body func(limit int) string
-	// Record is hidden data without white space, or ""; see Thread.Record.
+	// Record is hidden data without white space, or ""; see Trusted.Record.
 	Record string
 
 	outcome bool // it goes below the plan
@@ -292,7 +292,7 @@ func (t *Thread) madeBy(notes []note, by Run) []note {
 	return slices.DeleteFunc(slices.Clone(notes), func(n note) bool { return n.by != by || !t.isCreated(n.ID) })
 }
 
-// read lists our comments. It checks the author, because anyone can write the marker.
+// read lists our comments.
 func (t *Thread) read(ctx context.Context) (page, error) {
 	all, err := t.Forge.Comments(ctx, t.Number)
 	if err != nil {
@@ -303,6 +303,11 @@ func (t *Thread) read(ctx context.Context) (page, error) {
 			all = append(all, c)
 		}
 	}
+	return t.own(ctx, all)
+}
+
+// own selects our comments. It checks the author, because anyone can write the marker.
+func (t *Thread) own(ctx context.Context, all []forge.Comment) (page, error) {
 	p := pageOf(all)
 	if t.login == nil && len(p.notes)+len(p.indexes) > 0 {
 		login, err := t.Forge.Login(ctx)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
 // outcomeMark separates the reviewed plan from the outcome of its deployment.
@@ -34,9 +36,9 @@ type Status struct {
 	HasOutcome bool
 }
 
-// Status reads the comment with a key.
-func (t *Thread) Status(ctx context.Context, key string) (Status, error) {
-	page, err := t.read(ctx)
+// Status finds the comment with a key among all comments of the pull request.
+func (t *Thread) Status(ctx context.Context, all []forge.Comment, key string) (Status, error) {
+	page, err := t.own(ctx, all)
 	notes := page.of(key)
 	if len(notes) == 0 {
 		return Status{}, err

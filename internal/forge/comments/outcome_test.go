@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
 func TestOutcomeKeepsThePlanAndItsRecord(t *testing.T) {
@@ -35,7 +36,7 @@ func TestOutcomeKeepsThePlanAndItsRecord(t *testing.T) {
 			if len(f.comments) != 1 || c.ID != posted || len(c.Body) > Limit || strings.Contains(c.Body, "X") || !strings.HasSuffix(c.Body, "Y") {
 				t.Errorf("want only the original comment with the last outcome, got %d, the first of %d bytes", len(f.comments), len(c.Body))
 			}
-			if got, err := thread().Record(t.Context(), fixedComments{}, "dev", "head", c.Author); got != "data" {
+			if got, _, err := (Trusted{c.Author}).Record(forge.Merge{Number: thread().Number, Head: "head"}, f.comments, "dev"); got != "data" {
 				t.Errorf("record = %q, %v", got, err)
 			}
 		})

@@ -2,7 +2,6 @@ package comments
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,34 +39,33 @@ func checksum(number int, key, head, body, record string) string {
 	return digest(fmt.Sprintf("%d\n%s\n%s\n%s\n%s", number, key, head, record, visible))
 }
 
-// An EditHistory lists the accounts that have edited a comment.
-type EditHistory interface {
-	CommentEditors(ctx context.Context, c forge.Comment) ([]string, error)
+// Trusted lists the accounts that may write records, besides a job's own token.
+type Trusted []string
+
+func (t Trusted) includes(login string) bool {
+	return login != "" && (slices.Contains(jobAuthors, login) || slices.Contains(t, login))
 }
 
-// Record returns the record of the newest plan under a key. The comment must be for the given head commit, and only
-// a job's own token or one of the authors may have written or edited it.
-func (t *Thread) Record(ctx context.Context, history EditHistory, key, head string, authors ...string) (string, error) {
-	all, err := t.Forge.Comments(ctx, t.Number)
-	if err != nil {
-		return "", err
-	}
-	trusted := func(login string) bool {
-		return login != "" && slices.Contains(slices.Concat(jobAuthors, authors), login)
-	}
-	notes := pageOf(all).keep(func(c forge.Comment) bool { return trusted(c.Author) }).of(key)
+// Record returns the record of the newest trusted plan under a key, which must be for the merged commit. It counts only if the
+// editors of the returned comment pass CheckEditors.
+func (t Trusted) Record(pull forge.Merge, all []forge.Comment, key string) (string, forge.Comment, error) {
+	notes := pageOf(all).keep(func(c forge.Comment) bool { return t.includes(c.Author) }).of(key)
 	notes = slices.DeleteFunc(notes, func(n note) bool { return n.plan() == "" }) // outcomes that another token posted
 	if len(notes) == 0 {
-		return "", fmt.Errorf("%w: it has no plan comment by a trusted author", ErrNoRecord)
+		return "", forge.Comment{}, fmt.Errorf("%w: it has no plan comment by a trusted author", ErrNoRecord)
 	}
-	editors, err := history.CommentEditors(ctx, notes[0].Comment)
-	if err != nil {
-		return "", err
+	record, err := notes[0].record(pull.Number, pull.Head)
+	return record, notes[0].Comment, err
+}
+
+// CheckEditors returns an error if an editor of a plan comment is not trusted.
+func (t Trusted) CheckEditors(editors []string) error {
+	for _, editor := range editors {
+		if !t.includes(editor) {
+			return fmt.Errorf("%w: its plan comment was edited by %s", ErrNoRecord, cmp.Or(editor, "an unknown account"))
+		}
 	}
-	if others := slices.DeleteFunc(editors, trusted); len(others) > 0 {
-		return "", fmt.Errorf("%w: its plan comment was edited by %s", ErrNoRecord, cmp.Or(others[0], "an unknown account"))
-	}
-	return notes[0].record(t.Number, head)
+	return nil
 }
 
 // record returns the note's record after checking it against the text.

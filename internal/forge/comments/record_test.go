@@ -1,26 +1,12 @@
 package comments
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
-
-// fixedComments is a forge that can only list comments.
-type fixedComments struct {
-	Forge
-	list []forge.Comment
-}
-
-func (f fixedComments) Comments(context.Context, int) ([]forge.Comment, error) { return f.list, nil }
-
-// CommentEditors takes the editors from NodeID.
-func (fixedComments) CommentEditors(_ context.Context, c forge.Comment) ([]string, error) {
-	return strings.Fields(c.NodeID), nil
-}
 
 func TestRecord(t *testing.T) {
 	plan := func(number int, head, record, visible string) string {
@@ -49,8 +35,9 @@ func TestRecord(t *testing.T) {
 		"printed by a tool":         {job, plan(7, "abc", "", quoted), "without reviewed-plan"},
 	} {
 		author, editors, _ := strings.Cut(c.accounts, " ")
-		thread := Thread{Number: 7, Forge: fixedComments{list: []forge.Comment{{ID: 1, Author: author, NodeID: editors, Bot: true, Body: c.body}}}}
-		got, err := thread.Record(t.Context(), fixedComments{}, "dev .", "abc", "deploy[bot]", "")
+		trusted := Trusted{"deploy[bot]", ""}
+		got, _, err := trusted.Record(forge.Merge{Number: 7, Head: "abc"}, []forge.Comment{{ID: 1, Author: author, Bot: true, Body: c.body}}, "dev .")
+		err = errors.Join(err, trusted.CheckEditors(strings.Fields(editors)))
 		switch {
 		case c.problem == "" && (got != "DATA" || err != nil):
 			t.Errorf("%s: want the record, got %q: %v", name, got, err)

@@ -3,6 +3,7 @@
 package forgetest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 	"unicode/utf16"
 )
 
@@ -28,6 +30,8 @@ type Comment struct {
 	Number       int
 	Body, Author string
 	Bot          bool
+	// Editors are the accounts that have edited it.
+	Editors []string
 }
 
 // An Issue is an issue, or a pull request when Head is set.
@@ -62,6 +66,10 @@ type Server struct {
 	User string
 	// Nameless forbids looking up the token's user, as on Gitea without the scope read:user.
 	Nameless bool
+	// App is the bot of an App's token, such as "deploy[bot]".
+	App string
+	// Unindexed makes the lookup of a commit's pull requests find nothing, as it may just after a merge.
+	Unindexed bool
 
 	mu       sync.Mutex
 	comments []Comment
@@ -194,6 +202,10 @@ func (s *Server) handle(w http.ResponseWriter, r *http.Request) {
 		reply(w, http.StatusOK, map[string]any{"login": s.User, "type": "User"})
 		return
 	}
+	if r.URL.Path == "/graphql" {
+		s.graphQL(w, r)
+		return
+	}
 	path, ok := strings.CutPrefix(r.URL.Path, "/repos/"+Repository+"/")
 	if !ok {
 		reply(w, http.StatusNotFound, map[string]any{"message": "Not Found"})
@@ -205,6 +217,8 @@ func (s *Server) handle(w http.ResponseWriter, r *http.Request) {
 	}
 	parts := strings.Split(path, "/")
 	switch {
+	case path == "issues/comments":
+		s.recentComments(w, r)
 	case len(parts) == 3 && parts[0] == "issues" && parts[2] == "comments":
 		s.listOrAddComment(w, r, number(parts[1]))
 	case len(parts) == 3 && parts[0] == "issues" && parts[1] == "comments":
@@ -212,7 +226,7 @@ func (s *Server) handle(w http.ResponseWriter, r *http.Request) {
 	case len(parts) == 3 && parts[0] == "commits" && parts[2] == "pulls":
 		found := []any{}
 		for _, i := range s.issues {
-			if i.Merged == parts[1] {
+			if i.Merged == parts[1] && !s.Unindexed {
 				found = append(found, s.issueJSON(i, "pulls"))
 			}
 		}
@@ -228,7 +242,7 @@ func (s *Server) handle(w http.ResponseWriter, r *http.Request) {
 
 func (s *Server) author() (string, bool) {
 	if s.User == "" {
-		return "github-actions[bot]", true
+		return cmp.Or(s.App, "github-actions[bot]"), true
 	}
 	return s.User, false
 }
@@ -270,7 +284,8 @@ func (s *Server) oneComment(w http.ResponseWriter, r *http.Request, id int64) {
 	if tooLong(w, body) {
 		return
 	}
-	s.comments[i].Body = body
+	editor, _ := s.author()
+	s.comments[i].Body, s.comments[i].Editors = body, append(s.comments[i].Editors, editor)
 	reply(w, http.StatusOK, s.commentJSON(s.comments[i]))
 }
 
@@ -295,7 +310,7 @@ func (s *Server) listOrAddIssue(w http.ResponseWriter, r *http.Request, kind str
 	}
 	var all []any
 	for _, i := range slices.Backward(s.issues) {
-		if i.State == "open" && (kind == "issues" || i.Head != "") {
+		if i.State == cmp.Or(r.URL.Query().Get("state"), "open") && (kind == "issues" || i.Head != "") {
 			all = append(all, s.issueJSON(i, kind))
 		}
 	}
@@ -332,7 +347,8 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request, all []any) {
 }
 
 func (s *Server) commentJSON(c Comment) any {
-	return map[string]any{"id": c.ID, "body": c.Body,
+	return map[string]any{"id": c.ID, "node_id": strconv.FormatInt(c.ID, 10), "body": c.Body,
+		"created_at": time.Unix(c.ID, 0), "issue_url": fmt.Sprintf("%s/issues/%d", s.URL, c.Number),
 		"html_url": fmt.Sprintf("%s/%s/pull/%d#issuecomment-%d", s.URL, Repository, c.Number, c.ID), "user": userJSON(c.Author, c.Bot)}
 }
 
@@ -346,7 +362,7 @@ func (s *Server) issueJSON(i Issue, kind string) any {
 		out["base"] = map[string]any{"ref": i.Base, "repo": map[string]any{"full_name": Repository}}
 	}
 	if i.Merged != "" {
-		out["merged_at"] = "2024-01-02T03:04:05Z"
+		out["merged_at"], out["created_at"], out["merge_commit_sha"] = "2024-01-02T03:04:05Z", s.opened(i.Number), i.Merged
 	}
 	if kind == "issues" { // as Gitea and Forgejo do: the owner is a name
 		owner, name, _ := strings.Cut(Repository, "/")

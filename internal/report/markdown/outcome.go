@@ -19,7 +19,14 @@ func OutcomeHeadline(run report.Run) string {
 	case run.Result != report.RunClean && run.Result != report.RunUnchanged && run.Result != report.RunPublished:
 		mark = "⏳ "
 	}
-	text := report.Tally(run)
+	others := run
+	others.Units = slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return u.Blocked })
+	text := report.Tally(others)
+	if n := len(run.Units) - len(others.Units); n > 0 && len(others.Units) > 0 {
+		text = fmt.Sprintf("%d blocked, %s", n, text)
+	} else if n > 0 {
+		text = fmt.Sprintf("%d blocked", n)
+	}
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		text = "the converge failed"
 	}
@@ -45,13 +52,13 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 			rows.parts = append(rows.parts, part{outcomeRow(u, reasons), rowRank(u)})
 		}
 		if u.Outcome == report.Failed && u.Err != "" {
-			text := "<details open><summary>" + codeHTML(u.Unit) + ": failed</summary>\n\n" + p.block(u.Err, "",
+			text := "<details open><summary>" + codeHTML(u.Unit) + ": " + outcomeWord(u) + "</summary>\n\n" + p.block(u.Err, "",
 				p.limit/8) + "\n</details>\n"
 			failures.parts = append(failures.parts, part{text, rankFailure})
 		}
 	}
 	return page{head: head, where: p.where(), sections: []section{
-		rows, p.problems(), failures, unauthored(results), outcomeSteps(run),
+		rows, approvals(results), p.problems(), failures, unauthored(results), outcomeSteps(run),
 		foldedNames(results, "re-stamped (inputs unchanged)", func(u report.UnitResult) bool { return u.Shown() == report.Restamped }),
 		foldedNames(results, "unchanged", func(u report.UnitResult) bool { return u.Shown() == report.Unchanged && u.DeleteWith == "" }), p.refs(),
 	}}.render(p.limit)
@@ -67,8 +74,27 @@ func deployed(u report.UnitResult) bool {
 	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
 }
 
+func outcomeWord(u report.UnitResult) string {
+	if u.Blocked {
+		return "blocked"
+	}
+	return string(u.Shown())
+}
+
+// approvals names the users who approved blocked Units.
+func approvals(results []report.UnitResult) section {
+	s := section{name: "approval", open: "\n#### Approvals\n\n"}
+	for _, u := range results {
+		if u.Approval != "" {
+			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), codeSpan(u.Approver), codeSpan(u.Approval))
+			s.parts = append(s.parts, part{text, rankAttention})
+		}
+	}
+	return s
+}
+
 func outcomeRow(u report.UnitResult, reasons bool) string {
-	state, changes := string(u.Shown()), "–"
+	state, changes := outcomeWord(u), "–"
 	switch {
 	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
 		state = "**" + state + "**"
@@ -88,7 +114,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	case reasons && deployed(u) && u.State != report.Wait: // otherwise the reason explains the wait
 		cells = append(cells, "")
 	case reasons:
-		cells = append(cells, why(u))
+		cells = append(cells, strings.TrimPrefix(why(u), "blocked: "))
 	}
 	return "| " + strings.Join(cells, " | ") + " |\n"
 }
@@ -117,15 +143,21 @@ func changedOutputs(c driver.Changes) string {
 func outcomeSteps(run report.Run) section {
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
-	stuck := 0
+	stuck, approvable := 0, 0
 	for _, u := range run.Units {
 		if u.Stuck {
 			stuck++
 		}
+		if u.NeededApproval != "" {
+			approvable++
+			add("To apply the blocked changes of " + codeSpan(u.Unit) + ", start a manual run with `approve` set to " + codeSpan(u.NeededApproval) + ".")
+		}
 	}
 	switch run.Result {
 	case report.RunFailed:
-		add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
+		if approvable == 0 || approvable < len(report.Named(run, report.Failed)) {
+			add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
+		}
 	case report.RunHeld:
 		add("The changed units are frozen after a rollback. Run `gitopsctr lift-hold` to resume deployments.")
 	case report.RunProposed:

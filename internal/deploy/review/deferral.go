@@ -1,0 +1,39 @@
+package review
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// maxObservedCommits bounds the search for a Unit's last complete deployment.
+const maxObservedCommits = 2000
+
+// beforeDeferral returns the subject with the Receipt of its last complete deployment, and the versions of the Unit that were
+// deployed then and since. A run that defers work, such as pruning, writes a Receipt but has not used up its review.
+func (r *Reviewer) beforeDeferral(ctx context.Context, s Subject) (Subject, []string, error) {
+	versions := []string{s.deployed()}
+	if s.Receipt == nil || s.Receipt.Deployment.Deferred == "" {
+		return s, versions, nil
+	}
+	heads, err := r.store.Remote.Fetch(ctx, r.scope.Refs.Observed)
+	head := heads[r.scope.Refs.Observed]
+	if err != nil || head == nil {
+		return s, versions, err
+	}
+	err = r.store.History.Walk(ctx, head.Revision(), func(commit *gitstate.Snapshot) (bool, error) {
+		receipt, err := journal.ReadReceipt(commit, s.Unit.Name)
+		if err != nil {
+			return false, err
+		}
+		if s.Receipt = nil; receipt != nil {
+			s.Receipt = &observed.Receipt{Receipt: receipt}
+		}
+		versions = append(versions, s.deployed())
+		deployment, err := observed.ReadDeployment(commit, s.Unit.Name, s.Unit.Metadata.UID)
+		return deployment.Deferred != "" && len(versions) <= maxObservedCommits, err
+	})
+	return s, versions, err
+}

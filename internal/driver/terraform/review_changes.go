@@ -1,0 +1,143 @@
+package terraform
+
+import (
+	"slices"
+	"strings"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// resourcesOf normalizes one entry of resource_changes. entry is the same as r, with exact numbers.
+func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Resource {
+	change, address := entry.Get("change"), r.Address
+	if r.DeposedKey != "" {
+		address += " (deposed " + r.DeposedKey + ")"
+	}
+	var resources []changeset.Resource
+	add := func(action changeset.Action, name string, value changeset.Value) {
+		resources = append(resources, changeset.Resource{Address: address, Action: action, After: changeset.Value{}.With(name, value)})
+	}
+	if r.PreviousAddress != "" && r.PreviousAddress != r.Address {
+		add(changeset.Move, "(moved from)", changeset.String(r.PreviousAddress))
+	}
+	if r.Change.Importing != nil {
+		add(changeset.Import, "(import)", changeset.ValueOf(change.Get("importing")))
+	}
+	actions := r.Change.Actions
+	if actions.NoOp() || actions.Read() || r.Mode == "ephemeral" {
+		return resources
+	}
+	m := marks{wasSensitive: change.Get("before_sensitive"), sensitive: change.Get("after_sensitive")}
+	object := changeset.Resource{Address: address, Action: changeset.Action(actionOf(r.Change)), Before: m.value(change.Get("before"))}
+	m.unknown = change.Get("after_unknown")
+	object.After = m.value(change.Get("after"))
+	if r.DeposedKey != "" || entry.Get("action_reason").Str() == "replace_because_tainted" {
+		object.LeftoverOf = r.Address
+	}
+	switch {
+	case actions.CreateBeforeDestroy():
+		object.Order = changeset.CreateFirst
+	case actions.DestroyBeforeCreate():
+		object.Order = changeset.DestroyFirst
+	case object.Action == changeset.Replace && slices.Contains(actions, tfjson.ActionForget): // must not allow a deletion
+		resources = append(resources, changeset.Resource{Address: address, Action: changeset.Forget, LeftoverOf: object.LeftoverOf})
+		object.Action, object.Before = changeset.Create, changeset.Value{}
+	case object.Action == "": // an action of a later version of the tool matches only itself
+		var names []string
+		for _, action := range actions {
+			names = append(names, string(action))
+		}
+		object.Action = changeset.Action(strings.Join(names, "+"))
+	}
+	return append(resources, object)
+}
+
+// invocationOf normalizes one entry of action_invocations.
+func invocationOf(entry *document.Node) changeset.Resource {
+	m := marks{unknown: entry.Get("config_unknown"), sensitive: entry.Get("config_sensitive")}
+	return changeset.Resource{Address: entry.Get("address").Str(), Action: changeset.Run, After: changeset.Object(map[string]changeset.Value{
+		"config": m.value(entry.Get("config_values")),
+		// A list is compared as a whole, so the event of one invocation cannot be combined with the resource of another.
+		"trigger": changeset.List(changeset.ValueOf(entry.Get("lifecycle_action_trigger")), changeset.ValueOf(entry.Get("invoke_action_trigger"))),
+	})}
+}
+
+// outputOf normalizes one entry of output_changes, which is nil for a remote run. Only the values of observed outputs bind: others
+// may differ in every plan, such as the caller's identity, and are compared where a consumer uses them.
+func outputOf(name string, change *document.Node, observed bool) changeset.Resource {
+	r := changeset.Resource{Address: changeset.OutputPrefix + name, Action: changeset.Update}
+	if document.Equal(change.Get("actions"), document.NewStrings([]string{"delete"})) {
+		r.After = r.After.With("(action)", changeset.String("remove"))
+		return r
+	}
+	value := changeset.Unknown()
+	if observed {
+		m := marks{wasSensitive: change.Get("before_sensitive"), sensitive: change.Get("after_sensitive")}
+		r.Before = r.Before.With("value", m.value(change.Get("before")))
+		m.unknown = change.Get("after_unknown")
+		value = m.value(change.Get("after"))
+	}
+	r.After = changeset.Object(map[string]changeset.Value{"(action)": changeset.String("set"), "value": value})
+	return r
+}
+
+// marks are the masks of the plan JSON for one value. Each is true, or has the shape of the value.
+type marks struct{ unknown, sensitive, wasSensitive *document.Node }
+
+func (m marks) below(part func(*document.Node) *document.Node) marks {
+	return marks{part(m.unknown), part(m.sensitive), part(m.wasSensitive)}
+}
+
+// value applies the marks. Empty values become null, because providers switch between the two from one plan to the next.
+func (m marks) value(n *document.Node) changeset.Value {
+	set := func(mask *document.Node) bool { return mask != nil && mask.Bool }
+	switch {
+	case set(m.unknown):
+		return changeset.Unknown()
+	case n.IsNull(), n.Kind == document.String && n.Text == "":
+		return changeset.Value{}
+	case set(m.sensitive) || set(m.wasSensitive):
+		return marks{unknown: m.unknown}.value(n).Sensitive()
+	case n.Kind == document.Map:
+		return m.object(n)
+	case n.Kind == document.List:
+		return m.list(n)
+	}
+	return changeset.ValueOf(n)
+}
+
+func (m marks) object(n *document.Node) changeset.Value {
+	all := n.Fields()
+	if m.unknown != nil { // unknown fields appear only in the mask
+		all = slices.Concat(all, m.unknown.Fields())
+	}
+	if len(all) == 0 {
+		return changeset.Value{}
+	}
+	fields := map[string]changeset.Value{}
+	for _, f := range all {
+		if _, done := fields[f.Key]; !done {
+			fields[f.Key] = m.below(func(mask *document.Node) *document.Node { return mask.Get(f.Key) }).value(n.Get(f.Key))
+		}
+	}
+	return changeset.Object(fields)
+}
+
+func (m marks) list(n *document.Node) changeset.Value {
+	if len(n.Items()) == 0 {
+		return changeset.Value{}
+	}
+	items := make([]changeset.Value, len(n.Items()))
+	for i, item := range n.Items() {
+		items[i] = m.below(func(mask *document.Node) *document.Node {
+			if mask == nil || i >= len(mask.Items()) {
+				return nil
+			}
+			return mask.Items()[i]
+		}).value(item)
+	}
+	return changeset.List(items...)
+}

@@ -1,0 +1,119 @@
+package forge
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/google/go-github/v88/github"
+)
+
+// Merges finds merged pull requests and their comments, and caches them. It is safe for concurrent use.
+//
+// GitHub gives all jobs of a repository 1,000 requests per hour, so the cost must not grow with the history that is searched.
+// Single items are read first, because most runs deliver one pull request. Longer searches use lists, up to fixed limits.
+type Merges struct {
+	repo *Repository
+
+	mu sync.Mutex
+	// gitea marks Gitea and Forgejo, which have another endpoint and no quota.
+	gitea   bool
+	known   map[branchCommit]Merge
+	listed  map[string]bool // by branch
+	lookups int
+	threads map[int][]Comment
+	recent  recentComments
+}
+
+// maxLookups limits the requests for single commits on GitHub.
+const maxLookups = 4
+
+// A Merge is a merged pull request.
+type Merge struct {
+	Number int
+	// Head is its last commit before the merge.
+	Head string
+
+	opened time.Time
+}
+
+type branchCommit struct{ branch, commit string }
+
+func newMerges(r *Repository) *Merges {
+	return &Merges{repo: r, known: map[branchCommit]Merge{}, listed: map[string]bool{}, threads: map[int][]Comment{}}
+}
+
+// Find returns the pull request whose merge moved a branch to a commit, or the zero value.
+//
+// GitHub's index from commits to pull requests can lag behind a merge for tens of seconds. Its list of pull requests does not, so
+// a miss is checked against the list instead of waiting.
+func (m *Merges) Find(ctx context.Context, commit, branch string) (Merge, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	key := branchCommit{branch, commit}
+	steps := []func(context.Context, branchCommit) error{m.list, m.lookUp}
+	if m.lookups == 0 {
+		steps[0], steps[1] = m.lookUp, m.list
+	}
+	for _, step := range steps {
+		if m.known[key].Number != 0 {
+			break
+		}
+		if err := step(ctx, key); err != nil {
+			return Merge{}, err
+		}
+	}
+	return m.known[key], nil
+}
+
+// lookUp asks once for the pull request of a commit.
+func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
+	if _, asked := m.known[key]; asked || !m.gitea && m.lookups >= maxLookups {
+		return nil
+	}
+	const op = "find the pull request of a commit"
+	var found []*github.PullRequest
+	if !m.gitea {
+		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pulls?per_page="+strconv.Itoa(pageSize), &found)
+		m.gitea = m.lookups == 0 && errors.Is(err, ErrNotFound)
+	}
+	if m.gitea {
+		found = []*github.PullRequest{{}}
+		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", found[0])
+	}
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	m.lookups++
+	m.known[key] = Merge{}
+	for _, p := range found {
+		m.add(key, p)
+	}
+	return nil
+}
+
+// list reads the branch's most recently updated pull requests, once.
+func (m *Merges) list(ctx context.Context, key branchCommit) error {
+	if m.gitea || m.listed[key.branch] {
+		return nil
+	}
+	query := url.Values{"state": {"closed"}, "base": {key.branch}, "sort": {"updated"}, "direction": {"desc"}, "per_page": {strconv.Itoa(pageSize)}}
+	var found []*github.PullRequest
+	if _, err := m.repo.get(ctx, "list merged pull requests", "pulls?"+query.Encode(), &found); err != nil {
+		return err
+	}
+	m.listed[key.branch] = true
+	for _, p := range found {
+		m.add(branchCommit{key.branch, p.GetMergeCommitSHA()}, p)
+	}
+	return nil
+}
+
+func (m *Merges) add(key branchCommit, p *github.PullRequest) {
+	if p.GetBase().GetRef() == key.branch && !p.GetMergedAt().IsZero() && m.known[key].Number == 0 {
+		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), opened: p.GetCreatedAt().Time}
+	}
+}
