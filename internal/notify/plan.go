@@ -66,8 +66,11 @@ func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 	return err
 }
 
-// Finish posts the plan and returns the comment's URL. The URL is empty, without an error, if the run was cancelled, a newer
-// run has reported, or the token may not comment.
+// ErrMayNotComment means that the token lacks the permission to comment, as is usual for forks.
+var ErrMayNotComment = errors.New("the token may not comment")
+
+// Finish posts the plan and returns the comment's URL. The URL is empty, without an error, if the run was cancelled or a newer
+// run has reported.
 func (c *PlanComment) Finish(ctx context.Context, run report.Run) (string, error) {
 	if c.begun.Wait(); ctx.Err() != nil {
 		return "", nil
@@ -76,14 +79,13 @@ func (c *PlanComment) Finish(ctx context.Context, run report.Run) (string, error
 	defer cancel()
 	if c.record != "" { // after the merge, an unreviewed record would replace the reviewed one
 		if pull, err := c.forge.PullRequest(ctx, c.thread.Number); err != nil || pull.Merged {
-			return "", cmp.Or(err, errors.New("it was merged before this plan finished"))
+			return "", cmp.Or(needsPermission(err, "pull-requests: write"), errors.New("it was merged before this plan finished"))
 		}
 	}
 	url, err := c.post(ctx, run)
 	if denied(err) {
-		c.notifier.Log(fmt.Sprintf("the token may not comment on pull request #%d (%s): the plan is in the job summary; give the job "+
-			"pull-requests: write, or for forks post it from a workflow_run as docs/pull-requests.md shows", c.thread.Number, err))
-		return "", nil
+		return "", fmt.Errorf("%w on pull request #%d (%w): the plan is in the job summary; give the job "+
+			"pull-requests: write, or for forks post it from a workflow_run as docs/pull-requests.md shows", ErrMayNotComment, c.thread.Number, err)
 	}
 	return url, err
 }

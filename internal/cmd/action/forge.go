@@ -59,13 +59,35 @@ func (s *step) postsOutcome(req Request) bool {
 		(!s.event.isPullRequest() || s.event.Proposal.Merged)
 }
 
-// post reports a result on the forge. A failure is only a warning, because the job summary has the same report.
-func (s *step) post(ctx context.Context, req Request, comment *notify.PlanComment, done Result) {
-	var err error
-	switch e := s.event; {
+// postPlan finishes the comment, which may be nil. It returns an error only if the merge needs a record that is now lost.
+func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanComment, done Result) (err error) {
+	e := s.event
+	needed := done.RecordRequired && done.Record != nil && len(done.Record.Units) > 0 && req.PlanOut == "" &&
+		e.PullRequest != 0 && s.hasForge() && !e.Closed && !e.Origin().Fork
+	const unreviewed = "the plan was not stored, so it will not count as reviewed"
+	switch {
 	case comment != nil:
 		s.tally.commentURL, err = comment.Finish(ctx, done.Run)
+	case needed && req.CommentMode == "off": // another step may post it
+		s.warnOf(errors.New("comment-mode is off and plan-out is not set"), unreviewed)
+	case needed:
+		_, err = s.openForge()
+	}
+	switch {
+	case err != nil && needed:
+		return fmt.Errorf("%s: %w; run the job again before merging, or approve the changes afterwards", unreviewed, err)
+	case errors.Is(err, notify.ErrMayNotComment):
+		s.note(err.Error())
+	default:
 		s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	}
+	return nil
+}
+
+// post reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
+func (s *step) post(ctx context.Context, req Request, done Result) {
+	var err error
+	switch e := s.event; {
 	case ctx.Err() != nil:
 	case s.postsOutcome(req) && hasOutcome(done.Run):
 		branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")

@@ -166,9 +166,13 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 	}
 	s.printText(done.Text)
 	done.Run = run
-	s.tally.add(run)
-	s.tally.planJSON = s.planFiles(req, run)
-	s.post(ctx, req, comment, done)
+	if err := s.postPlan(ctx, req, comment, done); err != nil {
+		done.Run.Result, done.Run.Problems = report.RunFailed, append(done.Run.Problems, problemsOf(err)...)
+		code = max(code, s.fail(bus, err))
+	}
+	s.tally.add(done.Run)
+	s.tally.planJSON = s.planFiles(req, done.Run)
+	s.post(ctx, req, done)
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
