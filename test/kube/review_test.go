@@ -47,3 +47,20 @@ func TestReviewedPlanAllowsUnknownValues(t *testing.T) {
 	r.converge(0, "--reviewed", file)
 	r.lacks(r.value("app", "x"), before, "known after apply")
 }
+
+func TestReviewedPlanCoversResumedPruning(t *testing.T) {
+	r := newRepository(t)
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r.plain("app", configMap("a", "")+configMap("old", ""), direct)
+	r.converge(0)
+
+	r.plain("app", configMap("a", ""), direct)
+	r.preview(0, "--out", file)
+	r.external("stuck", configMap("stuck", ""), reads("later"))
+	r.converge(0, "--reviewed", file)
+	r.wantOnly(configMaps, "a", "old")
+
+	r.external("stuck", configMap("stuck", ""), "")
+	r.converge(0, "--reviewed", file)
+	r.wantOnly(configMaps, "a")
+}
