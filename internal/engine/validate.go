@@ -38,7 +38,7 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, e
 		run.Result = report.RunFailed
 	}
 	if run.Result == report.RunFailed {
-		return Outcome{Run: run}, &InvalidError{Count: found.Faults}
+		return Outcome{Run: run}, &InvalidError{Count: found.Errors}
 	}
 	e.emit(report.DocumentsValid{Documents: found.Documents, Environments: found.Environments})
 	return Outcome{Run: run}, nil

@@ -22,9 +22,9 @@ func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 	for _, f := range chosen {
 		c.family(f)
 	}
-	for _, fault := range v.Faults() {
-		if c.wants(fault) {
-			c.faults(fault.Err)
+	for _, failure := range v.Errors() {
+		if c.wants(failure) {
+			c.addErrors(failure.Err)
 		}
 	}
 	if q.ofReceipt() {
@@ -42,18 +42,18 @@ type collector struct {
 	list        List
 }
 
-func (c *collector) faults(err error) {
+func (c *collector) addErrors(err error) {
 	if err != nil {
-		c.list.Add(List{Faults: []error{err}})
+		c.list.Add(List{Errors: []error{err}})
 	}
 }
 
 // wants reports whether an error concerns the query. A query by name ignores other documents.
-func (c *collector) wants(fault observed.Fault) bool {
-	if c.Name != "" && fault.Name != c.Name {
-		return fault.Family == "" && c.rows()
+func (c *collector) wants(failure observed.ScanError) bool {
+	if c.Name != "" && failure.Name != c.Name {
+		return failure.Family == "" && c.rows()
 	}
-	if c.Producer != "" && fault.Name != c.Producer && !strings.HasPrefix(fault.Name, c.Producer+"/") {
+	if c.Producer != "" && failure.Name != c.Producer && !strings.HasPrefix(failure.Name, c.Producer+"/") {
 		return false
 	}
 	chosen, err := selected(c.Selector)
@@ -61,7 +61,7 @@ func (c *collector) wants(fault observed.Fault) bool {
 		return false
 	}
 	for _, f := range chosen {
-		if f == fault.Family || fault.Family == "" && readsObserved(f, c.rows()) {
+		if f == failure.Family || failure.Family == "" && readsObserved(f, c.rows()) {
 			return true
 		}
 	}
@@ -121,7 +121,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 	if c.documents() {
 		n, err := persisted(plane.Tree, item.Path)
 		if err != nil {
-			c.faults(fmt.Errorf("read %s: %w", plane.Ref, err))
+			c.addErrors(fmt.Errorf("read %s: %w", plane.Ref, err))
 			return
 		}
 		item.Document = n
@@ -144,7 +144,7 @@ func persisted(tree observed.Tree, path string) (*document.Node, error) {
 // partition is the PARTITION cell of a resource.
 func (c *collector) partition(m resource.Metadata) string {
 	p, err := c.scan.Partition(m)
-	c.faults(err)
+	c.addErrors(err)
 	return orDash(p)
 }
 

@@ -29,14 +29,14 @@ func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	}
 	list := List{}
 	if scan != nil {
-		for _, fault := range scan.Faults() {
-			list.Add(List{Faults: []error{fault.Err}})
+		for _, failure := range scan.Errors() {
+			list.Add(List{Errors: []error{failure.Err}})
 		}
 		cells, err := environmentCells(env.Name, scan)
 		if err != nil {
-			list.Add(List{Faults: []error{err}})
+			list.Add(List{Errors: []error{err}})
 		}
-		if len(list.Faults) > 0 {
+		if len(list.Errors) > 0 {
 			cells[len(cells)-1] = invalid
 		}
 		item.Cells = cells

@@ -13,7 +13,7 @@ import (
 )
 
 // Get runs a query (docs/spec/h-inspection.md, section 2), reading only the branches that it needs. Unreadable documents are listed in
-// Faults; an error means that the whole query failed.
+// Errors; an error means that the whole query failed.
 func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if err := q.Check(); err != nil {
 		return List{}, err
@@ -37,8 +37,8 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 		err = g.open(known, true)
 	case !slices.Contains(known, q.Environment):
 		_, _, missing := environment.Load(r.Environments.Work, p, q.Environment)
-		if fault := r.Environments.Missing(ctx, q.Environment, missing); !errors.Is(fault, missing) {
-			return List{}, fault
+		if failure := r.Environments.Missing(ctx, q.Environment, missing); !errors.Is(failure, missing) {
+			return List{}, failure
 		}
 		return List{}, &NotFoundError{Family: EnvironmentFamily, Name: q.Environment, Where: p.EnvironmentsPath, Known: known}
 	default:
@@ -56,7 +56,7 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if q.Artifacts && g.described {
 		return List{}, fmt.Errorf("the Receipt of %s describes no artifacts: a Unit of its kind makes none, or has made none yet", q.Name)
 	}
-	if q.Name != "" && len(g.list.Items) == 0 && len(g.list.Faults) == 0 {
+	if q.Name != "" && len(g.list.Items) == 0 && len(g.list.Errors) == 0 {
 		return List{}, g.notFound(ctx, where)
 	}
 	if err := g.keepNamed(where); err != nil {
@@ -83,7 +83,7 @@ func (g *getter) keepNamed(where string) error {
 		known = append(known, nameOf(item))
 	}
 	for _, name := range g.Names {
-		if !slices.Contains(known, name) && len(g.list.Faults) == 0 { // a fault may be about this very document
+		if !slices.Contains(known, name) && len(g.list.Errors) == 0 { // a failure may be about this very document
 			family := g.Family()
 			if g.Selector == "all" {
 				family = "document"
@@ -127,7 +127,7 @@ func (g *getter) open(names []string, several bool) error {
 		case err == nil:
 			g.targets = append(g.targets, getTarget{env, refs})
 		case several:
-			g.list.Add(List{Faults: []error{err}})
+			g.list.Add(List{Errors: []error{err}})
 		default:
 			return err
 		}
@@ -167,7 +167,7 @@ func (g *getter) collect(ctx context.Context) error {
 	for _, t := range g.targets {
 		scan, err := g.scan(ctx, t)
 		if missing := (*environment.NotFetchedError)(nil); errors.As(err, &missing) && len(g.targets) > 1 {
-			g.list.Add(List{Faults: []error{err}})
+			g.list.Add(List{Errors: []error{err}})
 			continue
 		}
 		if err != nil {
@@ -189,7 +189,7 @@ func (g *getter) collect(ctx context.Context) error {
 			s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
 				Configuration: t.environment, Refs: t.refs}
 			if err := g.reader.Environments.CheckLost(ctx, s, g.heads); err != nil {
-				g.list.Add(List{Faults: []error{err}})
+				g.list.Add(List{Errors: []error{err}})
 			}
 		}
 		query := g.Query
@@ -200,7 +200,7 @@ func (g *getter) collect(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if q := query; q.Artifacts && len(list.Items)+len(list.Faults) == 0 {
+		if q := query; q.Artifacts && len(list.Items)+len(list.Errors) == 0 {
 			if r, err := scan.Receipt(q.Name); err == nil && r != nil {
 				g.described = true
 			}

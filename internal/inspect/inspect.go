@@ -35,8 +35,8 @@ type Item struct {
 // A List is the answer to a Query. Its items are in the order of docs/spec/h-inspection.md, section 3.1.
 type List struct {
 	Items []Item
-	// Faults lists unreadable documents and broken relations.
-	Faults []error
+	// Errors lists unreadable documents and broken relations.
+	Errors []error
 	// Notes explain missing information. They are not errors.
 	Notes []report.Note
 	// Overview is nil unless the query asks for it.
@@ -51,10 +51,10 @@ func (l *List) Add(other List) {
 			l.Notes = append(l.Notes, note)
 		}
 	}
-	for _, fault := range other.Faults {
-		known := func(e error) bool { return e.Error() == fault.Error() }
-		if !slices.ContainsFunc(l.Faults, known) {
-			l.Faults = append(l.Faults, fault)
+	for _, failure := range other.Errors {
+		known := func(e error) bool { return e.Error() == failure.Error() }
+		if !slices.ContainsFunc(l.Errors, known) {
+			l.Errors = append(l.Errors, failure)
 		}
 	}
 }

@@ -8,16 +8,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-const invalid = "INVALID" // the state is unknown; Faults has the reason
+const invalid = "INVALID" // the state is unknown; Errors has the reason
 
 func (c *collector) unit(u *observed.Unit) {
-	c.faults(c.scan.CheckAddress(u))
+	c.addErrors(c.scan.CheckAddress(u))
 	item := Item{Family: observed.UnitFamily, Plane: "desired", Path: u.Path, Name: u.Name, Type: u.GVK().String()}
 	c.add(c.scan.Desired, item, u.Metadata.Labels, func() []string {
 		state, err := c.scan.UnitState(u.Name)
 		condition, reason := string(state.Condition), state.Reason
 		if err != nil {
-			c.faults(err)
+			c.addErrors(err)
 			condition, reason = invalid, firstLine(err)
 		}
 		if c.Held != nil && err == nil {
@@ -37,11 +37,11 @@ func firstLine(err error) string {
 func (c *collector) receipt(name string) {
 	r, err := c.scan.Receipt(name)
 	if err != nil {
-		c.faults(err)
+		c.addErrors(err)
 		return
 	}
 	observation, err := c.scan.Observation(name)
-	c.faults(err)
+	c.addErrors(err)
 	item := Item{Family: observed.ReceiptFamily, Plane: "observed", Path: r.Path, Name: name, Type: resource.CoreAPI + "/Receipt"}
 	c.add(c.scan.Observed, item, nil, func() []string {
 		return []string{name, r.Subject.Kind, c.partitionOf(name), string(observation), fmt.Sprint(len(r.Artifacts))}
@@ -58,10 +58,10 @@ func (c *collector) partitionOf(name string) string {
 }
 
 func (c *collector) artifacts() {
-	files, faults := c.scan.Artifacts()
-	for _, fault := range faults {
-		if c.wants(fault) || c.Name != "" && strings.HasPrefix(c.Name, fault.Name+"/") {
-			c.faults(fault.Err)
+	files, errs := c.scan.Artifacts()
+	for _, failure := range errs {
+		if c.wants(failure) || c.Name != "" && strings.HasPrefix(c.Name, failure.Name+"/") {
+			c.addErrors(failure.Err)
 		}
 	}
 	for i := range files {

@@ -19,7 +19,7 @@ func DecodeTransitionBlocks(file string, data []byte) (TransitionBlocks, error) 
 	c := checker{file: file}
 	blocks := n.Get("blocks")
 	if blocks == nil {
-		c.fault(n, `missing field "blocks"`, "add it: a mapping")
+		c.addError(n, `missing field "blocks"`, "add it: a mapping")
 		return nil, c.err()
 	}
 	c.in("blocks")

@@ -34,10 +34,10 @@ func BuildDesiredSpec(kind string, authored *document.Node, source *Source, reso
 		out.Add(document.NewField(f.name, value))
 	}
 	if err := checkShape("", "/spec", shape, out); err != nil {
-		var faults document.Errors
-		if errors.As(err, &faults) {
-			for _, fault := range faults {
-				fault.Line, fault.Column = 0, 0
+		var errs document.Errors
+		if errors.As(err, &errs) {
+			for _, failure := range errs {
+				failure.Line, failure.Column = 0, 0
 			}
 		}
 		return nil, err

@@ -64,7 +64,7 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 	}{{"apiVersion", []string{api}}, {"kind", kinds}} {
 		v := n.Get(f.name)
 		if v == nil {
-			c.fault(n, fmt.Sprintf("missing field %q", f.name), "add it: "+orQuoted(f.allowed))
+			c.addError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+orQuoted(f.allowed))
 			continue
 		}
 		c.in(f.name)
@@ -74,13 +74,13 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 	return n.Get("kind").Str(), c.err()
 }
 
-// faultAt returns an error located at the field with the given path.
-func faultAt(file string, n *document.Node, message, fix string, keys ...string) error {
+// errorAt returns an error located at the field with the given path.
+func errorAt(file string, n *document.Node, message, fix string, keys ...string) error {
 	c := checker{file: file}
 	for _, k := range keys {
 		c.in(k)
 	}
-	c.fault(n.Path(keys...), message, fix)
+	c.addError(n.Path(keys...), message, fix)
 	return c.err()
 }
 
@@ -91,7 +91,7 @@ func checkLocalName(file string, n *document.Node, name string, keys ...string) 
 	if LocalName(qualified) == local {
 		return nil
 	}
-	return faultAt(file, n, quote(qualified)+" does not end in the local name, "+quote(local), "", append(keys, "qualifiedName")...)
+	return errorAt(file, n, quote(qualified)+" does not end in the local name, "+quote(local), "", append(keys, "qualifiedName")...)
 }
 
 // nullable returns a string node, or null for "".

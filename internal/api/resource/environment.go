@@ -57,11 +57,11 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 		return nil, err
 	}
 	if name := n.Path("metadata", "name").Str(); name != dirName {
-		return nil, faultAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name), "", "metadata", "name")
+		return nil, errorAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name), "", "metadata", "name")
 	}
 	spec := n.Get("spec")
 	if name := spec.Get("name"); name != nil && name.Str() != dirName {
-		return nil, faultAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name.Str()),
+		return nil, errorAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name.Str()),
 			"correct or remove it", "spec", "name")
 	}
 	refs := spec.Get("refs")
@@ -78,7 +78,7 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 		Document:          n,
 	}
 	if e.Policy.ChangesBy == ChangesByPromotion && len(e.AllowedSources) == 0 {
-		return nil, faultAt(file, n, "is promotion, but no environment may be promoted to "+dirName,
+		return nil, errorAt(file, n, "is promotion, but no environment may be promoted to "+dirName,
 			"set spec.promotion.allowedSources", "spec", "policy", "changesBy")
 	}
 	e.value = e.referenceValue()

@@ -128,7 +128,7 @@ func checkMetadata(file string, n *document.Node) error {
 	c := checker{file: file, path: []string{"metadata", "labels", PartitionLabel}}
 	c.check(text(identifier), partition)
 	if n.Has("ownerReferences") {
-		c.fault(partition, "an owned resource has no partition of its own", "remove the label; the owner has it")
+		c.addError(partition, "an owned resource has no partition of its own", "remove the label; the owner has it")
 	}
 	return c.err()
 }

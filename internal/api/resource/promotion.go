@@ -38,7 +38,7 @@ func DecodePromotion(file string, data []byte) (*Promotion, error) {
 		SpecificationRevision: n.Path("spec", "specificationRevision").Str(),
 	}
 	if name := n.Path("metadata", "name").Str(); name != p.Environment {
-		return nil, faultAt(file, n, "must be the source environment, "+quote(p.Environment), "", "metadata", "name")
+		return nil, errorAt(file, n, "must be the source environment, "+quote(p.Environment), "", "metadata", "name")
 	}
 	return p, nil
 }

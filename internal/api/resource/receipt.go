@@ -88,7 +88,7 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 		return nil, err
 	}
 	if name, subject := n.Path("metadata", "name").Str(), n.Path("spec", "subject", "name").Str(); name != subject {
-		return nil, faultAt(file, n, quote(name)+" is not the name of the subject, "+quote(subject), "", "metadata", "name")
+		return nil, errorAt(file, n, quote(name)+" is not the name of the subject, "+quote(subject), "", "metadata", "name")
 	}
 	return receiptOf(file, complete(shape.result, n)), nil
 }

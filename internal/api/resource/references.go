@@ -123,7 +123,7 @@ func (c *checker) bindings(s *shape, n *document.Node) {
 		return
 	}
 	if hasReferenceKey(n) {
-		c.fault(n, "cannot itself be a reference", "make it a mapping and put references in its values")
+		c.addError(n, "cannot itself be a reference", "make it a mapping and put references in its values")
 		return
 	}
 	c.template(s.reference.template(), n)
@@ -149,11 +149,11 @@ func (c *checker) reference(s *shape, n *document.Node) {
 		}
 	}
 	if len(keys) > 1 {
-		c.fault(n, "exactly one reference is allowed here, not "+wording.All(keys), "keep one of them")
+		c.addError(n, "exactly one reference is allowed here, not "+wording.All(keys), "keep one of them")
 		return
 	}
 	if s.choose(n) == nil && n.Has("fromParameter") {
-		c.fault(n, "fromParameter is only for StackTemplates", "write the value itself")
+		c.addError(n, "fromParameter is only for StackTemplates", "write the value itself")
 		return
 	}
 	c.check(s, n)

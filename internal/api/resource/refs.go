@@ -82,14 +82,14 @@ func CanonicalRef(name string) (string, error) {
 			return "", fmt.Errorf("%s is reserved; use a name outside %s", quote(name), reserved)
 		}
 	}
-	if why := refFault(short); why != "" {
+	if why := refError(short); why != "" {
 		return "", fmt.Errorf("%s is not a valid branch name: %s", quote(name), why)
 	}
 	return short, nil
 }
 
-// refFault says which rule of git check-ref-format a branch name breaks, "" for none.
-func refFault(name string) string {
+// refError says which rule of git check-ref-format a branch name breaks, "" for none.
+func refError(name string) string {
 	if !utf8.ValidString(name) {
 		return "it is not valid UTF-8"
 	}

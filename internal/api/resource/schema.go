@@ -26,16 +26,16 @@ func CheckSchema(file string, n *document.Node, p Profile) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	var faults document.Errors
+	var errs document.Errors
 	for _, v := range violations {
 		line, column := n.Locate(v.Pointer)
-		faults = append(faults, &document.Error{File: file, Line: line, Column: column, Pointer: v.Pointer,
+		errs = append(errs, &document.Error{File: file, Line: line, Column: column, Pointer: v.Pointer,
 			Message: cmp.Or(v.Message, "breaks the schema")})
 	}
-	if len(faults) == 0 {
+	if len(errs) == 0 {
 		return nil
 	}
-	return faults
+	return errs
 }
 
 // maxSchemaCost is about a second of validation.

@@ -15,8 +15,8 @@ import (
 type checker struct {
 	file string
 	// path holds the tokens of the JSON Pointer of the value under check, unescaped.
-	path   []string
-	faults document.Errors
+	path []string
+	errs document.Errors
 }
 
 // checkShape returns all violations as document.Errors, or nil. base is the node's JSON Pointer, such as "/spec".
@@ -26,23 +26,23 @@ func checkShape(file, base string, s *shape, n *document.Node) error {
 		c.path = append(c.path, strings.TrimPrefix(base, "/"))
 	}
 	c.check(s, n)
-	if len(c.faults) > 0 {
-		c.faults = append(document.NoBreakSpaces(file, n), c.faults...) // the likely cause comes first
+	if len(c.errs) > 0 {
+		c.errs = append(document.NoBreakSpaces(file, n), c.errs...) // the likely cause comes first
 	}
 	return c.err()
 }
 
 func (c *checker) err() error {
-	if len(c.faults) == 0 {
+	if len(c.errs) == 0 {
 		return nil
 	}
-	return c.faults
+	return c.errs
 }
 
 func (c *checker) check(s *shape, n *document.Node) {
 	if n.IsNull() {
 		if !s.nullable && s.kind != valueShape && s.kind != templateShape {
-			c.fault(n, "must be "+s.expects()+", not null", "")
+			c.addError(n, "must be "+s.expects()+", not null", "")
 		}
 		return
 	}
@@ -89,7 +89,7 @@ func (c *checker) object(s *shape, n *document.Node) {
 	}
 	for i := range s.fields {
 		if f := &s.fields[i]; f.presence == required && !n.Has(f.name) {
-			c.fault(n, fmt.Sprintf("missing field %q", f.name), "add it: "+f.shape.expects())
+			c.addError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+f.shape.expects())
 		}
 	}
 	for i := range n.Fields() {
@@ -109,7 +109,7 @@ func (c *checker) object(s *shape, n *document.Node) {
 		c.out()
 	}
 	if s.atLeastOne && len(n.Fields()) == 0 {
-		c.fault(n, "must not be empty", "set one of "+orList(s.fieldNames())+", or remove it")
+		c.addError(n, "must not be empty", "set one of "+orList(s.fieldNames())+", or remove it")
 	}
 }
 
@@ -162,7 +162,7 @@ func (c *checker) list(s *shape, n *document.Node) {
 		if s.unique {
 			for _, earlier := range n.Items()[:i] {
 				if document.Equal(earlier, item) {
-					c.fault(item, "is listed twice", "remove one of the two")
+					c.addError(item, "is listed twice", "remove one of the two")
 					break
 				}
 			}
@@ -174,10 +174,10 @@ func (c *checker) list(s *shape, n *document.Node) {
 
 func (c *checker) count(s *shape, n *document.Node, have int, one, many string) {
 	if s.minItems > 0 && have < s.minItems {
-		c.fault(n, fmt.Sprintf("needs at least %s", plural(s.minItems, one, many)), "")
+		c.addError(n, fmt.Sprintf("needs at least %s", plural(s.minItems, one, many)), "")
 	}
 	if s.maxItems > 0 && have > s.maxItems {
-		c.fault(n, fmt.Sprintf("holds %s, at most %d allowed", plural(have, one, many), s.maxItems), "")
+		c.addError(n, fmt.Sprintf("holds %s, at most %d allowed", plural(have, one, many), s.maxItems), "")
 	}
 }
 
@@ -187,9 +187,9 @@ func (c *checker) text(s *shape, n *document.Node) {
 	}
 	switch {
 	case s.rule != nil && !s.rule.ok(n.Text):
-		c.fault(n, quote(n.Text)+" is not "+s.rule.says, "")
+		c.addError(n, quote(n.Text)+" is not "+s.rule.says, "")
 	case s.allowed != nil && !slices.Contains(s.allowed, n.Text):
-		c.fault(n, "must be "+s.expects()+", not "+quote(n.Text), "")
+		c.addError(n, "must be "+s.expects()+", not "+quote(n.Text), "")
 	}
 }
 
@@ -202,9 +202,9 @@ func (c *checker) integer(s *shape, n *document.Node) {
 	negative := n.Kind == document.Int && strings.HasPrefix(n.Text, "-") || n.Kind == document.Float && n.Float() < 0
 	switch {
 	case s.exactly != nil && (!fits || value != *s.exactly):
-		c.fault(n, "must be "+s.expects(), "")
+		c.addError(n, "must be "+s.expects(), "")
 	case s.atLeast != nil && (fits && value < *s.atLeast || !fits && negative):
-		c.fault(n, "must be "+s.expects(), "")
+		c.addError(n, "must be "+s.expects(), "")
 	}
 }
 
@@ -217,12 +217,12 @@ func (c *checker) union(s *shape, n *document.Node) {
 		return
 	}
 	if s.by == "" {
-		c.fault(n, "must hold "+orList(s.selectors()), "")
+		c.addError(n, "must hold "+orList(s.selectors()), "")
 		return
 	}
 	selector := n.Get(s.by)
 	if selector == nil {
-		c.fault(n, fmt.Sprintf("missing field %q", s.by), "add it: "+orQuoted(s.selectors()))
+		c.addError(n, fmt.Sprintf("missing field %q", s.by), "add it: "+orQuoted(s.selectors()))
 		return
 	}
 	c.in(s.by)
@@ -237,7 +237,7 @@ func (c *checker) want(s *shape, n *document.Node, ok bool) bool {
 		if s.kind == textShape && (n.Kind == document.Int || n.Kind == document.Float || n.Kind == document.Bool) {
 			fix = "put it in quotes"
 		}
-		c.fault(n, "must be "+s.expects()+", not "+article(n.Kind), fix)
+		c.addError(n, "must be "+s.expects()+", not "+article(n.Kind), fix)
 	}
 	return ok
 }
@@ -245,7 +245,7 @@ func (c *checker) want(s *shape, n *document.Node, ok bool) bool {
 func (c *checker) in(token string) { c.path = append(c.path, token) }
 func (c *checker) out()            { c.path = c.path[:len(c.path)-1] }
 
-func (c *checker) fault(n *document.Node, message, fix string) {
+func (c *checker) addError(n *document.Node, message, fix string) {
 	var line, column int32
 	if n != nil {
 		line, column = n.Line, n.Column
@@ -254,7 +254,7 @@ func (c *checker) fault(n *document.Node, message, fix string) {
 }
 
 func (c *checker) add(line, column int32, message, fix string) {
-	c.faults = append(c.faults, &document.Error{
+	c.errs = append(c.errs, &document.Error{
 		File: c.file, Line: line, Column: column, Pointer: c.pointer(), Message: message, Fix: fix,
 	})
 }

@@ -45,11 +45,11 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 // (docs/spec/b-apply-references.md, section 2.3).
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
-		return faultAt(u.File, nil, quote(u.Name)+" is not "+identifier.says, "shorten it", "metadata", "name")
+		return errorAt(u.File, nil, quote(u.Name)+" is not "+identifier.says, "shorten it", "metadata", "name")
 	}
 	if revision := u.Spec.Path("source", "revision"); !revision.IsNull() {
 		spec := document.NewMap(document.NewField("spec", u.Spec))
-		return faultAt(u.File, spec, "a Unit outside a Stack takes its revision from the run", "remove it", "spec", "source", "revision")
+		return errorAt(u.File, spec, "a Unit outside a Stack takes its revision from the run", "remove it", "spec", "source", "revision")
 	}
 	return nil
 }

@@ -85,7 +85,7 @@ func checkSettings(file string, unit *document.Node) error {
 	}
 	for _, v := range SettingsOf(spec).SecretEnv {
 		if spec.Path("env", v.Name) != nil {
-			return faultAt(file, unit, v.Name+" is also set in spec.env", "remove one of them", "spec", "secretEnv", v.Name)
+			return errorAt(file, unit, v.Name+" is also set in spec.env", "remove one of them", "spec", "secretEnv", v.Name)
 		}
 	}
 	return nil

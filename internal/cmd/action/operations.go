@@ -123,8 +123,8 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 	for _, note := range list.Notes {
 		sink.Event(note)
 	}
-	if len(list.Faults) > 0 {
-		result.Run.Result, result.Run.Problems = report.RunFailed, report.Problems(errors.Join(list.Faults...))
+	if len(list.Errors) > 0 {
+		result.Run.Result, result.Run.Problems = report.RunFailed, report.Problems(errors.Join(list.Errors...))
 	}
 	if result.Text, err = inForm(table, list); err != nil {
 		return Result{}, err

@@ -168,7 +168,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 		for _, note := range list.Notes {
 			o.terminal(c).Event(note)
 		}
-		if len(list.Items) > 0 || len(list.Faults) == 0 {
+		if len(list.Items) > 0 || len(list.Errors) == 0 {
 			out := o.io.Out
 			if q.Output == inspect.JSON {
 				out = sanitize.JSON(out)
@@ -180,7 +180,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 		if q.OfEnvironments() || q.AllEnvironments {
 			o.warnOfAbandoned(ctx, c, e)
 		}
-		return errors.Join(list.Faults...)
+		return errors.Join(list.Errors...)
 	})
 }
 

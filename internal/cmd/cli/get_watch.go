@@ -74,7 +74,7 @@ func (o *globalOptions) poll(c *cobra.Command, q inspect.Query) (text string, no
 		}
 		q.SortRows(list)
 		notes = list.Notes
-		return errors.Join(append(list.Faults, q.Write(&b, list))...)
+		return errors.Join(append(list.Errors, q.Write(&b, list))...)
 	})
 	return b.String(), notes, err
 }

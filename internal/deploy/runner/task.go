@@ -31,8 +31,8 @@ type Task struct {
 	Redeploy, Clean bool
 	// Equal is set if the document differs from the Receipt's only in resolvedInputs.
 	Equal EqualInputs
-	// Mended is the Unit with the fallback source of a teardown, or nil.
-	Mended *observed.Unit
+	// Fallback is the Unit with the fallback source of a teardown, or nil.
+	Fallback *observed.Unit
 	// Ended, if set, is called after the driver has returned and before its result is published.
 	Ended func()
 	// Recorded holds the Artifacts of the last Receipt, if that is for this document.

@@ -27,10 +27,10 @@ func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report
 // withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
 // the reason is added to result.
 func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
-	if t.Mended == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
+	if t.Fallback == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
 		return t, false
 	}
-	newer, err := w.checkouts.ID(ctx, t.Mended.Unit)
+	newer, err := w.checkouts.ID(ctx, t.Fallback.Unit)
 	if err != nil {
 		return t, false // there is no fallback source
 	}
@@ -38,12 +38,12 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 		return t, false
 	}
 	if why := w.stateMoved(ctx, t); why != "" {
-		result.Err += "\nThe source of " + report.Abbreviate(t.Mended.Source().Revision) + " was not tried: " + why
+		result.Err += "\nThe source of " + report.Abbreviate(t.Fallback.Source().Revision) + " was not tried: " + why
 		return t, false
 	}
-	w.executor.Emit(report.TeardownRetried{Unit: t.Unit.Name, Pinned: t.Unit.Source().Revision, Fallback: t.Mended.Source().Revision})
+	w.executor.Emit(report.TeardownRetried{Unit: t.Unit.Name, Pinned: t.Unit.Source().Revision, Fallback: t.Fallback.Source().Revision})
 	again := t
-	again.Unit, again.Reason = t.Mended, "marked for deletion; with the fallback source"
+	again.Unit, again.Reason = t.Fallback, "marked for deletion; with the fallback source"
 	return again, true
 }
 
@@ -54,7 +54,7 @@ func (w *Session) stateMoved(ctx context.Context, t Task) string {
 		return ""
 	}
 	var places [2]string
-	for i, src := range []*resource.Source{t.Unit.Source(), t.Mended.Source()} {
+	for i, src := range []*resource.Source{t.Unit.Source(), t.Fallback.Source()} {
 		var err error
 		places[i], err = w.checkouts.StateLocation(ctx, analysis, src)
 		if err != nil {

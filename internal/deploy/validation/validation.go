@@ -47,9 +47,9 @@ type Validator struct {
 
 // A Result holds the findings of a validation.
 type Result struct {
-	// Problems are the errors and warnings in the order of discovery. Faults counts the errors.
+	// Problems are the errors and warnings in the order of discovery. Errors counts the errors.
 	Problems []report.Problem
-	Faults   int
+	Errors   int
 	// Documents counts the valid documents, Environments the checked environments.
 	Documents, Environments int
 }
@@ -187,12 +187,12 @@ func (v *validation) warn(findings ...*document.Error) {
 }
 
 func (v *validation) add(p report.Problem) {
-	if v.request.FailFast && v.result.Faults > 0 {
+	if v.request.FailFast && v.result.Errors > 0 {
 		return
 	}
 	v.result.Problems = append(v.result.Problems, p)
 	if p.Severity == report.Error {
 		v.reported[fmt.Sprint(p.Position, p.Message)] = true
-		v.result.Faults++
+		v.result.Errors++
 	}
 }

@@ -34,10 +34,10 @@ type firstError struct {
 	line string
 }
 
-var faultLine = regexp.MustCompile(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
+var errorLine = regexp.MustCompile(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
 
 func (f *firstError) Write(p []byte) (int, error) {
-	if f.line == "" && faultLine.Match(p) {
+	if f.line == "" && errorLine.Match(p) {
 		f.line = string(bytes.TrimSpace(p))
 	}
 	return f.to.Write(p)

@@ -44,7 +44,7 @@ func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 	if t.Evidence, err = teardown.Evidence(l.view.Observed, u); err != nil {
 		return fmt.Errorf("read %s: %w", l.view.Refs.Observed, err)
 	}
-	t.Mended = l.source.fallback(u)
+	t.Fallback = l.source.fallback(u)
 	l.ledger.begin(u)
 	l.workers.start(ctx, t, l.session.Destroy)
 	return nil

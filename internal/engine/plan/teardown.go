@@ -77,7 +77,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
 		t := runner.Task{Unit: asMarked(p.next.Unit(name)), DesiredRevision: p.view.Desired.Revision(), Reason: reason}
 		if !p.view.Gated() {
-			t.Mended = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
+			t.Fallback = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
 		}
 		if dir := p.request.ReportDir; dir != "" {
 			t.ReportDir = unitDirectory(dir, name)

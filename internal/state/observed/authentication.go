@@ -18,8 +18,8 @@ type ArtifactFile struct {
 }
 
 // Artifacts reads all artifacts. Each has the observation of the Receipt that describes it (docs/spec/h-inspection.md, section 4.2).
-func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
-	var faults []Fault
+func (v *Scan) Artifacts() ([]ArtifactFile, []ScanError) {
+	var errs []ScanError
 	worth := map[string]Observation{} // by path
 	broken := map[string]bool{}       // producers
 	for _, name := range v.ReceiptNames() {
@@ -34,14 +34,14 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 		}
 		if err := ArtifactsOf(v.State).authenticate(v.units[name], receipt, observation); err != nil {
 			broken[name] = true
-			faults = append(faults, Fault{ArtifactFamily, name, err})
+			errs = append(errs, ScanError{ArtifactFamily, name, err})
 			continue
 		}
 		for _, d := range receipt.Artifacts {
 			worth[d.Path] = observation
 		}
 	}
-	files, readFaults := v.artifactFiles()
+	files, readErrors := v.artifactFiles()
 	for i := range files {
 		f := &files[i]
 		f.Authentication = Orphan
@@ -51,13 +51,13 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []Fault) {
 			f.Authentication = Unknown
 		}
 	}
-	return files, append(faults, readFaults...)
+	return files, append(errs, readErrors...)
 }
 
 // artifactFiles decodes the artifact documents and reports the unreadable ones.
-func (v *Scan) artifactFiles() ([]ArtifactFile, []Fault) {
+func (v *Scan) artifactFiles() ([]ArtifactFile, []ScanError) {
 	var out []ArtifactFile
-	before := len(v.faults)
+	before := len(v.errs)
 	seen := map[string]string{}
 	v.eachFile(ArtifactFamily, v.Observed, resource.ArtifactsPath, func(name, path, _ string) {
 		producer, local := "", resource.LocalName(name)
@@ -79,15 +79,15 @@ func (v *Scan) artifactFiles() ([]ArtifactFile, []Fault) {
 			err = resource.CheckPath(path, local, artifact.Name)
 		}
 		if err != nil {
-			v.fault(ArtifactFamily, name, v.Observed, err)
+			v.addError(ArtifactFamily, name, v.Observed, err)
 			return
 		}
 		seen[name] = path
 		out = append(out, ArtifactFile{Artifact: artifact, Name: name, Producer: producer, Path: path})
 	})
-	faults := v.faults[before:]
-	v.faults = v.faults[:before:before]
-	return out, faults
+	errs := v.errs[before:]
+	v.errs = v.errs[:before:before]
+	return out, errs
 }
 
 // Described validates and returns the artifacts of one current Receipt, sorted by name.

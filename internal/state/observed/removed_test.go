@@ -17,7 +17,7 @@ func TestRemovedUnitHasAnAddress(t *testing.T) {
 	t.Parallel()
 	desired := Plane{Ref: "gitopsctr/desired/lab", Tree: directory("../../../testdata/vectors/e-stacks/13-removed/desired")}
 	scan := NewScan(desired, Plane{Ref: "gitopsctr/observed/lab", Tree: gitstate.EmptySnapshot()})
-	for _, f := range scan.Faults() {
+	for _, f := range scan.Errors() {
 		t.Error(f.Err)
 	}
 	u := scan.Unit("alpha/third")

@@ -38,12 +38,12 @@ func newRoots(desired Plane, known *rootSet) *Roots {
 
 func readRoots(desired Plane, known *rootSet) *rootSet {
 	v := &Scan{State: &State{Desired: desired}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
-	if v.checkRoots(StackFamily, resource.StacksPath, v.Stacks); len(v.faults) > 0 {
-		return &rootSet{err: v.faults[0].Err, stacksErr: v.faults[0].Err}
+	if v.checkRoots(StackFamily, resource.StacksPath, v.Stacks); len(v.errs) > 0 {
+		return &rootSet{err: v.errs[0].Err, stacksErr: v.errs[0].Err}
 	}
 	stacks := slices.SortedFunc(maps.Values(v.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
-	if v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates); len(v.faults) > 0 {
-		return &rootSet{stacks: stacks, err: v.faults[0].Err}
+	if v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates); len(v.errs) > 0 {
+		return &rootSet{stacks: stacks, err: v.errs[0].Err}
 	}
 	set := &rootSet{stacks: stacks, byName: map[string]*Root{}, byFile: map[string]*Root{}}
 	for _, root := range append(slices.Collect(maps.Values(v.Templates)), stacks...) {

@@ -30,13 +30,13 @@ type Scan struct {
 	Promotion *PromotionFile
 
 	known      map[string]*Root // roots that were read before, by path and blob id
-	faults     []Fault
+	errs       []ScanError
 	unreadable map[string]bool // desired Units
 	byUID      map[string][]*Unit
 }
 
-// A Fault is the error of one document or relation in a Scan.
-type Fault struct {
+// A ScanError is the error of one document or relation in a Scan.
+type ScanError struct {
 	// Family and Name identify the document. Name is empty if the error concerns several.
 	Family Family
 	Name   string
@@ -68,7 +68,7 @@ func NewScan(desired, observed Plane) *Scan {
 	v.checkUnits()
 	if err := v.loadControl(); err != nil {
 		v.Blocks = resource.TransitionBlocks{}
-		v.fault("", "", desired, err)
+		v.addError("", "", desired, err)
 	}
 	v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
 	v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
@@ -77,11 +77,11 @@ func NewScan(desired, observed Plane) *Scan {
 	return v
 }
 
-// Faults returns the errors of unreadable documents.
-func (v *Scan) Faults() []Fault { return v.faults }
+// Errors returns the errors of unreadable documents.
+func (v *Scan) Errors() []ScanError { return v.errs }
 
-func (v *Scan) fault(family Family, name string, plane Plane, err error) {
-	v.faults = append(v.faults, Fault{family, name, fmt.Errorf("read %s: %w", plane.Ref, err)})
+func (v *Scan) addError(family Family, name string, plane Plane, err error) {
+	v.errs = append(v.errs, ScanError{family, name, fmt.Errorf("read %s: %w", plane.Ref, err)})
 }
 
 // eachFile visits the documents of a collection and reports files with invalid names or modes.
@@ -91,10 +91,10 @@ func (v *Scan) eachFile(family Family, plane Plane, collection string, visit fun
 		switch {
 		case name == "":
 		case !ok:
-			v.fault(family, name, plane, &document.Error{File: f.Path, Message: fmt.Sprintf("%q is not a qualified name", name),
+			v.addError(family, name, plane, &document.Error{File: f.Path, Message: fmt.Sprintf("%q is not a qualified name", name),
 				Fix: "rename or remove the file"})
 		case !f.Mode.IsRegular():
-			v.fault(family, name, plane, &document.Error{File: f.Path, Message: "is not a regular file", Fix: "remove it from the ref"})
+			v.addError(family, name, plane, &document.Error{File: f.Path, Message: "is not a regular file", Fix: "remove it from the ref"})
 		default:
 			visit(name, f.Path, f.Blob)
 		}
@@ -106,7 +106,7 @@ func (v *Scan) checkUnits() {
 	v.eachFile(UnitFamily, v.Desired, resource.UnitsPath, func(name, path, blob string) {
 		if other := v.units[name]; other != nil {
 			v.unreadable[name] = true
-			v.fault(UnitFamily, name, v.Desired, &resource.DuplicateRepresentationError{Paths: []string{other.Path, path}})
+			v.addError(UnitFamily, name, v.Desired, &resource.DuplicateRepresentationError{Paths: []string{other.Path, path}})
 			return
 		}
 		u := &Unit{Name: name, Path: path, Blob: blob}
@@ -118,7 +118,7 @@ func (v *Scan) checkUnits() {
 	for i, u := range units {
 		if errs[i] != nil {
 			v.unreadable[u.Name] = true
-			v.fault(UnitFamily, u.Name, v.Desired, errs[i])
+			v.addError(UnitFamily, u.Name, v.Desired, errs[i])
 		}
 		if v.unreadable[u.Name] {
 			delete(v.units, u.Name)
@@ -148,7 +148,7 @@ func (v *Scan) checkRoots(family Family, collection string, found map[string]*Ro
 			errs[i] = &resource.DuplicateRepresentationError{Paths: []string{other.Path, root.Path}}
 		}
 		if errs[i] != nil {
-			v.fault(family, root.Name, v.Desired, errs[i])
+			v.addError(family, root.Name, v.Desired, errs[i])
 			continue
 		}
 		found[root.Name] = root
@@ -188,7 +188,7 @@ func (v *Scan) checkPromotion() {
 	path, err := resource.Representation(resource.PromotionStem, exists)
 	if err != nil || path == "" {
 		if err != nil {
-			v.fault(PromotionFamily, "", v.Desired, err)
+			v.addError(PromotionFamily, "", v.Desired, err)
 		}
 		return
 	}
@@ -200,5 +200,5 @@ func (v *Scan) checkPromotion() {
 			return
 		}
 	}
-	v.fault(PromotionFamily, "", v.Desired, err)
+	v.addError(PromotionFamily, "", v.Desired, err)
 }

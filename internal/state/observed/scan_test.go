@@ -117,7 +117,7 @@ func TestUnitStates(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if faults := v.Faults(); len(faults) != 1 || faults[0].Name != "broken" || faults[0].Family != observed.UnitFamily {
+	if faults := v.Errors(); len(faults) != 1 || faults[0].Name != "broken" || faults[0].Family != observed.UnitFamily {
 		t.Errorf("want the fault of the Unit broken only, got %v", faults)
 	}
 }
