@@ -213,8 +213,8 @@ inputs:
     default: "off"
   reviewed-plan-author:
     description: >-
-      Account that posts the plan comments, such as my-app[bot]. The job's own token and the user of github-token are
-      always trusted.
+      Account that posts the plan comments, such as my-app[bot]. The job's own token and the user or App of github-token
+      are always trusted.
     default: ""
   plan-out:
     description: >-

@@ -146,7 +146,7 @@ var Options = slices.Concat(
 		{Name: "reviewed-plan", Default: "off", Choices: []string{"require", "warn", "off"}, ActionOnly: reviewing,
 			Text: "What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports the difference, off compares nothing. Prefer the Environment's policy.reviewedPlan, which covers every step; this input can only tighten it. Needs pull-requests read."},
 		{Name: "reviewed-plan-author", ActionOnly: reviewing,
-			Text: "Account that posts the plan comments, such as my-app[bot]. The job's own token and the user of github-token are always trusted."},
+			Text: "Account that posts the plan comments, such as my-app[bot]. The job's own token and the user or App of github-token are always trusted."},
 		{Name: "plan-out", Flag: "out", For: ops{Plan}, Strict: true,
 			Text: "File to record the plan in, for the input reviewed of a later job.",
 			Help: "record the plan in this file, for converge --reviewed"},
