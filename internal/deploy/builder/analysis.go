@@ -28,6 +28,7 @@ func (b *Builder) declareSecrets() {
 
 // analyze runs the drivers' static analysis on the documents, once, and joins their errors.
 func (b *Builder) analyze(ctx context.Context) error {
+	b.declareSecrets()
 	if b.cache.analyses != nil || b.Documents.Snapshot == nil {
 		return b.cache.analysisErr
 	}
