@@ -177,6 +177,8 @@ func (i *inspector) readable(ref, file, text string) error {
 		_, err = resource.DecodeArtifact(file, data)
 	case ref == observedRef && strings.HasPrefix(file, resource.AttemptsPath+"/"):
 		_, err = resource.DecodeAttempt(file, data)
+	case ref == observedRef && strings.HasPrefix(file, resource.DeploymentsPath+"/"):
+		_, err = resource.DecodeDeployment(file, data)
 	case ref == observedRef:
 		var e *resource.TeardownEvidence
 		if e, err = resource.DecodeTeardownEvidence(file, data); err == nil {
