@@ -52,7 +52,7 @@ func resolvePlain(s string) scalarTag {
 		return tagValue
 	}
 	switch {
-	case !strings.Contains("+-.0123456789", s[:1]):
+	case !strings.ContainsAny(s[:1], "+-.0123456789"):
 		return tagString
 	case floatPattern.MatchString(s):
 		return tagFloat
