@@ -21,7 +21,7 @@ if [ "$#" -gt 0 ]; then
 fi
 (cd "$work" && COSIGN_PASSWORD='' cosign generate-key-pair)
 # In the workflow no shell starts GoReleaser, so PWD is not set.
-env -u PWD COSIGN_PASSWORD='' COSIGN_KEY=$work/cosign.key goreleaser release --snapshot --clean --config "$config"
+env -u PWD COSIGN_PASSWORD='' COSIGN_KEY="$work/cosign.key" goreleaser release --snapshot --clean --config "$config"
 
 cd dist
 sha256sum --check checksums.txt
