@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 . hack/tools.sh
 
 need_go helm helm.sh/helm/v4/cmd/helm "$(go list -m -f '{{.Version}}' helm.sh/helm/v4)"
-go test -count=1 ./internal/driver/kubernetes/chart -run TestChartsAsHelm -helm "$(command -v helm)"
+go test -count=1 ./internal/driver/kube/chart -run TestChartsAsHelm -helm "$(command -v helm)"
 if [ -n "$charts" ]; then
-    go test -count=1 -v ./internal/driver/kubernetes/chart -run TestPublicCharts -helm "$(command -v helm)" -charts "$charts"
+    go test -count=1 -v ./internal/driver/kube/chart -run TestPublicCharts -helm "$(command -v helm)" -charts "$charts"
 fi

@@ -33,7 +33,7 @@ var layers = []string{
 	"git",
 	"forge",
 	"project",
-	"driver", "driver/oci", "driver/*",
+	"driver", "driver/oci", "driver/kube", "driver/*",
 	"report",
 	"examples",
 	"scaffold",

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 const debug = "env: [{name: DEBUG, value: '1'}]"

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // RenderArgument makes the program run [RenderChild] when it is the only argument.

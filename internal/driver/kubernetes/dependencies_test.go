@@ -26,7 +26,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
 const password = "canary-of-the-charts"

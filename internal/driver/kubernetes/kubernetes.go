@@ -13,8 +13,8 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -42,9 +42,8 @@ type Options struct {
 // A Driver renders and delivers KubernetesManifests Units. It is safe for concurrent use with different Units.
 type Driver struct {
 	options  Options
-	registry *registry.Client
 	clusters *cluster.Connector
-	charts   charts
+	charts   *chartrepo.Client
 }
 
 var _ driver.Materializer = (*Driver)(nil)
@@ -53,8 +52,8 @@ var _ driver.Materializer = (*Driver)(nil)
 func New(o Options) *Driver {
 	o.RenderTimeout, o.ObserveEvery = cmp.Or(o.RenderTimeout, 5*time.Minute), cmp.Or(o.ObserveEvery, observeEvery)
 	quiet()
-	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask}, charts: charts{known: map[chart.Dependency][]byte{}},
-		registry: registry.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
+	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask},
+		charts: chartrepo.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
 }
 
 // withEnv returns the driver for a Unit's own environment variables. It shares no cached credentials with other Units.

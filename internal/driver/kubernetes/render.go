@@ -10,10 +10,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 const (
@@ -76,12 +77,12 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	out := rendered{version: chart.Version + "+sdk"}
 	response, err := d.runChild(ctx, r, op, renderRequest{Chart: request})
 	if err == nil && len(response.Missing) > 0 {
-		var fetched []fetchedChart
+		var fetched []chartrepo.Archive
 		if fetched, err = d.withEnv(r.Env).fetchCharts(ctx, r, op, response.Missing); err != nil {
 			return rendered{}, err
 		}
 		for _, c := range fetched {
-			request.Charts[c.Dependency] = c.archive
+			request.Charts[c.Dependency] = c.Data
 			out.version += " " + c.String()
 		}
 		response, err = d.runChild(ctx, r, op, renderRequest{Chart: request})

@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
 // TestMain lets the test binary be the program that renders charts.

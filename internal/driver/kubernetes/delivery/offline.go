@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // PlanOffline compares the payload with the published one, without contacting a cluster.

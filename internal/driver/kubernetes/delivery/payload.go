@@ -3,8 +3,8 @@ package delivery
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // A payload is the Unit's manifests. Connecting to the cluster assigns their final namespaces.

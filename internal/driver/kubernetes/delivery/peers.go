@@ -16,9 +16,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
 )
 
 // peers answers questions about the other Units of the environment. When in doubt it assumes that a Unit uses this cluster

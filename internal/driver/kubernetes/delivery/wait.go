@@ -12,8 +12,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 var (

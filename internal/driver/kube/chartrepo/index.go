@@ -1,4 +1,4 @@
-package kubernetes
+package chartrepo
 
 import (
 	"bytes"
@@ -21,12 +21,12 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
-// repositories downloads charts from HTTP repositories for one rendering.
+// repositories downloads charts from HTTP repositories.
 type repositories struct {
-	driver  *Driver
+	mask    *driver.Masker
 	file    string // repositories.yaml, where "helm repo add" keeps credentials
 	entries []repositoryEntry
 	indexes map[string]*repositoryIndex // by URL
@@ -54,9 +54,9 @@ type repositoryIndex struct {
 	} `json:"entries"`
 }
 
-func (d *Driver) newRepositories() *repositories {
-	r := &repositories{driver: d, indexes: map[string]*repositoryIndex{}}
-	look := func(name string) string { value, _ := driver.Lookup(d.options.Env, name); return value }
+func newRepositories(env []string, mask *driver.Masker) *repositories {
+	r := &repositories{mask: mask, indexes: map[string]*repositoryIndex{}}
+	look := func(name string) string { value, _ := driver.Lookup(env, name); return value }
 	switch {
 	case look("HELM_REPOSITORY_CONFIG") != "":
 		r.file = look("HELM_REPOSITORY_CONFIG")
@@ -84,7 +84,7 @@ func (d *Driver) newRepositories() *repositories {
 	r.entries = config.Repositories
 	for _, e := range r.entries {
 		if e.Password != "" {
-			d.options.Mask.Add(e.Password, e.Username+":"+e.Password)
+			mask.Add(e.Password, e.Username+":"+e.Password)
 		}
 	}
 	return r
@@ -96,13 +96,13 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 	base, err := url.Parse(w.Repository)
 	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
 		return nil, &driver.Error{Op: op, Detail: "its repository is not the URL of a chart repository or a registry",
-			Fix: "write https://… or oci://… in Chart.yaml, and run helm dependency update"}
+			Fix: "write the repository as https://… or oci://…"}
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
 	if password, ok := base.User.Password(); ok {
-		r.driver.options.Mask.Add(password)
+		r.mask.Add(password)
 	}
 	base.Path = strings.TrimSuffix(base.Path, "/") + "/"
 	index, err := r.index(ctx, op, base)
@@ -131,7 +131,7 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 		return archive, nil
 	}
 	return nil, &driver.Error{Op: op, Detail: "the repository's index does not have it",
-		Fix: "check whether the version was removed, and run helm dependency update"}
+		Fix: "check the chart's name, and whether the version was removed"}
 }
 
 // index returns the cached index of a repository.
@@ -146,7 +146,7 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	index := &repositoryIndex{}
 	if err := yaml.Unmarshal(text, index); err != nil || index.Entries == nil {
 		return nil, &driver.Error{Op: op, Detail: "its index.yaml is not a chart index",
-			Fix: "correct the repository in Chart.yaml", Err: err}
+			Fix: "correct the repository's URL", Err: err}
 	}
 	r.indexes[base.String()] = index
 	return index, nil
@@ -193,7 +193,7 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 			response.Status, access), Fix: "log in with helm repo add --username, or name its file in HELM_REPOSITORY_CONFIG"}
 	default:
 		return nil, &driver.Error{Op: op, Detail: shown + ": the server answered " + response.Status,
-			Fix: "correct the repository in Chart.yaml, or run again when the server has recovered"}
+			Fix: "correct the repository's URL, or run again when the server has recovered"}
 	}
 	var text bytes.Buffer
 	switch n, err := io.Copy(&text, io.LimitReader(response.Body, maxChart+1)); {

@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/restmapper"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A Cluster is an API server and the cached list of its types.
