@@ -107,7 +107,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy) driver.Registry {
 	env := toolEnvironment(s, settings.DriverEnv)
 	return driver.NewRegistry(terraform.New(terraform.Options{
-		Env:              env,
+		Env:              withFasterGC(env, availableMemory(), settings.MaxParallel),
 		Tool:             settings.Terraform,
 		TerraformVersion: settings.TerraformVersion,
 		TofuVersion:      settings.OpenTofuVersion,

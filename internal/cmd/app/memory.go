@@ -1,8 +1,41 @@
 package app
 
-import "github.com/KimMachineGun/automemlimit/memlimit"
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"slices"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
 
 // BoundMemory sets Go's soft memory limit to 90% of the container's limit, unless GOMEMLIMIT is set.
 func BoundMemory() {
 	_, _ = memlimit.Set() // outside a container there is no limit to read
+}
+
+// ampleMemory is the number of bytes per worker from which tools may trade memory for speed.
+const ampleMemory = 1 << 30
+
+// withFasterGC makes Go programs, such as Terraform and its providers, collect garbage less often. The soft limit keeps a large
+// heap from growing fivefold. env is unchanged if memory is tight or the user has tuned the collector.
+func withFasterGC(env []string, memory uint64, maxParallel int) []string {
+	gogc, _ := driver.Lookup(env, "GOGC")
+	limit, _ := driver.Lookup(env, "GOMEMLIMIT")
+	share := memory / uint64(cmp.Or(max(0, maxParallel), runtime.NumCPU()))
+	if gogc != "" || limit != "" || share < ampleMemory {
+		return env
+	}
+	return slices.Concat(env, []string{"GOGC=400", fmt.Sprintf("GOMEMLIMIT=%dMiB", share>>20)})
+}
+
+// availableMemory returns the size of the machine's memory or the container's limit in bytes, or 0 if it is unknown.
+func availableMemory() uint64 {
+	memory, _ := memlimit.FromSystem()
+	if limit, err := memlimit.FromCgroup(); err == nil {
+		return min(memory, limit)
+	}
+	return memory
 }
