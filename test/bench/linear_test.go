@@ -41,7 +41,7 @@ func engineCommand(b *testing.B, e environment, command string) *exec.Cmd {
 	return c
 }
 
-// BenchmarkTool measures the built program with a stub in the place of terraform: five processes a Unit that do nothing.
+// BenchmarkTool measures the built program with a stub in the place of terraform: four processes a Unit that do nothing.
 // The stubs' own time is that of the same processes, run by a loop that does nothing else, as many at once.
 //
 //	go test -run - -bench Tool -benchtime 1x -timeout 60m ./test/bench
@@ -68,7 +68,7 @@ func BenchmarkTool(b *testing.B) {
 	benchmark(b, run, func(b *testing.B) time.Duration { return stubTime(b, filepath.Join(dir, "terraform")) })
 }
 
-// stubTime is what the stub's five processes of one Unit take, as many Units at once as there are CPUs.
+// stubTime is what the stub's four processes of one Unit take, as many Units at once as there are CPUs.
 func stubTime(b *testing.B, stub string) time.Duration {
 	b.Helper()
 	const units = 200
@@ -87,7 +87,7 @@ func stubTime(b *testing.B, stub string) time.Duration {
 				if err := os.Mkdir(place, 0o700); err != nil {
 					b.Error(err)
 				}
-				for _, step := range []string{"init", "plan", "show", "apply", "output"} {
+				for _, step := range []string{"init", "plan", "show", "apply"} {
 					c := exec.Command(stub, step, "-out=plan")
 					c.Dir = place
 					if out, err := c.CombinedOutput(); err != nil {

@@ -54,9 +54,9 @@ func TestOnlyNecessaryCommandsRun(t *testing.T) {
 		f := newFixture(t, map[string]string{"main.tf": backendBlock + `resource "terraform_data" "a" { input = sensitive("` + canary + `") }`})
 		const dependent = "depends_on = [terraform_data.a]"
 		for _, step := range []struct{ name, body, output, want, inState string }{
-			{"create", "", "1", "init plan show apply output", canary},
+			{"create", "", "1", "init plan show apply", canary},
 			{"no change", "", "1", "init plan", canary},
-			{"only an output changes", "", "12345", "init plan show apply output", "12345"},
+			{"only an output changes", "", "12345", "init plan show apply", "12345"},
 			{"only the state changes", dependent, "12345", "init plan apply", "dependencies"},
 		} {
 			f.write(map[string]string{"b.tf": fmt.Sprintf("resource \"terraform_data\" \"b\" { %s }\noutput \"o\" { value = %s }\n", step.body, step.output)})

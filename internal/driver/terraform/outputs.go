@@ -161,9 +161,9 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 	return ob.selectObserved(found)
 }
 
-// currentOutputs returns the observed outputs once the infrastructure matches p. An empty plan already holds them.
+// currentOutputs returns the observed outputs once the infrastructure matches p.
 func (ob *observer) currentOutputs(ctx context.Context, p *plan) (observed, error) {
-	if p.origin == fromState {
+	if p.knowsOutputs(ob.names) {
 		found := observed{}
 		for name, value := range p.values {
 			found[name] = observedOutput{value: value, sensitive: p.sensitive(name)}

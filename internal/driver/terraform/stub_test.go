@@ -95,7 +95,7 @@ func TestCommandLines(t *testing.T) {
 		},
 		"reconcile": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Reconcile(t.Context(), u); return err },
-			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan", "apply -auto-approve -input=false -no-color -lock-timeout=1m30s TEMP/plan.tfplan", "output -no-color -json"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan", "apply -auto-approve -input=false -no-color -lock-timeout=1m30s TEMP/plan.tfplan"},
 		},
 		"verify": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Verify(t.Context(), u); return err },
