@@ -77,6 +77,9 @@ func terraformSettings(variables *shape) *shape {
 			"Files of backend settings, relative to source.path. Later files override earlier ones, and backend overrides them all."),
 		addedField("tool", oneOf("terraform", "opentofu"), "The program that runs this Unit."),
 		addedField("version", text(toolVersion), "The exact version of the tool, downloaded if it is not on PATH. Requires tool."),
+		addedField("terragrunt", object("How Terragrunt runs.",
+			omittedField("version", text(toolVersion), "The exact version of Terragrunt, downloaded if it is not on PATH.")),
+			"Runs the tool through Terragrunt; source.path is the directory with terragrunt.hcl. May be empty."),
 	)
 }
 

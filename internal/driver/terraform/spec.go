@@ -32,6 +32,12 @@ type settings struct {
 	BackendFiles []string `json:"backendFiles"`
 	Tool         string   `json:"tool"`
 	Version      string   `json:"version"`
+	// Terragrunt is set if source.path is a Terragrunt unit.
+	Terragrunt *terragruntSettings `json:"terragrunt"`
+}
+
+type terragruntSettings struct {
+	Version string `json:"version"`
 }
 
 // A check requests the URL in an observed output, followed by Path.

@@ -134,7 +134,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 	// Units that read this one's state refer to its applied revision. Their plans are exact only if that state will not change.
 	recordsRevision := resource.CheckResultPointer(u.Kind, nil, "/applied/sourceRevision") == nil
 	if revision := u.Spec.Path("source", "revision"); recordsRevision && !plan.Changes.Any() && !revision.IsNull() {
-		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision)))
+		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision),
+			document.NewField("path", u.Spec.Path("source", "path"))))
 	}
 	if len(outputs.Fields()) == 0 {
 		return nil
