@@ -102,6 +102,7 @@ nav:
           - drivers/ociimages.md
           - drivers/vitebundle.md
           - drivers/s3frontend.md
+          - drivers/command.md
       - unit-settings.md
       - Fields:
           - fields/README.md
@@ -112,6 +113,7 @@ nav:
           - fields/ociimages.md
           - fields/viteocibundle.md
           - fields/frontends3cloudfront.md
+          - fields/command.md
           - fields/stack.md
           - fields/stacktemplate.md
           - fields/receipt.md
@@ -133,6 +135,7 @@ nav:
           - spec/f-promotion-git-action.md
           - spec/g-drivers.md
           - spec/h-inspection.md
+          - spec/command.md
           - spec/attempts.md
           - spec/deployments.md
           - spec/unit-settings.md

@@ -22,6 +22,8 @@ type Analysis struct {
 	Claim *Claim
 	// ManualTeardown reports that the Unit's deletion policy forbids Destroy. It depends only on the spec.
 	ManualTeardown bool
+	// Unverifiable reports that this Unit has no drift check, although its driver is a Verifier. It depends only on the spec.
+	Unverifiable bool
 	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
 	StateFiles []string
 

@@ -107,6 +107,12 @@ func (r Registry) Destroys(kind string, spec *document.Node) bool {
 	return ok && !r[kind].Analyze(Subject{Spec: spec}).ManualTeardown
 }
 
+// Verifies reports whether a driver can check a Unit for drift.
+func (r Registry) Verifies(kind string, spec *document.Node) bool {
+	_, ok := r[kind].(Verifier)
+	return ok && !r[kind].Analyze(Subject{Spec: spec}).Unverifiable
+}
+
 // Timeouts limit how long a driver waits.
 type Timeouts struct {
 	// Grace is how long a tool has after SIGINT before it is killed; 0 is DefaultGrace.

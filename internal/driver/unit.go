@@ -48,7 +48,7 @@ type Unit struct {
 	PreviousState string
 	// WithPrevious makes a read-only call with the Unit that the last Receipt is about, in its own checkout. It is nil without a Receipt.
 	WithPrevious func(ctx context.Context, call func(Unit) error) error
-	// PreviousSpec returns the spec that the last Receipt is about, or nil. It is set for a Unit with a payload and a Receipt.
+	// PreviousSpec returns the spec that the last Receipt is about, or nil. It is nil without a Receipt.
 	PreviousSpec func(ctx context.Context) *document.Node
 	// Ownership reads the current ownership records, from the remote except in a plan. It is set for a Unit with a payload.
 	Ownership func(ctx context.Context) (Ownership, error)

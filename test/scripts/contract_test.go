@@ -28,6 +28,7 @@ type contractFixture struct {
 }
 
 var contractFixtures = map[string]contractFixture{
+	"Command":              {"removes", (*contractRun).localFile},
 	"Terraform":            {"removes", (*contractRun).localFile},
 	"OciImages":            {"retains", (*contractRun).registry},
 	"ViteOciBundle":        {"refuses", (*contractRun).registry},

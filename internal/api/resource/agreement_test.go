@@ -122,6 +122,31 @@ spec:
   materialize: {type: plain, paths: ['*.yaml']}
   delivery: {mode: external, observer: {type: argocd, access: api, application: a, applicationNamespace: n, argocdContext: c, timeoutSeconds: 5}}
 `, `
+apiVersion: unit.gitopsctr.io/v1
+kind: Command
+metadata: {name: c}
+spec:
+  source: {path: sql}
+  inputs: {HOST: {fromReceipt: {unit: a}}}
+  commands: {apply: up, plan: pending, verify: check, destroy: drop}
+  observeOutputs: [version]
+  rollbackPolicy: skip
+`, `
+apiVersion: unit.gitopsctr.io/v1
+kind: Command
+metadata: {name: c, uid: d1-0123456789abcdef0123456789abcdef}
+spec: {source: null, inputs: {HOST: a}, commands: {apply: up}, resolvedInputs: null}
+`, `
+apiVersion: gitopsctr.io/v1
+kind: Receipt
+metadata: {name: c}
+spec:
+  subject: {apiVersion: unit.gitopsctr.io/v1, kind: Command, name: c, qualifiedName: c}
+  desired: {unitBlob: 0123456789abcdef0123456789abcdef01234567}
+status:
+  controller: {}
+  result: {applied: {sourceRevision: ''}, outputs: {version: 1}}
+`, `
 apiVersion: inspection.gitopsctr.io/v1
 kind: ResourceList
 metadata: {}

@@ -9,7 +9,7 @@ import (
 // CheckPortable reports every field of an authored document that the Python implementation does not have.
 func CheckPortable(file string, n *document.Node) error {
 	c := checker{file: file}
-	switch kind := n.Get("kind").Str(); kind {
+	switch n.Get("kind").Str() {
 	case "Project":
 		c.portable(projectShape, n)
 	case "Environment":
@@ -21,13 +21,24 @@ func CheckPortable(file string, n *document.Node) error {
 		if templates := n.Path("spec", "unitTemplates"); templates != nil {
 			for _, t := range templates.Fields() {
 				c.path = []string{"spec", "unitTemplates", t.Key}
-				c.portable(unitDocuments[t.Value.Get("kind").Str()].authored, t.Value)
+				c.portableUnit(t.Value)
 			}
 		}
 	default:
-		c.portable(unitDocuments[kind].authored, n)
+		c.portableUnit(n)
 	}
 	return c.err()
+}
+
+func (c *checker) portableUnit(unit *document.Node) {
+	name := unit.Get("kind")
+	if kind := unitKindOf(name.Str()); kind != nil && kind.added {
+		c.in("kind")
+		c.add(name.Line, name.Column, "not portable: the Python implementation does not have this kind", "validate without --portable")
+		c.out()
+		return
+	}
+	c.portable(unitDocuments[name.Str()].authored, unit)
 }
 
 // portable tolerates nodes that do not fit the shape, because a template may have a parameter anywhere.

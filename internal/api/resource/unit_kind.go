@@ -20,6 +20,8 @@ type UnitKind struct {
 	// Scaffold is the text of a new document of the kind.
 	Scaffold Scaffold
 
+	// added marks a kind that the Python implementation does not have.
+	added  bool
 	shapes unitShapes
 	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
 	templates []templatePlace
@@ -52,7 +54,7 @@ type templatePlace struct {
 }
 
 // unitKinds are the installed kinds in code point order.
-var unitKinds = []*UnitKind{&frontendS3Cloudfront, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
+var unitKinds = []*UnitKind{&command, &frontendS3Cloudfront, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
 
 // UnitKindOf returns the facts about an installed Unit kind.
 func UnitKindOf(kind string) (UnitKind, bool) {

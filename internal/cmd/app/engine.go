@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/command"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
@@ -116,6 +117,10 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
 		Mask:             masker,
+	}), command.New(command.Options{
+		Env:      env,
+		Timeouts: driver.Timeouts{Grace: grace},
+		Mask:     masker,
 	}), ociimages.New(ociimages.Options{
 		Env:          env,
 		Logins:       registryLogins(s, token),

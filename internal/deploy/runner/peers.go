@@ -34,13 +34,9 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	return comparer.Compare(ctx, u)
 }
 
-// attachPayload gives a driver the Unit's rendered files and access to the records of who owns their objects.
+// attachPayload gives a driver the Unit's history and, if it has rendered files, those and the records of who owns their objects.
 func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) error {
-	if t.Unit.Spec.Get("materialization").IsNull() {
-		return nil
-	}
 	u.RolledBack = t.RolledBack
-	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
 	if t.Receipt != nil {
 		u.PreviousSpec = func(ctx context.Context) *document.Node {
 			if previous := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name); previous != nil {
@@ -49,6 +45,10 @@ func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) err
 			return nil
 		}
 	}
+	if t.Unit.Spec.Get("materialization").IsNull() {
+		return nil
+	}
+	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
 	if u.Payload, u.Published = t.Payload, t.Published; u.Payload != nil {
 		return nil
 	}

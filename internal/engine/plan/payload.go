@@ -10,18 +10,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// attachPayloads adds the candidate's payload, the published one and the ownership records to the task of a rendered Unit.
+// attachPayloads marks the task of a restored Unit. To that of a rendered Unit it adds the candidate's payload, the published one and
+// the ownership records.
 func (p *planning) attachPayloads(t *runner.Task) (err error) {
 	name := t.Unit.Name
-	if t.Payload, err = p.next.Payload(name); err != nil || t.Payload == nil {
-		return err
-	}
-	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
 		t.RolledBack = p.view.RolledBack(name)
 	} else {
 		t.RolledBack = slices.Contains(p.request.RolledBack, name)
 	}
+	if t.Payload, err = p.next.Payload(name); err != nil || t.Payload == nil {
+		return err
+	}
+	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
 	if t.Receipt, err = p.next.Receipt(name); err != nil {
 		return err
 	}

@@ -114,7 +114,7 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 			run.Units[i] = *pending
 			continue
 		}
-		t := runner.Task{Unit: view.State.Unit(name), DesiredRevision: view.Desired.Revision()}
+		t := runner.Task{Unit: view.State.Unit(name), DesiredRevision: view.Desired.Revision(), RolledBack: view.RolledBack(name)}
 		if t.Recorded, err = observed.ArtifactsOf(view.State).Current(name); err == nil {
 			t.Payload, err = view.State.Payload(name)
 		}
@@ -188,11 +188,11 @@ func (svc *Service) verifiable(view *environment.View, units []string, able bool
 		return nil, err
 	}
 	names := slices.Clone(units)
-	if len(names) == 0 { // skip Units that another controller delivers and no driver observes
+	if len(names) == 0 { // skip Units without a drift check, and those that another controller delivers and no driver observes
 		names = slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool {
 			u := view.State.Unit(name)
 			kind, _ := resource.UnitKindOf(u.Kind)
-			return !u.HasReferences() && !kind.Reconciles(u.Spec)
+			return !u.HasReferences() && !kind.Reconciles(u.Spec) || svc.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable
 		})
 	}
 	slices.Sort(names)
@@ -200,11 +200,7 @@ func (svc *Service) verifiable(view *environment.View, units []string, able bool
 	if able {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			u := view.State.Unit(name)
-			if u == nil {
-				return false
-			}
-			_, ok := svc.Drivers.Runner.Drivers[u.Kind].(driver.Verifier)
-			return !ok
+			return u != nil && !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)
 		})
 	}
 	for _, name := range names {
@@ -214,6 +210,9 @@ func (svc *Service) verifiable(view *environment.View, units []string, able bool
 		}
 		if _, ok := svc.Drivers.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
 			return nil, fmt.Errorf("Unit %s cannot be verified: kind %s has no verify; name the Units to verify with --unit", name, u.Kind)
+		}
+		if !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec) {
+			return nil, fmt.Errorf("Unit %s cannot be verified: its document defines no drift check; add one, or leave the Unit out", name)
 		}
 	}
 	return names, nil

@@ -1,0 +1,171 @@
+// Package command drives Units that run the user's own shell commands, such as migrations and smoke tests (docs/spec/command.md).
+//
+// The driver knows nothing about what a command does. Values go in as environment variables and come out through a JSON file, so
+// no value is ever part of a script's text.
+package command
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Options configure the driver.
+type Options struct {
+	// Env is the environment that commands inherit ("NAME=value"), already filtered (driver.Environment).
+	Env      []string
+	Timeouts driver.Timeouts
+	Mask     *driver.Masker
+}
+
+// A Driver reconciles Command Units. It is safe for concurrent use.
+type Driver struct{ options Options }
+
+var (
+	_ driver.Verifier       = (*Driver)(nil)
+	_ driver.Destroyer      = (*Driver)(nil)
+	_ driver.DestroyPlanner = (*Driver)(nil)
+)
+
+// New returns the driver.
+func New(o Options) *Driver { return &Driver{options: o} }
+
+// Kind returns "Command".
+func (*Driver) Kind() string { return "Command" }
+
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities { return driver.Capabilities{AnnouncesChanges: true} }
+
+// Analyze implements driver.Driver.
+func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
+	s := document.As[spec](subject.Spec)
+	return driver.Analysis{Errors: s.validate(), Unverifiable: s.Commands.Verify == ""}
+}
+
+const skippedByRollback = "rollbackPolicy is skip, so no command runs while the rollback's hold lasts, and the last outputs stay."
+
+// Plan runs the plan command, if there is one and its inputs are known. It never runs apply.
+func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	s := document.As[spec](u.Spec)
+	if s.skipsRollback(u) {
+		return driver.Plan{Warnings: []string{skippedByRollback}, Outputs: document.As[result](u.Previous).Outputs}, nil
+	}
+	plan := driver.Plan{Changes: applyChange(u), Outputs: s.plannedOutputs(nil)}
+	if s.Commands.Plan == "" {
+		plan.Text = note(u, "The apply command will run. The Unit has no plan command, so its effects are not shown.")
+		return plan, nil
+	}
+	if unknown := s.unknownVariables(u); len(unknown) > 0 {
+		plan.Text = note(u, fmt.Sprintf("The apply command will run. The plan command was skipped, because it needs %s (known after apply).",
+			wording.List(unknown)))
+		return plan, nil
+	}
+	run, err := d.newRun(u, s, "plan", s.Commands.Plan)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	changes, err := run.check(ctx)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	written, err := run.outputs()
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	if !changes {
+		plan.Changes = driver.Changes{}
+	}
+	plan.Text, plan.Outputs = run.transcript.String(), s.plannedOutputs(written)
+	return plan, nil
+}
+
+// Reconcile runs the apply command and records its observed outputs.
+func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	s := document.As[spec](u.Spec)
+	if s.skipsRollback(u) && !u.Redeploy {
+		return driver.Result{Result: u.Previous, State: optedOut, Warnings: []string{skippedByRollback}}, nil
+	}
+	run, err := d.newRun(u, s, "apply", s.Commands.Apply)
+	if err != nil {
+		return driver.Result{}, err
+	}
+	if err := run.change(ctx, applyChange(u)); err != nil {
+		return driver.Result{}, err
+	}
+	written, err := run.outputs()
+	if err != nil {
+		return driver.Result{}, err
+	}
+	outputs, err := s.observedOutputs(written)
+	if err != nil {
+		return driver.Result{}, err
+	}
+	recorded := result{Outputs: outputs}
+	if s.Source != nil {
+		recorded.Applied.Revision = s.Source.Revision
+	}
+	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript.String()}, nil
+}
+
+// Verify runs the verify command.
+func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
+	s := document.As[spec](u.Spec)
+	if s.Commands.Verify == "" {
+		return driver.Drift{}, driver.ErrUnsupported
+	}
+	if s.skipsRollback(u) { // the earlier files would report the later changes as drift, and a repair would apply them
+		return driver.Drift{Warnings: []string{skippedByRollback}}, nil
+	}
+	run, err := d.newRun(u, s, "verify", s.Commands.Verify)
+	if err != nil {
+		return driver.Drift{}, err
+	}
+	drifted, err := run.check(ctx)
+	if err != nil || !drifted {
+		return driver.Drift{}, err
+	}
+	return driver.Drift{Drifted: true, Changes: applyChange(u), Text: run.transcript.String()}, nil
+}
+
+// PlanTeardown says whether Destroy would run a command.
+func (*Driver) PlanTeardown(_ context.Context, u driver.Unit) (driver.Plan, error) {
+	if document.As[spec](u.Spec).Commands.Destroy == "" {
+		return driver.Plan{Text: note(u, "The Unit has no destroy command, so its deletion runs nothing.")}, nil
+	}
+	return driver.Plan{Changes: destroyChange(), Text: note(u, "The destroy command will run.")}, nil
+}
+
+// Destroy runs the destroy command, if there is one.
+func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	s := document.As[spec](u.Spec)
+	if s.Commands.Destroy == "" {
+		return document.NewMap(), nil
+	}
+	run, err := d.newRun(u, s, "destroy", s.Commands.Destroy)
+	if err != nil {
+		return nil, err
+	}
+	return document.NewMap(), run.change(ctx, destroyChange())
+}
+
+// applyChange describes a run of the apply command, whose effects are opaque, as the change of one resource.
+func applyChange(u driver.Unit) driver.Changes {
+	if u.Previous == nil {
+		return driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "create"}}}
+	}
+	return driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "update"}}}
+}
+
+func destroyChange() driver.Changes {
+	return driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "commands.destroy", Action: "destroy"}}}
+}
+
+// note logs a sentence and returns it as the text of a plan.
+func note(u driver.Unit, sentence string) string {
+	line := sentence + "\n"
+	_, _ = fmt.Fprint(u.Log, line)
+	return line
+}

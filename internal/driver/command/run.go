@@ -1,0 +1,131 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+const (
+	// exitChanges is the exit code with which plan and verify report changes.
+	exitChanges = 2
+	// maxVariable is Linux's limit for one entry of the environment, in bytes.
+	maxVariable = 128<<10 - 1
+	// maxTranscript limits the output that reports show, in bytes. The log has all of it.
+	maxTranscript = 256 << 10
+)
+
+// A run is one execution of one of a Unit's commands.
+type run struct {
+	unit        driver.Unit
+	command     driver.Command
+	outputsFile string
+	transcript  transcript
+}
+
+func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error) {
+	r := &run{unit: u, outputsFile: filepath.Join(u.TempDir, "outputs.json")}
+	variables, err := s.variables()
+	if err != nil {
+		return nil, err
+	}
+	previousFile := filepath.Join(u.TempDir, "previous-outputs.json")
+	previous := document.As[result](u.Previous).Outputs
+	if previous == nil {
+		previous = document.NewMap()
+	}
+	if err := os.WriteFile(previousFile, document.CanonicalJSON(previous), 0o600); err != nil {
+		return nil, err
+	}
+	dir, revision := filepath.Join(u.TempDir, "work"), ""
+	if s.Source != nil {
+		dir, revision = filepath.Join(u.SourceDir, filepath.FromSlash(s.Source.Path)), s.Source.Revision
+	} else if err := os.Mkdir(dir, 0o700); err != nil {
+		return nil, err
+	}
+	variables = append(variables,
+		"GITOPSCTR_ENVIRONMENT="+u.Environment, "GITOPSCTR_UNIT="+u.QualifiedName, "GITOPSCTR_SOURCE_REVISION="+revision,
+		"GITOPSCTR_OUTPUTS="+r.outputsFile, "GITOPSCTR_PREVIOUS_OUTPUTS="+previousFile)
+	r.command = driver.Command{
+		Name: name + " command", Path: "sh", Args: []string{"-e", "-c", script}, Install: "a Command Unit needs a POSIX shell in PATH",
+		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
+		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace,
+	}
+	return r, nil
+}
+
+// variables returns the inputs as environment variables.
+func (s spec) variables() (variables driver.Overrides, err error) {
+	if problems := s.validate(); len(problems) > 0 {
+		return nil, problems[0]
+	}
+	for _, input := range s.Inputs {
+		value := "null"
+		if input.Value != nil && input.Value.Kind == document.String {
+			value = input.Value.Text
+		} else if input.Value != nil {
+			value = string(document.CanonicalJSON(input.Value))
+		}
+		entry := input.Name + "=" + value
+		if strings.ContainsRune(value, 0) {
+			return nil, driver.Invalid(inputPointer(input.Name), "contains a NUL character, which an environment variable cannot hold",
+				"encode the value, for example as base64")
+		}
+		if len(entry) > maxVariable {
+			return nil, driver.Invalid(inputPointer(input.Name),
+				fmt.Sprintf("has %d bytes, and an environment variable holds at most 128 KiB", len(value)), "pass a part of the value or its address")
+		}
+		variables = append(variables, entry)
+	}
+	return variables, nil
+}
+
+// change records the attempt and runs a command that has side effects.
+func (r *run) change(ctx context.Context, planned driver.Changes) error {
+	if err := r.unit.BeginChange(ctx, driver.Change{Step: r.command.Name, Planned: planned}); err != nil {
+		return err
+	}
+	return r.execute(ctx)
+}
+
+// check runs a command without side effects, and reports whether it found changes.
+func (r *run) check(ctx context.Context) (changes bool, err error) {
+	r.command.ReadOnly = true
+	err = r.execute(ctx)
+	if code, exited := driver.ExitCode(err); exited && code == exitChanges && ctx.Err() == nil {
+		return true, nil
+	}
+	return false, err
+}
+
+func (r *run) execute(ctx context.Context) error {
+	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name)
+	return r.command.Run(ctx)
+}
+
+// A transcript keeps the first lines of a command's redacted output. Each Write is one line.
+type transcript struct {
+	text    strings.Builder
+	omitted int
+}
+
+func (t *transcript) Write(line []byte) (int, error) {
+	if t.omitted > 0 || t.text.Len()+len(line) > maxTranscript {
+		t.omitted++
+		return len(line), nil
+	}
+	return t.text.Write(line)
+}
+
+func (t *transcript) String() string {
+	if t.omitted > 0 {
+		return t.text.String() + fmt.Sprintf("(the log has %d more lines)\n", t.omitted)
+	}
+	return t.text.String()
+}
