@@ -104,6 +104,7 @@ nav:
           - drivers/s3frontend.md
           - drivers/command.md
       - unit-settings.md
+      - secrets.md
       - Fields:
           - fields/README.md
           - fields/project.md

@@ -51,6 +51,7 @@ func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 	if a.Files == nil {
 		a.Files = func() FileUsage { return FileUsage{} }
 	}
+	a.analyzeSecrets(kind, s)
 	return a
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -22,30 +23,54 @@ func (o Overrides) Apply(base []string) []string {
 	return append(kept, o...)
 }
 
-// ResolveOverrides returns a Unit's variables and adds its secrets to mask. job is the environment that tools inherit, so
-// secretEnv cannot reach a withheld variable. Variables that cannot be resolved are reported and left out.
-func ResolveOverrides(s resource.Settings, job []string, mask *Masker) (Overrides, error) {
-	if err := CheckOverrides(s); err != nil {
-		return nil, err
-	}
+// NewOverrides returns a Unit's variables. Those whose secrets are not resolved are left out.
+func NewOverrides(s resource.Settings, secrets Secrets) Overrides {
 	var overrides Overrides
 	for _, v := range s.Env {
 		overrides = append(overrides, v.Name+"="+v.Value)
 	}
-	var missing []error
 	for _, v := range s.SecretEnv {
-		switch value, _ := Lookup(job, v.Value); {
-		case value != "": // a CI secret that is not defined arrives as an empty variable
-			mask.Add(value)
-			overrides = append(overrides, v.Name+"="+value)
-		case matches(Withheld(), v.Value):
-			missing = append(missing, fmt.Errorf("spec.secretEnv.%s: the variable %s is withheld from drivers; allow it with driver-env",
-				v.Name, v.Value))
-		default:
-			missing = append(missing, fmt.Errorf("spec.secretEnv.%s: the variable %s is unset or empty; set it in the job", v.Name, v.Value))
+		if secret, ok := secrets[v.Value]; ok {
+			overrides = append(overrides, v.Name+"="+secret.Text())
 		}
 	}
-	return overrides, errors.Join(missing...)
+	return overrides
+}
+
+// ResolveOverrides returns the variables of a Unit that need no tool run, for rendering and static analysis. Missing variables of
+// the job are reported and left out.
+func ResolveOverrides(s resource.Settings, job []string, mask *Masker) (Overrides, error) {
+	if err := CheckOverrides(s); err != nil {
+		return nil, err
+	}
+	secrets := Secrets{}
+	var missing []error
+	for _, v := range s.SecretEnv {
+		if v.Value.Variable == "" {
+			continue
+		}
+		if secret, err := JobSecret(job, v.Value.Variable, mask); err != nil {
+			missing = append(missing, fmt.Errorf("spec.secretEnv.%s: %w", v.Name, err))
+		} else {
+			secrets[v.Value] = secret
+		}
+	}
+	return NewOverrides(s, secrets), errors.Join(missing...)
+}
+
+// JobSecret returns a variable of the job and adds it to mask. job is the environment that tools inherit, so a secret source
+// cannot reach a withheld variable.
+func JobSecret(job []string, name string, mask *Masker) (Secret, error) {
+	switch value, _ := Lookup(job, name); {
+	case value != "": // a CI secret that is not defined arrives as an empty variable
+		mask.Add(value)
+		return Secret{Value: document.NewString(value)}, nil
+	case reserved(name):
+		return Secret{}, fmt.Errorf("%s is reserved for the runner and gitopsctr; use a variable of another name", name)
+	case matches(Withheld(), name):
+		return Secret{}, fmt.Errorf("the variable %s is withheld from drivers; allow it with driver-env", name)
+	}
+	return Secret{}, fmt.Errorf("the variable %s is unset or empty; set it in the job", name)
 }
 
 // CheckOverrides refuses variables that no tool may have, whether as a name or as the source of a secret.
@@ -60,7 +85,7 @@ func CheckOverrides(s resource.Settings) error {
 		}
 	}
 	for _, v := range s.SecretEnv {
-		for _, name := range []string{v.Name, v.Value} {
+		for _, name := range []string{v.Name, v.Value.Variable} {
 			if reserved(name) {
 				return refuse("/secretEnv/"+v.Name, name)
 			}

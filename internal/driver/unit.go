@@ -27,6 +27,12 @@ type Unit struct {
 	Unlike func() []string
 	// Env overrides the job's environment for every tool and API client of this Unit.
 	Env Overrides
+	// Secrets holds the values of the spec's secret sources, and Sops serves Decrypt.
+	Secrets Secrets
+	Sops    Decrypter
+	// SecretsChanged reports that a secret may differ from the last successful run, so equal specs do not prove that nothing is to
+	// do. A new value of a job variable cannot be detected.
+	SecretsChanged bool
 	// TempDir is an absolute, private directory, removed after the call.
 	TempDir string
 	// ReportDir is the absolute directory for plan files that the user asked for, "" for none.

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -57,6 +58,8 @@ type Config struct {
 	Env []string
 	// Images queries registries; nil disables that.
 	Images runner.Images
+	// InstallSops serves jobs that have no sops in PATH. It may be nil.
+	InstallSops secrets.Installer
 	// Sink receives the events.
 	Sink report.Sink
 	// Controller describes this program in Receipts.
@@ -176,6 +179,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
+	e.runner.Secrets.InstallSops = c.InstallSops
 	e.environments.OnRead = e.runner.Secrets.DeclareDesired
 	e.wire(&builder.Reader{Store: store, Environments: e.environments, Analyzer: e.analyzer, Drivers: c.Drivers, Runner: e.runner,
 		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,

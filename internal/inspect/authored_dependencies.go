@@ -133,7 +133,8 @@ func templateProducers(stack string, units, template *document.Node) []string {
 		return name
 	}
 	var out []string
-	for _, name := range append(template.Get("dependsOn").Strs(), template.Path("spec", "dependsOn").Strs()...) {
+	for _, name := range slices.Concat(template.Get("dependsOn").Strs(), template.Path("spec", "dependsOn").Strs(),
+		resource.OutputProducers(template.Get("kind").Str(), template.Get("spec"))) {
 		out = append(out, within(name))
 	}
 	_ = expression.Walk("", template.Get("spec"), func(r *expression.Reference) error { // validation reports errors

@@ -20,6 +20,9 @@ func As[T any](n *Node) T {
 // Into is like As, but keeps the values of target that n does not set.
 func Into[T any](n *Node, target *T) { decodeValue(n, reflect.ValueOf(target).Elem()) }
 
+// A Decoder is a pointer to a type that decodes itself, because documents write it in several forms.
+type Decoder interface{ DecodeNode(n *Node) }
+
 // A Table is a mapping with arbitrary keys, in document order.
 type Table[T any] []Entry[T]
 
@@ -34,6 +37,7 @@ func (Table[T]) table() {}
 var (
 	nodeType     = reflect.TypeFor[*Node]()
 	durationType = reflect.TypeFor[time.Duration]()
+	decoderType  = reflect.TypeFor[Decoder]()
 	tableType    = reflect.TypeFor[interface{ table() }]()
 )
 
@@ -44,6 +48,9 @@ func decodeValue(n *Node, v reflect.Value) bool {
 		return false
 	case t == nodeType:
 		v.Set(reflect.ValueOf(n))
+	case t.Kind() == reflect.Struct && reflect.PointerTo(t).Implements(decoderType):
+		decoder, _ := v.Addr().Interface().(Decoder)
+		decoder.DecodeNode(n)
 	case t == durationType:
 		d, err := time.ParseDuration(n.Str())
 		v.SetInt(int64(d))

@@ -126,7 +126,13 @@ func (w schemaWriter) inline(s *shape) *document.Node {
 		set("then", w.schema(s.reference))
 		set("else", w.schema(s.elem))
 	case unionShape:
-		w.union(s, set)
+		if s.elem == nil {
+			w.union(s, set)
+			break
+		}
+		set("if", mapping(member("type", str("object"))))
+		set("then", w.inline(union("", s.by, s.variants...)))
+		set("else", w.schema(s.elem))
 	}
 	return n
 }

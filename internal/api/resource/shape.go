@@ -16,7 +16,8 @@ type shape struct {
 	atLeastOne bool
 	// open accepts fields that are not declared, and drops them.
 	open bool
-	// elem is the shape of a list's items or of a table's values; keys is the rule for a table's keys.
+	// elem is the shape of a list's items or of a table's values, or the string that a union accepts too. keys is the rule for a
+	// table's keys.
 	elem *shape
 	keys *textRule
 	// minItems and maxItems bound a list or a table, 0 is no bound; unique refuses equal items of a list.

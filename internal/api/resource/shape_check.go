@@ -209,6 +209,10 @@ func (c *checker) integer(s *shape, n *document.Node) {
 }
 
 func (c *checker) union(s *shape, n *document.Node) {
+	if s.elem != nil && n.Kind == document.String {
+		c.check(s.elem, n)
+		return
+	}
 	if !c.want(s, n, n.Kind == document.Map) {
 		return
 	}

@@ -83,15 +83,23 @@ func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
 
 // Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
-// spec.dependsOn, sorted. Units of other environments are left out.
+// spec.dependsOn and fromOutput, sorted. Units of other environments are left out.
 func (u *Unit) Producers() []string {
-	names := append(u.Spec.Get("dependsOn").Strs(), slices.DeleteFunc(producersIn(u.ResolvedInputs()), IsExternal)...)
+	names := append(u.Spec.Get("dependsOn").Strs(), slices.DeleteFunc(u.reads(), IsExternal)...)
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-// ExternalProducers returns the Units of other environments that the spec was resolved from, sorted.
-func (u *Unit) ExternalProducers() []string { return ExternalProducers(u.ResolvedInputs()) }
+// ExternalProducers returns the Units of other environments that the spec was resolved from or reads secrets from, sorted.
+func (u *Unit) ExternalProducers() []string {
+	names := slices.DeleteFunc(u.reads(), func(name string) bool { return !IsExternal(name) })
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (u *Unit) reads() []string {
+	return append(producersIn(u.ResolvedInputs()), OutputProducers(u.Kind, u.Spec)...)
+}
 
 func producersIn(inputs *document.Node) (names []string) {
 	if r := inputs.Get("receipts"); !r.IsNull() {

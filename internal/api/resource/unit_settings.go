@@ -15,9 +15,9 @@ type Settings struct {
 	// Timeout limits one operation, including its retries; 0 is no limit.
 	Timeout time.Duration `json:"timeout"`
 	Retry   Retry         `json:"retry"`
-	// Env holds literal environment variables. In SecretEnv, each value is the name of a variable of the job.
-	Env       document.Table[string] `json:"env"`
-	SecretEnv document.Table[string] `json:"secretEnv"`
+	// Env holds literal environment variables, and SecretEnv the sources of secret ones.
+	Env       document.Table[string]       `json:"env"`
+	SecretEnv document.Table[SecretSource] `json:"secretEnv"`
 	// Prepare holds shell commands that run in source.path before the driver.
 	Prepare []string `json:"prepare"`
 }
@@ -62,8 +62,8 @@ func unitSpec(doc string, fields ...field) *shape {
 		), "Retries a failed operation. Each attempt starts from a clean checkout and plans again."),
 		addedField("env", table("", envNameRule, anyText),
 			"Environment variables for this Unit's tools and API clients. The values are stored in Git."),
-		addedField("secretEnv", table("", envNameRule, text(envNameRule)),
-			"Environment variables copied from the job, as NAME: JOB_VARIABLE. The values are redacted and never stored."),
+		addedField("secretEnv", table("", envNameRule, secretSource),
+			"Secret environment variables, each from a variable of the job, fromOutput or fromSops. The values are redacted and never stored."),
 	)...)
 }
 
@@ -86,6 +86,12 @@ func checkSettings(file string, unit *document.Node) error {
 	for _, v := range SettingsOf(spec).SecretEnv {
 		if spec.Path("env", v.Name) != nil {
 			return errorAt(file, unit, v.Name+" is also set in spec.env", "remove one of them", "spec", "secretEnv", v.Name)
+		}
+	}
+	for _, use := range SecretsOf(unit.Get("kind").Str(), spec) {
+		if use.Sops.File != "" && spec.Get("source").IsNull() {
+			return document.Errors{{File: file, Line: use.Node.Line, Column: use.Node.Column, Pointer: "/spec" + use.At,
+				Message: "fromSops needs spec.source, because its file is relative to source.path", Fix: "add source.path"}}
 		}
 	}
 	return nil

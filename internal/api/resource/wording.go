@@ -34,6 +34,10 @@ func (s *shape) expects() string {
 		return "a value"
 	case typedShape:
 		return s.elem.expects() + " or a reference"
+	case unionShape:
+		if s.elem != nil {
+			return s.elem.rule.says + " or a mapping with " + orList(s.selectors())
+		}
 	}
 	return "a mapping"
 }

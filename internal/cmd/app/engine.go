@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -60,6 +61,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	}
 	templateToken := cmp.Or(settings.TemplateToken.Reveal(), s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
 	masker := driver.NewMasker(append(driver.SecretsFromEnv(s.Environ), token, templateToken)...)
+	installer := release.NewInstaller(filepath.Join(temp, "tools"), cmp.Or(s.Getenv("GITOPSCTR_GITHUB_MIRROR"), release.GitHub))
 	e, err := engine.Open(ctx, engine.Config{
 		Repository: repository,
 		Directory:  directory,
@@ -85,6 +87,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 			Logins: registryLogins(s, token),
 			Mask:   masker,
 		})},
+		InstallSops: sopsInstaller(installer),
 		Sink:        settings.Sink,
 		Controller:  controller(s),
 		LeaseOwner:  leaseOwner(s).String(),

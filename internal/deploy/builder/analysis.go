@@ -21,7 +21,7 @@ func (b *Builder) declareSecrets() {
 	}
 	for _, d := range b.Documents.Declarations {
 		if d.Unit != nil {
-			b.Runner.Secrets.Declare(d.Unit.Spec)
+			b.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
 		}
 	}
 }

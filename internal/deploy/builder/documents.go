@@ -107,7 +107,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 			in.Stacks = append(in.Stacks, *d.stack)
 		default:
 			if u := d.unit.Unit; u != nil {
-				u.Spec = expression.Localize(u.Spec, s.Environment)
+				u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, s.Environment), s.Environment)
 			}
 			in.Units = append(in.Units, d.unit)
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -33,6 +34,10 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
 	var outcome callReport
+	var warnings []string
+	if action == report.Plan {
+		t.warn = func(message string) { warnings = append(warnings, message) }
+	}
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
@@ -41,7 +46,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 		})
 	})
 	result.Duration = e.Now().Sub(start)
-	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, outcome.warnings
+	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, append(slices.Compact(warnings), outcome.warnings...)
 	result.CheckOutput, result.Approval, result.Blocked = outcome.checkOutput, outcome.approval, errors.Is(err, review.ErrBlocked)
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
@@ -85,9 +90,6 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
 	u.Replace = t.Replace
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
-	if u.Env, err = driver.ResolveOverrides(resource.SettingsOf(u.Spec), e.Env, e.Masker); err != nil {
-		return err
-	}
 	u.Reapply, u.Redeploy, u.Clean = t.Reapply, t.Redeploy, t.Clean
 	if err := w.attachPayload(ctx, t, &u); err != nil {
 		return err
@@ -114,6 +116,15 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 		}
 		defer release()
 		u.SourceDir = dir
+	}
+	if err := driver.CheckCiphertext(u.Kind, u.Spec); err != nil && t.Unit.Metadata.Deletion == nil {
+		return err
+	}
+	if err := e.Secrets.Resolve(ctx, &u, w.outputsFor(t, u.Log)); err != nil {
+		return err
+	}
+	u.SecretsChanged = action != report.Verify && len(u.Secrets) > 0 && t.inputsChanged()
+	if src != nil {
 		if err := w.checkouts.Prepare(ctx, t.Unit.Unit, &u); err != nil {
 			return err
 		}

@@ -25,6 +25,8 @@ type Session struct {
 	policy      review.Policy
 	reviewer    *review.Reviewer
 	inventories journal.Inventories
+	// outputs holds the *stateOutputs of the producers that have been read, by deployment.
+	outputs sync.Map
 	// authoredUnits reads the environment's Unit documents once.
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"maps"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -57,6 +59,8 @@ type Task struct {
 	Unknown []string
 	// Upstream is passed to driver.Unit.
 	Upstream driver.Upstream
+	// ChangingOutputs are the fromOutput sources that a plan treats as unknown.
+	ChangingOutputs []resource.OutputSource
 	// SourceRevision is the commit that the run deploys, "" if it applies no documents.
 	SourceRevision string
 	// Repair marks a drift repair, which needs no reviewed plan, but may not destroy or replace.
@@ -65,6 +69,8 @@ type Task struct {
 	Preserve bool
 	// approval is the code of the manual approval that let the driver run.
 	approval string
+	// warn is set in a plan, which warns about a missing output instead of failing.
+	warn func(message string)
 	// journal is set while the task may change the Unit.
 	journal *journal.Journal
 }
@@ -78,4 +84,10 @@ func (t Task) driverEnded() {
 // resumes reports whether the last successful run deferred work, or saw other unrecorded outputs than this one will.
 func (t Task) resumes() bool {
 	return t.Receipt != nil && !journal.Complete(t.Receipt.Deployment, t.Generations)
+}
+
+// inputsChanged reports whether the document or a producer's outputs differ from those of the last successful run, or will.
+func (t Task) inputsChanged() bool {
+	return t.Receipt == nil || t.Receipt.UnitBlob != t.Unit.Blob || len(t.ChangingOutputs) > 0 ||
+		!maps.Equal(t.Receipt.Deployment.InputGenerations, t.Generations)
 }

@@ -71,5 +71,10 @@ func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
 		}
 		return nil
 	})
+	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
+		if use.Output.Producer() == producer && at.Line == 0 {
+			at.Line, at.Column, at.Pointer = int(use.Node.Line), int(use.Node.Column), u.At+"/spec"+use.At
+		}
+	}
 	return at
 }

@@ -52,7 +52,7 @@ func (v *validation) readUnits(environment string) *unitGraph {
 		units[name], dependsOn[name] = owned.unit, owned.dependsOn
 	}
 	for _, u := range units {
-		u.Spec = expression.Localize(u.Spec, environment)
+		u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, environment), environment)
 	}
 	return &unitGraph{units, dependsOn, invalid}
 }

@@ -46,7 +46,7 @@ func (a *analyzer) unitEnvironment() []string {
 		env = append(env, v.Name+"="+v.Value)
 	}
 	for _, v := range a.spec.SecretEnv {
-		env = append(env, v.Name+"=$"+v.Value+" in "+a.subject.Environment)
+		env = append(env, v.Name+"=$"+v.Value.String()+" in "+a.subject.Environment)
 	}
 	return env
 }

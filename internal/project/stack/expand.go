@@ -147,7 +147,7 @@ func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 		document.NewField("apiVersion", document.NewString(unit.APIVersion)),
 		document.NewField("kind", document.NewString(unit.Kind)),
 		document.NewField("metadata", document.NewMap(document.NewField("name", document.NewString(unit.Name)))),
-		document.NewField("spec", qualify(qualifyDependencies(unit, stack, all), stack, all)))
+		document.NewField("spec", qualify(qualifyOutputs(unit, qualifyDependencies(unit, stack, all), stack, all), stack, all)))
 }
 
 // qualifyDependencies returns a Unit's spec with its siblings in spec.dependsOn qualified. Its own name is left for
@@ -164,6 +164,16 @@ func qualifyDependencies(unit Unit, stack string, all []Unit) *document.Node {
 		qualified.Text = stack + "/" + name.Text
 		return &qualified
 	}))
+}
+
+// qualifyOutputs is qualifyDependencies for the producers of fromOutput.
+func qualifyOutputs(unit Unit, spec *document.Node, stack string, all []Unit) *document.Node {
+	return resource.RenameProducers(unit.Kind, spec, func(environment, name string) (string, string) {
+		if environment == "" && name != unit.Name && slices.ContainsFunc(all, func(u Unit) bool { return u.Name == name }) {
+			name = stack + "/" + name
+		}
+		return environment, name
+	})
 }
 
 // QualifyFallbacks also qualifies the references inside the dryFallback values of a concrete spec, and returns spec itself if there

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // dependencyWaits returns a wait for each Unit of spec.dependsOn that has no final document in the candidate: it is unknown,
@@ -21,5 +22,28 @@ func (b *builder) dependencyWaits(in *unitInput) []*expression.Unavailable {
 			Reference: &expression.Reference{Kind: "dependsOn", Unit: name, At: fmt.Sprintf("/dependsOn/%d", i), Node: dependsOn.Items()[i]},
 		})
 	}
+	return append(waits, b.outputWaits(in)...)
+}
+
+// outputWaits is dependencyWaits for the producers of fromOutput. No schedule orders Units across environments, so a producer in
+// another one must be deployed already.
+func (b *builder) outputWaits(in *unitInput) (waits []*expression.Unavailable) {
+	for _, use := range resource.OutputsRead(in.doc.Unit.Kind, in.doc.Unit.Spec) {
+		name, cause, ready := use.Output.Producer(), expression.DependencyNotReady, false
+		if resource.IsExternal(name) {
+			receipt, _ := b.State.DeployedReceipt(name) // the producer's own environment reports an invalid Receipt
+			cause, ready = expression.NotDeployed, receipt != nil
+		} else {
+			_, _, ready = b.producer(name)
+		}
+		if !ready {
+			waits = append(waits, &expression.Unavailable{Cause: cause, Producer: name, Reference: outputReference(use)})
+		}
+	}
 	return waits
+}
+
+// outputReference describes a fromOutput for messages.
+func outputReference(use resource.SecretUse) *expression.Reference {
+	return &expression.Reference{Kind: "fromOutput", Unit: use.Output.Producer(), Name: use.Output.Name, At: use.At, Node: use.Node}
 }

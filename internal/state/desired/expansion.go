@@ -68,6 +68,7 @@ func (e *expansion) expand(environment string, within func(revision, of string) 
 			continue
 		}
 		made.unit.Spec = expression.Localize(stack.QualifyFallbacks(made.unit.Spec, e.metadata.Name, e.units), environment)
+		made.unit.Spec = resource.LocalizeOutputs(u.Kind, made.unit.Spec, environment)
 		made.unit.At = stack.UnitTemplate(u.Name)
 		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})

@@ -40,6 +40,9 @@ func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind str
 		c.errs = append(c.errs, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/dependsOn",
 			Message: "a Unit cannot depend on itself", Fix: "remove " + u.Name})
 	}
+	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
+		c.output(outputReference(use))
+	}
 	return errors.Join(c.errs...)
 }
 
@@ -102,6 +105,16 @@ func (c *referenceChecker) producer(r *expression.Reference) {
 		fix = artifactsOf(kind) + ", to be read with fromArtifact"
 	}
 	c.pointer(r, resource.CheckResultPointer(kindName, spec, r.Pointer), fix)
+}
+
+// output checks the producer of a fromOutput.
+func (c *referenceChecker) output(r *expression.Reference) {
+	switch kind, _, ok := c.known(r.Unit); {
+	case r.Unit == c.unit.Name:
+		c.report(r, "unit", "a Unit cannot read its own output", "name another Unit")
+	case ok && resource.CheckResultPointer(kind, nil, "/outputs") != nil:
+		c.report(r, "unit", fmt.Sprintf("Unit %q (%s) has no outputs", r.Unit, kind), "name a Terraform Unit")
+	}
 }
 
 // pointer reports a pointer that can never resolve.

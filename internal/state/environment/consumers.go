@@ -118,7 +118,8 @@ func (r *Repository) externalReads(head *gitstate.Snapshot) ([]graph.Edge, error
 			return nil, err
 		}
 		if n, err := document.DecodeLenient(f.Path, data); err == nil {
-			for _, producer := range resource.ExternalProducers(n.Path("spec", "resolvedInputs")) {
+			read := resource.Unit{Kind: n.Get("kind").Str(), Spec: n.Get("spec")}
+			for _, producer := range read.ExternalProducers() {
 				reads = append(reads, graph.Edge{Consumer: unit, Producer: producer})
 			}
 		}

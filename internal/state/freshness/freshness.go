@@ -9,6 +9,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -61,7 +62,7 @@ func (c *Checker) find(ctx context.Context, state *observed.State) (observed.Out
 	outdated := observed.Outdated{}
 	for _, name := range state.Names() {
 		u := state.Unit(name)
-		if u.Metadata.Deletion != nil || u.ResolvedInputs().IsNull() {
+		if u.Metadata.Deletion != nil {
 			continue
 		}
 		found := unrecordedChanges(state, u)
@@ -85,13 +86,17 @@ func (c *Checker) find(ctx context.Context, state *observed.State) (observed.Out
 // unrecordedChanges returns the producers whose output generation differs from the one that a Unit last ran with.
 // Unreadable Receipts are left to the status of their own Units.
 func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observed.OutdatedInput) {
-	receipt, _ := state.Receipt(u.Name)
 	generations, _ := state.InputGenerations(u)
-	for _, producer := range slices.Sorted(maps.Keys(generations)) {
-		if receipt != nil && receipt.Deployment.InputGenerations[producer] != generations[producer] {
-			found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: producer, Remedy: observed.Rerun,
-				Change: "outputs of " + producer + " that are not recorded have changed"})
+	for _, key := range slices.Sorted(maps.Keys(generations)) {
+		if receipt, _ := state.Receipt(u.Name); receipt == nil || receipt.Deployment.InputGenerations[key] == generations[key] {
+			continue
 		}
+		producer, output, isSecret := strings.Cut(key, "#")
+		change := "outputs of " + producer + " that are not recorded have changed"
+		if isSecret {
+			change = "the output " + output + " of " + producer + " may have changed"
+		}
+		found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: producer, Remedy: observed.Rerun, Change: change})
 	}
 	return found
 }

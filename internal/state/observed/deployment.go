@@ -1,10 +1,14 @@
 package observed
 
 import (
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
+	"strconv"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -25,7 +29,8 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 	return d, nil
 }
 
-// InputGenerations returns the current output generations of the producers whose Receipts a Unit reads.
+// InputGenerations returns the current output generations of the producers whose Receipts a Unit reads, and the versions
+// of the outputs that it reads as secrets.
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
@@ -41,5 +46,29 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 			generations[f.Key] = receipt.Deployment.OutputGeneration
 		}
 	}
+	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
+		owner, producer := s.Locate(use.Output.Producer())
+		if owner == nil || owner.Unit(producer) == nil {
+			continue
+		}
+		receipt, err := owner.Receipt(producer)
+		if err != nil {
+			return nil, fmt.Errorf("the producer %s of %s: %w", use.Output.Producer(), u.Name, err)
+		}
+		if receipt != nil {
+			generations[use.Output.Producer()+"#"+use.Output.Name] = outputVersion(owner.Unit(producer), receipt, use.Output.Name)
+		}
+	}
 	return generations, nil
+}
+
+// outputVersion returns a positive number that changes when an output may have changed (docs/spec/deployments.md). It is derived
+// only from data that the branches already show.
+func outputVersion(producer *Unit, receipt *Receipt, name string) int64 {
+	version := "generation " + strconv.FormatInt(receipt.Deployment.OutputGeneration, 10)
+	if recorded := receipt.Result.Path("outputs", name); !recorded.IsNull() {
+		version = "value " + string(document.CanonicalJSON(recorded))
+	}
+	sum := sha256.Sum256([]byte(producer.Metadata.UID + " " + version))
+	return int64(binary.BigEndian.Uint64(sum[:])>>16) + 1
 }

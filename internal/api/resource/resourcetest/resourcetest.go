@@ -56,6 +56,11 @@ func (c comparison) compare(pointer string, typ reflect.Type, alternatives []*do
 			c.t.Errorf("%s: the schema declares fields, so use a struct", pointer)
 		}
 		return
+	case typ == reflect.TypeFor[resource.SecretSource]():
+		if declared["fromSops"] == nil {
+			c.t.Errorf("%s: the schema is not that of a secret source", pointer)
+		}
+		return
 	case typ == reflect.TypeFor[time.Duration]():
 		want = "string"
 	case strings.HasPrefix(typ.Name(), "Table["):

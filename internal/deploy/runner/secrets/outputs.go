@@ -16,12 +16,8 @@ import (
 //
 // A secret is accepted if the Unit's spec or last result has it already, or if its source allows recording it.
 func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.Node) error {
-	g.Declare(u.Spec)
-	g.mu.Lock()
-	values := maps.Clone(g.values)
-	g.mu.Unlock()
-	for _, source := range slices.Sorted(maps.Keys(values)) {
-		reveals := matcher(u.Spec, source, values[source])
+	for _, s := range g.secretsOf(u) {
+		reveals := s.matcher()
 		for _, output := range document.As[document.Table[*document.Node]](outputs) {
 			if !anyText(output.Value, reveals) || anyText(u.Spec, reveals) || anyText(u.Previous, reveals) ||
 				resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output.Name)) != nil { // not observed
@@ -32,22 +28,34 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 				return err
 			}
 			if !slices.ContainsFunc(allowed, reveals) {
-				return fmt.Errorf("the output %q contains the value of %s, which secretEnv declares a secret, so it cannot be recorded; "+
+				return fmt.Errorf("the output %q contains the value of %s, which is a declared secret, so it cannot be recorded; "+
 					"remove the secret from the output or the output from observeOutputs, or allow committing it with the comment "+
-					"# gitopsctr:observe-sensitive %s", output.Name, source, output.Name)
+					"# gitopsctr:observe-sensitive %s", output.Name, s.source, output.Name)
 			}
 		}
 	}
 	return nil
 }
 
+// secretsOf returns the secrets that can reach a Unit's tools: the declared variables of the job, and the values that it has read.
+func (g *Guard) secretsOf(u driver.Unit) (all []secret) {
+	g.Declare(u.Kind, u.Spec)
+	uses := resource.SecretsOf(u.Kind, u.Spec)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(g.values)) {
+		own := slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.Variable == name })
+		all = append(all, secret{source: name, value: g.values[name], whole: own})
+	}
+	return append(all, g.read[ownerOf(u)]...)
+}
+
 // matcher returns the test for text that reveals a secret. A short value occurs in other text by chance, so it counts only as a
 // whole, and only in a Unit that declares it.
-func matcher(spec *document.Node, source, value string) func(string) bool {
-	forms := driver.SecretForms(value)
-	own := slices.ContainsFunc(resource.SettingsOf(spec).SecretEnv, func(v document.Entry[string]) bool { return v.Value == source })
+func (s secret) matcher() func(string) bool {
+	forms := driver.SecretForms(s.value)
 	return func(text string) bool {
-		return own && text == value || slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
+		return s.whole && text == s.value || slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
 	}
 }
 

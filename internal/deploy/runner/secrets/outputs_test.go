@@ -40,7 +40,7 @@ func TestCheckOutputs(t *testing.T) {
 		{name: "rotated", own: "hunter3", outputs: `x: hunter3`, previous: `outputs: {x: hunter2}`, refused: true},
 	} {
 		g := NewGuard([]string{"OWN=" + tc.own, "OTHER=" + tc.other}, nil, nil, nil)
-		g.Declare(node(`secretEnv: {A: OTHER}`))
+		g.Declare("Terraform", node(`secretEnv: {A: OTHER}`))
 		u := driver.Unit{Kind: "Terraform", Previous: node(tc.previous),
 			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}
 		if err := g.CheckOutputs(drivertest.Stub{}, u, node(tc.outputs)); (err != nil) != tc.refused {

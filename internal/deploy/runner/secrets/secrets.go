@@ -1,4 +1,4 @@
-// Package secrets keeps the secrets of Units out of logs and commits.
+// Package secrets reads the secret sources of Units, and keeps their values out of logs and commits.
 //
 // Every tool inherits the job's variables, and values travel from Unit to Unit. A secret that one Unit declares is therefore a
 // secret of the whole run.
@@ -16,14 +16,19 @@ import (
 
 // A Guard knows the secrets of one run. It is safe for concurrent use.
 type Guard struct {
+	// InstallSops may be nil.
+	InstallSops Installer
+
 	job     []string
 	mask    *driver.Masker
 	drivers driver.Registry
 	store   *gitstate.Store
 
 	mu sync.Mutex
-	// values holds the declared secrets by the name of their source.
+	// values holds the declared variables of the job by name.
 	values map[string]string
+	// read holds the secrets from outputs and encrypted files by the external name of the Unit that read them.
+	read map[string][]secret
 	// receipts are the Receipts whose secrets are redacted.
 	receipts map[string]bool
 	// branches are the desired branches whose Units have been declared.
@@ -32,19 +37,56 @@ type Guard struct {
 
 // NewGuard returns a Guard that reads secrets from the job's environment and adds them to mask.
 func NewGuard(job []string, mask *driver.Masker, drivers driver.Registry, store *gitstate.Store) *Guard {
-	return &Guard{job: job, mask: mask, drivers: drivers, store: store, receipts: map[string]bool{}, values: map[string]string{}}
+	return &Guard{job: job, mask: mask, drivers: drivers, store: store, receipts: map[string]bool{}, values: map[string]string{},
+		read: map[string][]secret{}}
 }
 
-// Declare adds the secrets that an authored or desired spec names, as far as the job has them.
-func (g *Guard) Declare(spec *document.Node) {
+// A secret is one value that must not be recorded.
+type secret struct {
+	// source names it in messages.
+	source, value string
+	// whole reports that the Unit asked for exactly this value, so that it counts even if it is short.
+	whole bool
+}
+
+// Declare adds the variables that an authored or desired spec names as secrets, as far as the job has them.
+func (g *Guard) Declare(kind string, spec *document.Node) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, v := range resource.SettingsOf(spec).SecretEnv {
-		if value, _ := driver.Lookup(g.job, v.Value); value != g.values[v.Value] {
-			g.values[v.Value] = value
+	for _, use := range resource.SecretsOf(kind, spec) {
+		if value, _ := driver.Lookup(g.job, use.Variable); use.Variable != "" && value != g.values[use.Variable] {
+			g.values[use.Variable] = value
 			g.mask.Add(value)
 		}
 	}
+}
+
+// protect redacts a value that a Unit has read and its further parts, and keeps them out of the Unit's outputs. value may be nil.
+func (g *Guard) protect(owner, source string, value *document.Node, parts []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	parts = append(parts, scalarsIn(value)...)
+	if len(value.Fields())+len(value.Items()) > 0 {
+		parts = append(parts, driver.Secret{Value: value}.Text())
+	}
+	g.mask.Add(parts...)
+	for _, part := range parts {
+		g.read[owner] = append(g.read[owner], secret{source: source, value: part, whole: part != "" && value != nil && part == value.Text})
+	}
+}
+
+// scalarsIn returns the strings and integers in a document.
+func scalarsIn(n *document.Node) (values []string) {
+	if n != nil && (n.Kind == document.String || n.Kind == document.Int) {
+		return []string{n.Text}
+	}
+	for _, item := range n.Items() {
+		values = append(values, scalarsIn(item)...)
+	}
+	for _, f := range n.Fields() {
+		values = append(values, scalarsIn(f.Value)...)
+	}
+	return values
 }
 
 // DeclareDesired declares all Units of an environment when it is first read.
@@ -53,7 +95,7 @@ func (g *Guard) DeclareDesired(state *observed.State) {
 		return
 	}
 	for _, name := range state.Names() {
-		g.Declare(state.Unit(name).Spec)
+		g.Declare(state.Unit(name).Kind, state.Unit(name).Spec)
 	}
 	g.branches.Store(state.Desired.Ref, true)
 }

@@ -4,7 +4,6 @@ package config
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"sigs.k8s.io/kustomize/api/types"
@@ -41,9 +40,14 @@ func (s Spec) External() bool { return s.Delivery.Mode == "external" }
 
 // Kubeconfig returns the Unit's own setting of KUBECONFIG, or "".
 func (s Spec) Kubeconfig() string {
-	for _, v := range slices.Concat(s.Env, s.SecretEnv) {
+	for _, v := range s.Env {
 		if v.Name == "KUBECONFIG" {
 			return v.Value
+		}
+	}
+	for _, v := range s.SecretEnv {
+		if v.Name == "KUBECONFIG" {
+			return v.Value.String()
 		}
 	}
 	return ""

@@ -1,0 +1,29 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+)
+
+// sopsVersion is installed for jobs that have no sops in PATH.
+const sopsVersion = "v3.13.1"
+
+func sopsInstaller(installer *release.Installer) secrets.Installer {
+	return func(ctx context.Context) (string, error) {
+		name, target := "sops-"+sopsVersion, runtime.GOOS+"."+runtime.GOARCH
+		if runtime.GOOS == "windows" {
+			target = runtime.GOARCH + platform.ProgramSuffix
+		}
+		path, err := installer.Install(ctx, release.Program{Name: "sops", Repository: "getsops/sops", Tag: sopsVersion,
+			Asset: name + "." + target, Checksums: name + ".checksums.txt"})
+		if err != nil {
+			return "", fmt.Errorf("sops is not in PATH, and %s could not be installed: %w", sopsVersion, err)
+		}
+		return path, nil
+	}
+}

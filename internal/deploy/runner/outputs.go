@@ -1,0 +1,147 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// errNoOutput marks an output that does not exist yet. A plan treats it as unknown.
+var errNoOutput = errors.New("no such output")
+
+type missingOutputError string
+
+func (e missingOutputError) Error() string { return string(e) }
+func (missingOutputError) Unwrap() error   { return errNoOutput }
+
+// An outputReading serves the fromOutput sources of one Unit.
+type outputReading struct {
+	session     *Session
+	environment string
+	// consumers are the external names of the Unit and of those that wait for its outputs.
+	consumers []string
+	log       io.Writer
+}
+
+// outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
+func (w *Session) outputsFor(t Task, log io.Writer) secrets.OutputFunc {
+	r := outputReading{session: w, environment: w.scope.Environment, log: log,
+		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
+	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
+		output, err := r.read(ctx, source)
+		output.Unknown = slices.Contains(t.ChangingOutputs, source)
+		if t.warn != nil && errors.Is(err, errNoOutput) {
+			if !output.Unknown {
+				t.warn("Planned with an unknown value. The apply will fail if this is still so: " + err.Error())
+			}
+			return secrets.Output{Unknown: true}, nil
+		}
+		return output, err
+	}
+}
+
+// read returns an output from the producer's Receipt if that records it, and otherwise from its state.
+func (r outputReading) read(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
+	w := r.session
+	r.environment = cmp.Or(source.Environment, r.environment)
+	producer, err := w.executor.Environments.Deployed(ctx, w.scope, r.environment, source.Unit)
+	if err != nil {
+		return secrets.Output{}, fmt.Errorf("find the deployment of %s: %w", source.Producer(), err)
+	}
+	if producer == nil {
+		return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s is not deployed, so it has no output %q; converge it first",
+			source.Producer(), source.Name))
+	}
+	if value := producer.Receipt.Result.Path("outputs", source.Name); !value.IsNull() {
+		return secrets.Output{Value: value, Recorded: true}, nil
+	}
+	outputs, err := r.readState(ctx, source.Unit, producer)
+	if err != nil {
+		return secrets.Output{}, fmt.Errorf("read the outputs of %s: %w", source.Producer(), err)
+	}
+	if value := outputs.Get(source.Name); !value.IsNull() {
+		return secrets.Output{Value: value}, nil
+	}
+	var names []string
+	for _, f := range outputs.Fields() {
+		names = append(names, f.Key)
+	}
+	return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s has no output %q, or it is null; its outputs are: %s",
+		source.Producer(), source.Name, wording.OrNone(names)))
+}
+
+// stateOutputs are the outputs of one deployment. They are kept for the session, so that many consumers cost one tool run.
+type stateOutputs struct {
+	mu    sync.Mutex
+	value *document.Node
+}
+
+// load returns the outputs. If they are not known yet, it calls read, unless that is nil.
+func (o *stateOutputs) load(read func() (*document.Node, error)) (*document.Node, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.value == nil && read != nil {
+		value, err := read()
+		if err != nil {
+			return nil, err
+		}
+		o.value = value
+	}
+	return o.value, nil
+}
+
+// readState calls the producer's driver in a checkout of the deployed source, with the producer's own variables.
+func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (_ *document.Node, err error) {
+	w, e, id := r.session, r.session.executor, resource.ExternalName(r.environment, name)
+	d, src := e.Drivers[producer.Unit.Kind], producer.Unit.Source()
+	reader, ok := d.(driver.OutputReader)
+	switch {
+	case !ok || src == nil:
+		return producer.Receipt.Result.Get("outputs"), nil // it has no others
+	case slices.Contains(r.consumers, id):
+		return nil, errors.New("its deployed document needs an output of this Unit")
+	}
+	entry, _ := w.outputs.LoadOrStore(id+" "+producer.Version, &stateOutputs{})
+	cached, _ := entry.(*stateOutputs)
+	if outputs, err := cached.load(nil); outputs != nil {
+		return outputs, err
+	}
+	temp, err := e.tempDir("outputs-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	dir, release, err := w.checkouts.Open(ctx, d, src)
+	if err != nil {
+		return nil, fmt.Errorf("check out its source: %w", err)
+	}
+	defer release()
+	u := driver.Unit{Environment: r.environment, Name: producer.Unit.Metadata.Name, QualifiedName: name, Kind: producer.Unit.Kind,
+		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
+		Previous: producer.Receipt.Result, SourceDir: dir, TempDir: temp, Log: io.Discard}
+	r.consumers = append(slices.Clip(r.consumers), id)
+	// The lock is taken after this step, which may read further producers.
+	unresolved := e.Secrets.Resolve(ctx, &u, r.read)
+	return cached.load(func() (outputs *document.Node, err error) {
+		_, _ = fmt.Fprintln(r.log, "READ    the outputs of "+id)
+		if err = w.checkouts.Prepare(ctx, producer.Unit, &u); err == nil {
+			outputs, err = reader.ReadOutputs(ctx, u)
+		}
+		if err != nil {
+			return nil, errors.Join(err, unresolved)
+		}
+		return outputs, nil
+	})
+}

@@ -1,0 +1,121 @@
+package secrets
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// An Output is the current value of a producer's output.
+type Output struct {
+	// Value is nil if it is unknown and has no last value.
+	Value *document.Node
+	// Recorded reports that the producer's Receipt has the value, which is therefore not a secret.
+	Recorded bool
+	// Unknown is described at driver.Secret.
+	Unknown bool
+}
+
+// An OutputFunc reads a whole output, whatever the pointer of its source.
+type OutputFunc func(context.Context, resource.OutputSource) (Output, error)
+
+// Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and the checkout in u.SourceDir. It reports the sources that it cannot
+// read, and resolves the others. Encrypted files come last, because another source may hold their key.
+func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc) error {
+	settings, uses := resource.SettingsOf(u.Spec), resource.SecretsOf(u.Kind, u.Spec)
+	if err := driver.CheckOverrides(settings); err != nil {
+		return err
+	}
+	u.Secrets = driver.Secrets{}
+	var errs []error
+	resolve := func(selected func(resource.SecretUse) bool, read func(resource.SecretSource) (driver.Secret, error)) {
+		failed := map[resource.SecretSource]bool{}
+		for _, use := range uses {
+			if _, done := u.Secrets[use.SecretSource]; done || failed[use.SecretSource] || !selected(use) {
+				continue
+			}
+			secret, err := read(use.SecretSource)
+			if err == nil && driver.HasBareCiphertext([]byte(secret.Text())) {
+				err = fmt.Errorf("%s holds SOPS ciphertext; read the encrypted file with fromSops instead", use.SecretSource)
+			}
+			if err != nil {
+				errs, failed[use.SecretSource] = append(errs, fmt.Errorf("%s: %w", fieldName(use.At), err)), true
+				continue
+			}
+			u.Secrets[use.SecretSource] = secret
+		}
+		u.Env = driver.NewOverrides(settings, u.Secrets)
+	}
+	resolve(func(use resource.SecretUse) bool { return use.Sops.File == "" }, func(source resource.SecretSource) (driver.Secret, error) {
+		if source.Variable != "" {
+			return driver.JobSecret(g.job, source.Variable, g.mask)
+		}
+		return g.readOutput(ctx, ownerOf(*u), source, outputs)
+	})
+	tool := sops{guard: g, owner: ownerOf(*u), env: u.Env.Apply(g.job), tempDir: u.TempDir}
+	documents := map[string]*document.Node{}
+	resolve(func(use resource.SecretUse) bool { return use.Sops.File != "" }, func(source resource.SecretSource) (driver.Secret, error) {
+		if u.SourceDir == "" {
+			return driver.Secret{}, errors.New("fromSops needs spec.source, because its file is relative to source.path")
+		}
+		value, err := tool.read(ctx, u.SourceDir, filepath.FromSlash(u.Spec.Path("source", "path").Str()), source.Sops, documents)
+		if err == nil {
+			g.protect(tool.owner, source.String(), value, nil)
+		}
+		return driver.Secret{Value: value}, err
+	})
+	tool.env = u.Env.Apply(g.job)
+	u.Sops = tool
+	return errors.Join(errs...)
+}
+
+func (g *Guard) readOutput(ctx context.Context, owner string, source resource.SecretSource, read OutputFunc) (driver.Secret, error) {
+	output, err := read(ctx, source.Output)
+	if err != nil {
+		return driver.Secret{}, err
+	}
+	value, err := valueAt(output.Value, source.Output.Pointer, "the output "+source.Output.Name+" of "+source.Output.Producer())
+	switch {
+	case err != nil && output.Unknown:
+		return driver.Secret{Value: document.NewString(expression.Placeholder), Unknown: true}, nil
+	case err == nil && !output.Recorded:
+		g.protect(owner, source.String(), value, nil)
+	}
+	return driver.Secret{Value: value, Unknown: output.Unknown}, err
+}
+
+// valueAt follows a pointer into a secret document. Its error names keys of the top level at most: those of a SOPS file are
+// public, but deeper ones may be data.
+func valueAt(n *document.Node, pointer, label string) (*document.Node, error) {
+	if n != nil {
+		if value, err := n.At(pointer); err == nil && !value.IsNull() {
+			return value, nil
+		}
+	}
+	var keys []string
+	for _, f := range n.Fields() {
+		keys = append(keys, "/"+document.PointerToken(f.Key))
+	}
+	remedy := "correct the pointer"
+	if near := wording.Nearest(pointer, slices.DeleteFunc(keys, func(key string) bool { return key == pointer })); near != "" {
+		remedy = fmt.Sprintf("did you mean %q?", near)
+	}
+	return nil, fmt.Errorf("%s has no value at %s; %s", label, pointer, remedy)
+}
+
+// fieldName turns a pointer below spec into the name that users know: spec.secretEnv.API_KEY.
+func fieldName(pointer string) string {
+	tokens, _ := document.ParsePointer(pointer) // SecretsOf builds valid pointers
+	return "spec." + strings.Join(tokens, ".")
+}
+
+func ownerOf(u driver.Unit) string { return resource.ExternalName(u.Environment, u.QualifiedName) }

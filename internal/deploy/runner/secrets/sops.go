@@ -1,0 +1,162 @@
+package secrets
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// An Installer returns the path of a sops program for a job that has none in PATH.
+type Installer func(ctx context.Context) (string, error)
+
+// sops runs the sops program for one driver call.
+type sops struct {
+	guard *Guard
+	// owner identifies the Unit, and env is the environment of its tools.
+	owner   string
+	env     []string
+	tempDir string
+}
+
+// Decrypt implements driver.Decrypter.
+func (s sops) Decrypt(ctx context.Context, name string, format driver.SopsFormat, data []byte) ([]byte, error) {
+	plain, err := s.run(ctx, name, format, format, data)
+	if err != nil {
+		return nil, err
+	}
+	s.guard.protect(s.owner, "the file "+name, nil, encryptedValues(name, format, data, plain))
+	return plain, nil
+}
+
+// read returns the value of a fromSops source. dir is source.path within the checkout.
+func (s sops) read(ctx context.Context, checkout, dir string, source resource.SopsSource, documents map[string]*document.Node) (*document.Node, error) {
+	if documents[source.File] == nil || source.Pointer == "" {
+		data, err := readWithin(checkout, filepath.Join(dir, filepath.FromSlash(source.File)))
+		if err != nil {
+			return nil, fmt.Errorf("cannot read %s: %w; commit it, or correct the path, which is relative to source.path", source.File, err)
+		}
+		format := driver.SopsFormatOf(source.File, data)
+		switch {
+		case format == "":
+			return nil, fmt.Errorf("%s is not encrypted with SOPS; encrypt it, and replace the secrets that were committed in it", source.File)
+		case source.Pointer == "":
+			plain, err := s.Decrypt(ctx, source.File, format, data)
+			return document.NewString(string(plain)), err
+		case format == driver.SopsBinary:
+			return nil, fmt.Errorf("%s is encrypted as a binary file, which has no keys; remove pointer", source.File)
+		}
+		plain, err := s.run(ctx, source.File, format, driver.SopsJSON, data)
+		if err != nil {
+			return nil, err
+		}
+		if documents[source.File], err = document.DecodeLenient("plain.json", plain); err != nil { // the error may quote a value
+			return nil, fmt.Errorf("%s does not decrypt to one mapping", source.File)
+		}
+	}
+	return valueAt(documents[source.File], source.Pointer, source.File)
+}
+
+// readWithin reads a file without following links out of the checkout.
+func readWithin(checkout, name string) ([]byte, error) {
+	root, err := os.OpenRoot(checkout)
+	if err != nil {
+		return nil, err
+	}
+	data, err := root.ReadFile(name)
+	if failed, ok := errors.AsType[*os.PathError](err); ok {
+		err = failed.Err
+	}
+	return data, errors.Join(err, root.Close())
+}
+
+// run decrypts a file. The plaintext is never written to disk.
+func (s sops) run(ctx context.Context, name string, from, to driver.SopsFormat, data []byte) (_ []byte, err error) {
+	program, err := driver.LookPath(s.env, "sops")
+	if err != nil && s.guard.InstallSops != nil {
+		program, err = s.guard.InstallSops(ctx)
+	}
+	if err != nil {
+		return nil, &driver.Error{Op: "decrypt " + name + " with SOPS", Err: err, Fix: "install sops in the job"}
+	}
+	file, err := os.CreateTemp(s.tempDir, "encrypted-")
+	if err != nil {
+		return nil, err
+	}
+	_, err = file.Write(data)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return nil, err
+	}
+	var plain, log bytes.Buffer
+	err = driver.Command{Name: "decrypt " + name + " with SOPS", Path: program, Dir: s.tempDir, Env: s.env, ReadOnly: true,
+		Args:   []string{"--decrypt", "--input-type", string(from), "--output-type", string(to), file.Name()},
+		Stdout: &plain, Log: &log, Mask: s.guard.mask}.Run(ctx)
+	const noKey = 128 // CouldNotRetrieveKey
+	if code, exited := driver.ExitCode(err); exited && code == noKey {
+		return nil, &driver.Error{Op: "decrypt " + name + " with SOPS", Err: err, Detail: "the job has no key for it:\n" + keyErrors(log.String()),
+			Fix: "give the job one of these keys, for example with SOPS_AGE_KEY or with access to the KMS key"}
+	}
+	return plain.Bytes(), err
+}
+
+// keyErrors returns the part of a message of sops that lists the keys and why each failed.
+func keyErrors(message string) string {
+	message, _, _ = strings.Cut(message, "\nRecovery failed")
+	if _, keys, ok := strings.Cut(message, "\n\n"); ok {
+		message = keys
+	}
+	return strings.TrimSpace(message)
+}
+
+var quotedString = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"`)
+
+// encryptedValues returns the values of a decrypted file, except those that the encrypted file shows too.
+func encryptedValues(name string, format driver.SopsFormat, encrypted, plain []byte) []string {
+	var values []string
+	if format == driver.SopsYAML || format == driver.SopsJSON || bytes.HasPrefix(bytes.TrimSpace(plain), []byte("{")) {
+		if n, err := document.DecodeLenient(name+".yaml", plain); err == nil {
+			values = scalarsIn(n)
+		}
+	}
+	if values == nil {
+		values = assignedValues(string(plain))
+	}
+	return slices.DeleteFunc(values, func(value string) bool {
+		shown := regexp.MustCompile(`(?m)(?:^|[\s"'=])` + regexp.QuoteMeta(strings.ToValidUTF8(value, "")) + `(?:$|[\s"',])`)
+		return bytes.Contains(encrypted, []byte(value)) && shown.Match(encrypted)
+	})
+}
+
+// assignedValues guesses the values in a text of unknown syntax, such as HCL or dotenv: quoted strings, the right sides of
+// assignments, and whole lines of other text.
+func assignedValues(text string) (values []string) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		if _, value, assigns := strings.Cut(line, "="); assigns && strings.Trim(value, "=") != "" { // not the padding of base64
+			line = strings.TrimSpace(value)
+		}
+		quoted := quotedString.FindAllStringSubmatch(line, -1)
+		if len(quoted) == 0 && !strings.HasPrefix(line, "<<") {
+			values = append(values, strings.Trim(line, "'"))
+		}
+		for _, match := range quoted {
+			values = append(values, match[1])
+			if n, err := document.DecodeLenient("string.json", []byte(`{"text": `+match[0]+`}`)); err == nil {
+				values = append(values, strings.NewReplacer("$${", "${", "%%{", "%{").Replace(n.Get("text").Str()))
+			}
+		}
+	}
+	return values
+}

@@ -1,0 +1,114 @@
+package driver
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// analyzeSecrets adds the findings about secret sources, which every kind has. It decrypts nothing: SOPS leaves keys readable.
+func (a *Analysis) analyzeSecrets(kind string, s Subject) {
+	uses := resource.SecretsOf(kind, s.Spec)
+	if a.Invalid == nil {
+		a.Invalid = CheckCiphertext(kind, s.Spec)
+	}
+	for _, pointer := range findValues(s.Spec, looksLikeSource) {
+		if !slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.At == pointer }) {
+			a.Warnings = append(a.Warnings, fieldError(pointer, "a secret source is not read here, so this mapping is passed as it is",
+				"move it to secretEnv, for a Terraform variable as TF_VAR_NAME"))
+		}
+	}
+	if s.Tree == nil {
+		return
+	}
+	var parts []Part
+	for _, use := range uses {
+		if use.Sops.File == "" {
+			continue
+		}
+		if dir, exists := s.Tree.Real(path.Clean(s.Spec.Path("source", "path").Str())); exists {
+			part := Part{Path: path.Join(dir, use.Sops.File), Name: "file " + use.Sops.File}
+			if a.checkSopsFile(s.Tree, part.Path, use) && !slices.ContainsFunc(parts, func(p Part) bool { return p.Path == part.Path }) {
+				parts = append(parts, part)
+			}
+		}
+	}
+	if own := a.ExternalInputs; len(parts) > 0 {
+		a.ExternalInputs = func() []Part { return slices.Concat(own(), parts) }
+	}
+}
+
+// checkSopsFile reports whether the file of a fromSops source exists. A missing key fails only the run of its own Unit.
+func (a *Analysis) checkSopsFile(tree Tree, file string, use resource.SecretUse) bool {
+	at := use.At + "/fromSops"
+	data, err := tree.ReadFile(file)
+	format := SopsFormatOf(file, data)
+	switch {
+	case !fs.ValidPath(file):
+		a.Errors = append(a.Errors, fieldError(at+"/file", fmt.Sprintf("%q is outside the repository", use.Sops.File),
+			"use a path relative to source.path"))
+	case err != nil:
+		a.Errors = append(a.Errors, fieldError(at+"/file", fmt.Sprintf("the repository has no file %q", file),
+			"commit it, or correct the path, which is relative to source.path"))
+	case format == "":
+		a.Errors = append(a.Errors, fieldError(at+"/file", file+" is not encrypted with SOPS",
+			"encrypt it, and replace the secrets that were committed in it"))
+	case format == SopsYAML || format == SopsJSON:
+		if keys, err := document.DecodeLenient("encrypted."+string(format), data); err == nil && a.Broken == nil {
+			if _, err := keys.At(use.Sops.Pointer); err != nil {
+				a.Broken = fieldError(at+"/pointer", file+" has no value at "+use.Sops.Pointer, "add it with sops, or correct the pointer")
+			}
+		}
+	}
+	return err == nil
+}
+
+// CheckCiphertext refuses a spec in which SOPS ciphertext is a value. A kind that renders a payload checks that instead, because
+// it may be meant for a program that decrypts it.
+func CheckCiphertext(kind string, spec *document.Node) error {
+	if k, _ := resource.UnitKindOf(kind); k.Materializes() {
+		return nil
+	}
+	found := findValues(spec, func(n *document.Node) bool {
+		return strings.Contains(n.Text, "ENC[") && HasBareCiphertext([]byte(n.Text))
+	})
+	if len(found) == 0 {
+		return nil
+	}
+	return Invalid(found[0], "is SOPS ciphertext, which would be deployed as the value", "keep it in its encrypted file, and read it with fromSops")
+}
+
+func looksLikeSource(n *document.Node) bool {
+	return len(n.Fields()) == 1 && (n.Get("fromOutput").Has("unit") || n.Get("fromSops").Has("file"))
+}
+
+// findValues returns the JSON Pointers of the outermost values that match.
+func findValues(n *document.Node, match func(*document.Node) bool) (pointers []string) {
+	if n == nil {
+		return nil
+	}
+	if match(n) {
+		return []string{""}
+	}
+	for i, item := range n.Items() {
+		for _, below := range findValues(item, match) {
+			pointers = append(pointers, "/"+strconv.Itoa(i)+below)
+		}
+	}
+	for _, f := range n.Fields() {
+		for _, below := range findValues(f.Value, match) {
+			pointers = append(pointers, "/"+document.PointerToken(f.Key)+below)
+		}
+	}
+	return pointers
+}
+
+func fieldError(pointer, detail, fix string) *Error {
+	return &Error{Op: "spec" + pointer, Pointer: pointer, Detail: detail, Fix: fix}
+}

@@ -1,0 +1,74 @@
+package driver
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"regexp"
+	"strings"
+)
+
+// A Decrypter runs sops with a Unit's environment, and registers the decrypted values for redaction.
+type Decrypter interface {
+	// Decrypt returns the plaintext of a SOPS file, in the file's own format. name is for messages.
+	Decrypt(ctx context.Context, name string, format SopsFormat, data []byte) ([]byte, error)
+}
+
+// Decrypt returns the plaintext of a SOPS-encrypted file, and any other file as it is. The plaintext must stay in memory or in
+// TempDir. A file with encrypted values that lacks the SOPS metadata is refused.
+func (u Unit) Decrypt(ctx context.Context, name string, data []byte) ([]byte, error) {
+	format := SopsFormatOf(name, data)
+	switch {
+	case format != "" && u.Sops != nil:
+		return u.Sops.Decrypt(ctx, name, format, data)
+	case format != "":
+		return nil, &Error{Op: "decrypt " + name, Detail: "SOPS files cannot be decrypted in this operation"}
+	case HasBareCiphertext(data):
+		return nil, &Error{Op: "decrypt " + name, Detail: "it has SOPS-encrypted values but no SOPS metadata",
+			Fix: "encrypt the whole file with sops; an encrypted value cannot be copied into another file"}
+	}
+	return data, nil
+}
+
+// A SopsFormat is a value of the --input-type flag of sops.
+type SopsFormat string
+
+// The formats. sops stores files of any other format as binary.
+const (
+	SopsYAML   SopsFormat = "yaml"
+	SopsJSON   SopsFormat = "json"
+	SopsDotenv SopsFormat = "dotenv"
+	SopsINI    SopsFormat = "ini"
+	SopsBinary SopsFormat = "binary"
+)
+
+var (
+	ciphertext = regexp.MustCompile(`ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]+,tag:[A-Za-z0-9+/=]+,type:(?:str|int|float|bool|bytes|time)\]`)
+	// sopsMetadata matches the start of the metadata in YAML, dotenv and INI.
+	sopsMetadata = regexp.MustCompile(`(?m)^(?:sops:|sops_mac=|\[sops\])`)
+)
+
+// HasCiphertext reports whether text contains a value that SOPS encrypted.
+func HasCiphertext(text []byte) bool { return ciphertext.Match(text) }
+
+// HasBareCiphertext reports whether text contains an encrypted value without the metadata that any program needs to decrypt it.
+func HasBareCiphertext(text []byte) bool { return HasCiphertext(text) && SopsFormatOf("", text) == "" }
+
+// SopsFormatOf returns the format of a SOPS-encrypted file, or "" for any other file. The content decides. The name only tells
+// JSON with the single key "data" from a binary file, which sops stores in that form.
+func SopsFormatOf(name string, data []byte) SopsFormat {
+	if !HasCiphertext(data) {
+		return ""
+	}
+	var fields map[string]json.RawMessage
+	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) && json.Unmarshal(data, &fields) == nil {
+		switch {
+		case fields["sops"] == nil:
+			return ""
+		case len(fields) == 2 && bytes.HasPrefix(fields["data"], []byte(`"ENC[`)) && !strings.HasSuffix(name, ".json"):
+			return SopsBinary
+		}
+		return SopsJSON
+	}
+	return map[string]SopsFormat{"sops:": SopsYAML, "sops_mac=": SopsDotenv, "[sops]": SopsINI}[string(sopsMetadata.Find(data))]
+}

@@ -1,0 +1,38 @@
+package terraform
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+var _ driver.OutputReader = (*Driver)(nil)
+
+// ReadOutputs returns all outputs in the Unit's state. It neither locks nor refreshes it.
+func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	s, err := d.open(ctx, u)
+	if err != nil {
+		return nil, err
+	}
+	defer s.close()
+	outputs := document.NewMap()
+	err = s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonReader) error {
+		return a.object("the outputs", func(name string) error {
+			return a.object("the output "+name, func(key string) error {
+				if key != "value" {
+					return a.skip("the output "+name, nil)
+				}
+				value, _, err := a.value(fmt.Sprintf("the output %q", name), maxValue)
+				outputs.Add(document.NewField(name, value))
+				return err
+			})
+		})
+	})
+	if _, fromTool := errors.AsType[*driver.Error](err); err != nil && !fromTool { // a decoding error may quote a value
+		return nil, &driver.Error{Op: s.cli.tool.Name + " output", Detail: "its output is not a JSON object, or is too large"}
+	}
+	return outputs, err
+}

@@ -1,0 +1,59 @@
+package environment
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// A Deployed is a Unit as its last successful run left it.
+type Deployed struct {
+	// Unit is the document that ran, which may be older than the desired one.
+	Unit    *resource.Unit
+	Receipt *resource.Receipt
+	// Version changes whenever a run may have changed the Unit's outputs.
+	Version string
+}
+
+// Deployed fetches the last deployment of a Unit of any environment of the Project. It returns nil if there is none.
+func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name string) (_ *Deployed, err error) {
+	refs := s.Refs
+	if environment != s.Environment {
+		if refs, err = r.refsOf(s, environment); err != nil {
+			return nil, err
+		}
+	}
+	heads, err := r.Heads(ctx, refs.Desired, refs.Observed)
+	if err != nil {
+		return nil, err
+	}
+	documents, evidence := orEmpty(heads[refs.Desired]), orEmpty(heads[refs.Observed])
+	if !hasUnit(documents, name) { // an orphaned Unit may leave its Receipt behind
+		return nil, nil
+	}
+	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+		if hasFile(evidence, path) {
+			return r.deployed(ctx, documents, evidence, name, path)
+		}
+	}
+	return nil, nil
+}
+
+func (r *Repository) deployed(ctx context.Context, documents, evidence *gitstate.Snapshot, name, path string) (*Deployed, error) {
+	data, err := evidence.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	receipt, err := resource.DecodeReceipt(path, data)
+	if err != nil {
+		return nil, err
+	}
+	unit := cmp.Or(r.UnitAt(ctx, receipt.DesiredRevision, name), r.UnitAt(ctx, documents.Revision(), name))
+	if unit == nil {
+		return nil, nil
+	}
+	return &Deployed{Unit: unit, Receipt: receipt,
+		Version: evidence.BlobID(path) + " " + evidence.BlobID(resource.DeploymentPath(name)) + " " + evidence.BlobID(resource.AttemptPath(name))}, nil
+}
