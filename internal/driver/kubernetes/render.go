@@ -54,6 +54,11 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 	if err := objects.Check(spec.Materialize.AllowSecrets); err != nil {
 		return driver.Payload{}, err
 	}
+	sealed, err := checkCiphertext(objects, spec.External())
+	if err != nil {
+		return driver.Payload{}, err
+	}
+	out.warnings = append(out.warnings, sealed...)
 	metadata := config.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
 	if out.version != "" {
 		metadata.Version = &out.version
@@ -66,6 +71,9 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	how := spec.Materialize
 	root, dir, err := sourceDir(r, spec.Source.Path, "the chart")
 	if err != nil {
+		return rendered{}, err
+	}
+	if err := checkValuesFiles(dir, spec); err != nil {
 		return rendered{}, err
 	}
 	request := &chart.Request{Root: root, Dir: dir, Release: how.ReleaseName, Namespace: how.Namespace,
