@@ -40,13 +40,16 @@ func (pl *planner) previewUnknown(ctx context.Context) (*plan, error) {
 
 // previewInputs returns the most exact plan that the tool can make, or the error of the first attempt.
 func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plan, error) {
-	counted := in
+	configured := in
+	configured.KeepProviderSources = true
+	counted := configured
 	counted.KeepCounts = true
 	attempts := []struct {
 		inputs  config.PlannedInputs
 		inexact string
 	}{
 		{in, ""},
+		{configured, ""},
 		{counted, "a count or an import depends on an unknown value, so it is planned with the last or fallback value"},
 		{config.PlannedInputs{Variables: in.Variables}, "it could only be planned with the last or fallback values of its inputs"},
 	}

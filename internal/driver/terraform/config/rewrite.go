@@ -2,9 +2,7 @@ package config
 
 import (
 	"bytes"
-	"cmp"
 	"io/fs"
-	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +18,8 @@ type PlannedInputs struct {
 	EmptyState string
 	// ShowUnknown plans with unknown values even where last values exist. KeepCounts exempts count and import blocks.
 	ShowUnknown, KeepCounts bool
+	// KeepProviderSources exempts the resources and modules that provider configurations read.
+	KeepProviderSources bool
 }
 
 // A Rewritten module plans with planned inputs.
@@ -32,9 +32,6 @@ type Rewritten struct {
 
 // Rewrite makes the module at the root of tree read planned inputs, which the tools have no option for. References to variables
 // and remote states become references to generated local values.
-//
-// Provider configurations and everything that they read keep last values where they exist: a provider with unknown
-// settings may fall back to another account or cluster.
 func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 	r := &rewriter{gen: generator{indexes: map[string]int{}}, sources: map[string][]byte{}, locals: map[string]hcl.Expression{},
 		uses: map[string][]use{}, substitutes: map[string]substitute{}, edits: map[string][]edit{}, inputs: in}
@@ -60,7 +57,13 @@ func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 	if len(r.substitutes) == 0 {
 		return out, nil
 	}
-	out.Inexact = cmp.Or(r.replaceReferences(), out.Inexact)
+	switch sources := r.replaceReferences(); {
+	case len(sources) == 0:
+	case in.KeepProviderSources:
+		out.Inexact = "a provider configuration reads " + sources[0] + ", which is therefore planned with last values"
+	default:
+		out.Files["gitopsctr_providers.tf"] = r.providerGuard()
+	}
 	for name, edits := range r.edits {
 		out.Files[name] = edited(r.sources[name], 0, edits)
 	}
@@ -163,58 +166,6 @@ func (r *rewriter) substitute(address, unknown, last string) {
 	if s.unknown != address {
 		r.substitutes[address] = s
 	}
-}
-
-// replaceReferences edits all uses of substituted objects. It reports a resource or module that has to keep last values.
-func (r *rewriter) replaceReferences() (inexact string) {
-	forProviders := r.reachable("provider", map[string]bool{})
-	for _, address := range slices.Sorted(maps.Keys(forProviders)) {
-		switch kind, _, _ := strings.Cut(address, "."); {
-		case !r.readsUnknown(address):
-		case kind == "local":
-			r.copyLocal(address, map[string]bool{})
-		case !slices.Contains([]string{"provider", "var", "data", "ephemeral"}, kind):
-			inexact = "a provider configuration reads " + address + ", which is therefore planned with last values"
-		}
-	}
-	for address, uses := range r.uses {
-		for _, e := range r.editsOf(uses, forProviders[address]) {
-			r.edits[e.at.Filename] = append(r.edits[e.at.Filename], e)
-		}
-	}
-	return inexact
-}
-
-// copyLocal gives a local value that a provider reads a second version, with unknown values, for all other readers.
-func (r *rewriter) copyLocal(address string, visited map[string]bool) {
-	if _, done := r.substitutes[address]; done || visited[address] || r.locals[address] == nil || !r.readsUnknown(address) {
-		return
-	}
-	visited[address] = true
-	for _, u := range r.uses[address] {
-		r.copyLocal(u.address, visited)
-	}
-	r.substitute(address, r.source(r.locals[address], false), address)
-}
-
-// reachable adds an object and everything that it reads to found.
-func (r *rewriter) reachable(address string, found map[string]bool) map[string]bool {
-	if !found[address] {
-		found[address] = true
-		for _, u := range r.uses[address] {
-			r.reachable(u.address, found)
-		}
-	}
-	return found
-}
-
-func (r *rewriter) readsUnknown(address string) bool {
-	for read := range r.reachable(address, map[string]bool{}) {
-		if s := r.substitutes[read]; s.unknown != s.last {
-			return true
-		}
-	}
-	return false
 }
 
 func (r *rewriter) editsOf(uses []use, static bool) (edits []edit) {

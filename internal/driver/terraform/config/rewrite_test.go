@@ -36,7 +36,7 @@ resource "thing" "a" {
 			"a provider configuration reads module.eks, which is therefore planned with last values"},
 	} {
 		tree := fstest.MapFS{"main.tf": {Data: []byte(source)}, test.file: {Data: []byte(test.content)}}
-		got, err := Rewrite(tree, false, PlannedInputs{Variables: []PlannedVariable{id}, ShowUnknown: true})
+		got, err := Rewrite(tree, false, PlannedInputs{Variables: []PlannedVariable{id}, ShowUnknown: true, KeepProviderSources: true})
 		if err != nil {
 			t.Fatal(err)
 		}

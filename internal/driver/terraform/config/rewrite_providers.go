@@ -1,0 +1,109 @@
+package config
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+)
+
+// A provider with unknown settings may fall back to another account or cluster, so its settings must stay known. The variables,
+// local values and data sources that it reads keep their last values. Resources and modules do not, because their changes have to
+// be shown: a cluster that gets a new subnet keeps its endpoint. If a setting becomes unknown that way, the plan fails.
+
+// replaceReferences edits all uses of substituted objects. It returns the resources and modules with unknown inputs that a provider
+// configuration reads.
+func (r *rewriter) replaceReferences() (providerSources []string) {
+	forProviders := map[string]bool{}
+	r.markStatic("provider", forProviders)
+	for _, address := range slices.Sorted(maps.Keys(forProviders)) {
+		switch {
+		case !r.readsUnknown(address):
+		case strings.HasPrefix(address, "local."):
+			r.copyLocal(address, map[string]bool{})
+		case isManaged(address):
+			providerSources = append(providerSources, address)
+		}
+	}
+	for address, uses := range r.uses {
+		for _, e := range r.editsOf(uses, forProviders[address]) {
+			r.edits[e.at.Filename] = append(r.edits[e.at.Filename], e)
+		}
+	}
+	return providerSources
+}
+
+// markStatic adds an object and everything that it reads to found, with true for those that keep last values.
+func (r *rewriter) markStatic(address string, found map[string]bool) {
+	if _, seen := found[address]; seen {
+		return
+	}
+	if found[address] = r.inputs.KeepProviderSources || !isManaged(address); found[address] {
+		for _, u := range r.uses[address] {
+			r.markStatic(u.address, found)
+		}
+	}
+}
+
+// isManaged reports whether an address is that of a resource or a module.
+func isManaged(address string) bool {
+	kind, _, _ := strings.Cut(address, ".")
+	return !slices.Contains([]string{"provider", "var", "local", "data", "ephemeral"}, kind)
+}
+
+// providerGuard returns a resource without instances, whose count is unknown if a provider setting is.
+func (r *rewriter) providerGuard() []byte {
+	var settings []string
+	var add func(*hclsyntax.Block)
+	add = func(block *hclsyntax.Block) {
+		for _, name := range slices.Sorted(maps.Keys(block.Body.Attributes)) {
+			setting := r.source(block.Body.Attributes[name].Expr, true)
+			settings = append(settings, r.gen.define("provider.setting"+strconv.Itoa(len(settings)), setting))
+		}
+		for _, nested := range block.Body.Blocks {
+			add(nested)
+		}
+	}
+	for _, block := range r.blocks {
+		if block.Type == "provider" {
+			add(block)
+		}
+	}
+	return fmt.Appendf(nil, "resource \"terraform_data\" \"gitopsctr_provider_settings_must_be_known\" {\n"+
+		"count = sha1(jsonencode(%s)) == \"\" ? 1 : 0\n}\n", tupleOf(settings))
+}
+
+// copyLocal gives a local value that a provider reads a second version, with unknown values, for all other readers.
+func (r *rewriter) copyLocal(address string, visited map[string]bool) {
+	if _, done := r.substitutes[address]; done || visited[address] || r.locals[address] == nil || !r.readsUnknown(address) {
+		return
+	}
+	visited[address] = true
+	for _, u := range r.uses[address] {
+		r.copyLocal(u.address, visited)
+	}
+	r.substitute(address, r.source(r.locals[address], false), address)
+}
+
+// reachable adds an object and everything that it reads to found.
+func (r *rewriter) reachable(address string, found map[string]bool) map[string]bool {
+	if !found[address] {
+		found[address] = true
+		for _, u := range r.uses[address] {
+			r.reachable(u.address, found)
+		}
+	}
+	return found
+}
+
+func (r *rewriter) readsUnknown(address string) bool {
+	for read := range r.reachable(address, map[string]bool{}) {
+		if s := r.substitutes[read]; s.unknown != s.last {
+			return true
+		}
+	}
+	return false
+}
