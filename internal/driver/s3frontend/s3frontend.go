@@ -7,8 +7,8 @@ package s3frontend
 
 import (
 	"context"
-	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -69,9 +69,13 @@ func (*Driver) Capabilities() driver.Capabilities {
 
 // Plan previews uploads and removals. Plan jobs often cannot read the bundle or the bucket, which then counts as changed.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	spec, err := parseSpec(u.Spec)
+	known, unknown := withoutUnknown(u)
+	spec, err := parseSpec(known)
 	if err != nil {
 		return driver.Plan{}, err
+	}
+	if len(unknown) > 0 {
+		return d.planUnknown(u, spec, "known after apply: "+strings.Join(unknown, ", ")), nil
 	}
 	s, diff, err := d.compare(ctx, u, spec)
 	defer s.close()
@@ -79,12 +83,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, &driver.Error{Op: "plan the publication", Err: context.Cause(ctx)}
 	}
 	if err != nil {
-		address := "s3://" + spec.Inputs.Bucket
-		return driver.Plan{
-			Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: address, Action: "update"}}},
-			Text: s.transcribe(fmt.Sprintf("Would publish %s to %s. The changes are unknown: %s\n", spec.Inputs.Bundle,
-				address, d.options.Mask.String(err.Error()))),
-		}, nil
+		return d.planUnknown(u, spec, s.access.Redact(err.Error())), nil
 	}
 	changes := diff.changes(spec.Inputs.Bucket)
 	if document.As[result](u.Previous).Published.URL == spec.Inputs.URL { // a first release removes files that were not its own

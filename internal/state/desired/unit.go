@@ -210,9 +210,6 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 		in.waits = append(in.waits, result.Waits...)
 		in.fallbacks = append(in.fallbacks, result.Fallbacks...)
 		in.assumed = append(in.assumed, result.Assumed...)
-		if template.Typed && len(expression.Placeholders(result.Value)) > 0 { // the driver would use it as an address
-			in.waits = append(in.waits, result.Assumed...)
-		}
 		inputs.Merge(result.Inputs)
 		if result.Value != nil {
 			resolved[template.Pointer] = result.Value
