@@ -78,12 +78,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	svc.Report.Refs(view)
 	r.Authored = r.Authored && !a.StacksOnly
-	p := &planning{
-		svc: svc, scope: s, request: r, applier: a, view: view,
-		states: map[string]driver.PlannedState{},
-		plans:  map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
-	}
-	a.FinishesDeletions = true
+	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
 	notices, err := svc.Apply.ReportPolicy(ctx, s, a)
@@ -130,6 +125,8 @@ type planning struct {
 	assumed     map[string]*document.Node // the same for plans with last values; nil until values are assumed
 	unassumable bool                      // the candidate cannot be built with assumed values
 	states      map[string]driver.PlannedState
+	external    map[string]externalProducer // by external name; plans and predicted have them too
+	callers     []string                    // identifies the nested plans that lead to this one
 	ran         []string
 	declined    error // why a converge would not apply the documents
 	// changedLine finds the first line that differs in a Unit's source files.
@@ -141,6 +138,15 @@ type planning struct {
 	tracker    workset.Tracker
 	newOutputs []string // Units whose planned outputs are not in the candidate yet
 	throttle   workset.Throttle
+}
+
+func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
+	a.FinishesDeletions = true
+	return &planning{
+		svc: svc, scope: s, request: r, applier: a, view: view,
+		states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
+		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
+	}
 }
 
 // unitPlan tracks the plan of one Unit.
@@ -159,11 +165,14 @@ type planned struct {
 }
 
 // prepare builds the first candidate and runs the guards of a converge.
-func (p *planning) prepare(ctx context.Context) (err error) {
+func (p *planning) prepare(ctx context.Context) error {
 	if p.proposed == nil {
 		if err := p.applier.Select(ctx, p.view, p.units().Selection); err != nil {
 			return err
 		}
+	}
+	if err := p.openSession(ctx); err != nil {
+		return err
 	}
 	if err := p.rebuild(ctx); err != nil {
 		return err
@@ -175,31 +184,42 @@ func (p *planning) prepare(ctx context.Context) (err error) {
 			return p.declined
 		}
 	}
-	if err := p.units().CheckUnits(p.scope); err != nil {
-		return err
-	}
-	p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope)
-	p.recorded = err == nil && !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
-	return err
+	return p.units().CheckUnits(p.scope)
 }
 
-// run plans the Units whose values are known, then those whose values can be assumed, then the teardowns.
+// openSession prepares the driver runs and, if they are recorded, plans the producers in other environments.
+func (p *planning) openSession(ctx context.Context) (err error) {
+	if p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
+		return err
+	}
+	p.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
+	if !p.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
+		return nil
+	}
+	return p.planExternal(ctx)
+}
+
+// run plans the Units, then the teardowns.
 func (p *planning) run(ctx context.Context) error {
 	if err := p.prepare(ctx); err != nil {
 		return err
 	}
 	defer p.hideChanged(ctx)
-	for again := true; again; {
-		err := p.planReady(ctx)
-		if err == nil {
-			again, err = p.approximate(ctx)
-		}
-		if err != nil {
-			return err
-		}
+	if err := p.planUnits(ctx); err != nil {
+		return err
 	}
 	p.planTeardowns(ctx)
 	return ctx.Err()
+}
+
+// planUnits plans the Units whose values are known, then those whose values can be assumed.
+func (p *planning) planUnits(ctx context.Context) (err error) {
+	for again := true; again && err == nil; {
+		if err = p.planReady(ctx); err == nil {
+			again, err = p.approximate(ctx)
+		}
+	}
+	return err
 }
 
 // planReady runs plans until none can start.
@@ -322,7 +342,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.WouldPublish = len(published.Edits()) > 0
 	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
 	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
-	run.Problems = append(run.Problems, p.approvalWarnings(ctx, run.Units)...)
+	run.Problems = append(run.Problems, p.approvalWarnings(run.Units)...)
 	if p.declined != nil {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
 	}

@@ -101,7 +101,8 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 	case f.Certainty == report.DocumentOnly:
 	case len(d.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
-	case slices.ContainsFunc(r.Producers, func(producer string) bool { return p.predicted[producer] != nil }):
+	case slices.ContainsFunc(r.Producers, func(producer string) bool { return p.predicted[producer] != nil }),
+		slices.ContainsFunc(p.externalProducers(r.Unit), func(producer string) bool { return p.external[producer].planned }):
 		f.Certainty = report.ExactPlanned
 	}
 	if r.Outcome == report.Planned && f.Changed {

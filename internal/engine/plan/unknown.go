@@ -66,6 +66,9 @@ func (a assumption) last(ref *expression.Reference) *document.Node {
 
 // survives reports whether a producer still exists after the converge.
 func (a assumption) survives(unit string) bool {
+	if _, changed := a.p.external[unit]; changed {
+		return true
+	}
 	owner, local := a.p.next.Locate(unit)
 	if owner == nil {
 		return false
@@ -76,6 +79,9 @@ func (a assumption) survives(unit string) bool {
 
 // willExist reports whether the producer was planned, and its plan does not rule out the value.
 func (a assumption) willExist(ref *expression.Reference) bool {
+	if e, changed := a.p.external[ref.Unit]; changed && !e.planned {
+		return true // its document is all that is known
+	}
 	plan, result := a.p.plans[ref.Unit], a.result(ref.Unit)
 	absent := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/") &&
 		len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
@@ -130,15 +136,23 @@ func (p *planning) unknownValues(name string) []string {
 // upstream returns the planned states of a Unit's transitive producers.
 func (p *planning) upstream(name string) driver.Upstream {
 	upstream := driver.Upstream{ShowUnknown: p.recorded}
-	if len(p.states) == 0 {
+	if len(p.states)+len(p.external) == 0 {
 		return upstream
 	}
-	set := p.units()
-	set.Selection = workset.Selection{Units: []string{name}}
-	for _, producer := range set.Covered() {
+	for _, producer := range p.withProducers(name) {
 		if state := p.states[producer]; state != nil {
 			upstream.States = append(upstream.States, state)
 		}
+		for _, external := range p.externalProducers(producer) {
+			upstream.States = append(upstream.States, p.external[external].states...)
+		}
 	}
 	return upstream
+}
+
+// withProducers returns a Unit and its transitive producers in the same environment.
+func (p *planning) withProducers(name string) []string {
+	set := p.units()
+	set.Selection = workset.Selection{Units: []string{name}}
+	return set.Covered()
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // assuming is a lookup that supplies substitutes, such as the last recorded values, for unavailable evidence.
@@ -22,13 +23,22 @@ type substituting struct {
 // Receipt implements expression.Lookup.
 func (s substituting) Receipt(unit string) (expression.Evidence, error) {
 	e, err := s.Lookup.Receipt(unit)
-	if _, waits := errors.AsType[*expression.Unavailable](err); waits {
+	// Unlike a local producer's Receipt, an external one stays current when the producer's document changes.
+	if _, waits := errors.AsType[*expression.Unavailable](err); waits || resource.IsExternal(unit) {
 		if substitute, ok := s.receipt(unit); ok {
 			substitute.Planned = true // a missing output waits
 			return substitute, nil
 		}
 	}
 	return e, err
+}
+
+// Artifact implements expression.Lookup.
+func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+	if _, planned := s.receipt(ref.Unit); planned && resource.IsExternal(ref.Unit) {
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NotPlanned, Producer: ref.Unit}
+	}
+	return s.Lookup.Artifact(ref)
 }
 
 // assume resolves a waiting Unit with assumed values. If one is missing or has the wrong type, the Unit keeps waiting and gets a draft

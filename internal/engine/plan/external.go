@@ -1,0 +1,193 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A commit can change a Unit by changing its producer in another environment. A recorded plan therefore starts with nested plans
+// of those producers. Only their outputs are used: they are reviewed and reported in their own environment's plan.
+
+// An externalProducer is a Unit of another environment that the planned commit would deploy.
+type externalProducer struct {
+	// planned is false if its last recorded values stand in for planned ones.
+	planned bool
+	// inexact is set if its apply may change outputs that its plan does not show.
+	inexact bool
+	states  []driver.PlannedState
+}
+
+// planExternal predicts the outputs of producers in other environments. It precedes the first candidate, whose documents may read
+// outputs that do not exist yet.
+func (p *planning) planExternal(ctx context.Context) error {
+	if err := p.applier.Expand(ctx, p.view); err != nil {
+		return err
+	}
+	set := p.units()
+	set.State = p.view.State
+	covered := set.Covered()
+	read, needed := map[string][]string{}, map[string][]string{} // by environment
+	for _, d := range p.applier.Documents.Declarations {
+		if d.Unit == nil {
+			continue
+		}
+		_, selected := slices.BinarySearch(covered, d.Name())
+		for _, producer := range desired.ExternalProducers(d.Unit) {
+			env, unit := resource.SplitExternal(producer)
+			if read[env] = append(read[env], unit); selected {
+				needed[env] = append(needed[env], unit)
+			}
+		}
+	}
+	for _, env := range slices.Sorted(maps.Keys(read)) {
+		if err := p.planEnvironment(ctx, env, distinct(read[env]), distinct(needed[env])); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// planEnvironment predicts the Units of one environment that the documents read. Only those that the selection needs are planned.
+func (p *planning) planEnvironment(ctx context.Context, env string, read, needed []string) error {
+	unplanned := read
+	if len(p.callers) > 0 {
+		read = needed // environments may read each other, so a nested plan follows only its own dependencies
+	}
+	if key := resource.ExternalName(env, strings.Join(read, " ")); len(read) > 0 && !slices.Contains(p.callers, key) {
+		nested, err := p.openNested(ctx, env, read, key)
+		if nested == nil || err != nil {
+			return ctx.Err() // that environment's own plan reports errors in its documents
+		}
+		if nested.request.Units = needed; len(needed) == 0 || nested.planUnits(ctx) == nil {
+			unplanned = slices.DeleteFunc(slices.Clone(unplanned), func(unit string) bool {
+				return p.adopt(nested, unit) || !nested.leavesUnplanned(unit, slices.Contains(needed, unit))
+			})
+		}
+	}
+	for _, unit := range unplanned {
+		if err := p.keepLastValues(ctx, resource.ExternalName(env, unit)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
+func (p *planning) openNested(ctx context.Context, env string, units []string, key string) (*planning, error) {
+	r := Request{Units: units, ApplyRequest: apply.Request{Target: environment.Target{Environment: env, Revision: p.request.Revision},
+		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
+	scope, err := p.svc.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return nil, err
+	}
+	a, view, err := p.svc.read(ctx, scope, r)
+	if a == nil || err != nil {
+		return nil, err
+	}
+	svc, config := *p.svc, p.svc.Drivers.Runner.Config
+	config.Emit, config.Review = renaming(env, config.Emit), review.Policy{Mode: review.Warn} // a mode that keeps values unknown
+	svc.Drivers.Runner = runner.New(config)
+	nested := svc.newPlanning(scope, r, a, view)
+	nested.callers = append(slices.Clone(p.callers), key)
+	if err := nested.openSession(ctx); err != nil {
+		return nil, err
+	}
+	return nested, nested.rebuild(ctx)
+}
+
+// adopt takes over a Unit's outputs from a nested plan, and reports whether that has planned it.
+func (p *planning) adopt(nested *planning, unit string) bool {
+	plan := nested.plans[unit]
+	if plan == nil || plan.result.Outcome != report.Planned {
+		return false
+	}
+	name := resource.ExternalName(nested.scope.Environment, unit)
+	p.plans[name], p.predicted[name] = plan, cmp.Or(assumption{nested}.result(unit), document.NewMap())
+	p.external[name] = externalProducer{planned: true, states: nested.upstream(unit).States,
+		inexact: slices.ContainsFunc(nested.withProducers(unit), func(producer string) bool {
+			return nested.plans[producer] != nil && nested.plans[producer].inexact != "" || nested.externalGap(producer) != ""
+		})}
+	return true
+}
+
+// leavesUnplanned reports whether a converge may deploy a Unit for which there is no successful plan.
+func (p *planning) leavesUnplanned(unit string, selected bool) bool {
+	d := p.decision(unit)
+	return p.plans[unit] != nil || p.recreated(unit) || d != nil && (len(d.Waits) > 0 || d.Changed && !selected)
+}
+
+// keepLastValues lets consumers read the last recorded values of a producer that was not planned. Other values are unknown.
+func (p *planning) keepLastValues(ctx context.Context, name string) error {
+	if err := p.view.ReadProducers(ctx, []string{name}); err != nil {
+		return err
+	}
+	owner, unit := p.view.State.Locate(name)
+	receipt, err := owner.Receipt(unit)
+	if p.external[name], p.predicted[name] = (externalProducer{}), document.NewMap(); receipt != nil {
+		p.predicted[name] = receipt.Result
+	}
+	return err
+}
+
+// externalProducers returns the Units of other environments that a Unit is planned with.
+func (p *planning) externalProducers(name string) []string {
+	if u := p.next.Unit(name); u != nil {
+		return u.ExternalProducers()
+	}
+	return nil
+}
+
+// externalGap explains why a Unit may get other values from another environment than it was planned with, or returns "".
+func (p *planning) externalGap(name string) string {
+	for _, producer := range p.externalProducers(name) {
+		switch e, changed := p.external[producer]; {
+		case changed && !e.planned:
+			return "it is planned with the deployed values of " + producer + ", which this commit changes but this job could not plan; " +
+				"give the job read access to that Unit, or merge its change first"
+		case e.inexact:
+			return "it reads " + producer + ", whose plan is incomplete"
+		}
+	}
+	return ""
+}
+
+// renaming reports the driver runs of another environment under their external names. A failure there does not fail this plan.
+func renaming(env string, emit func(report.Event)) func(report.Event) {
+	name := func(unit string) string {
+		if resource.IsExternal(unit) { // from a plan that is nested deeper
+			return unit
+		}
+		return resource.ExternalName(env, unit)
+	}
+	return func(event report.Event) {
+		switch e := event.(type) {
+		case report.UnitStarted:
+			e.Unit = name(e.Unit)
+			event = e
+		case report.UnitOutput:
+			e.Unit = name(e.Unit)
+			event = e
+		case report.UnitFinished:
+			if e.Result.Unit = name(e.Result.Unit); e.Result.Outcome == report.Failed {
+				e.Result = report.UnitResult{Unit: e.Result.Unit, Kind: e.Result.Kind, Outcome: report.Skipped, Reason: e.Result.Err}
+			}
+			event = e
+		}
+		emit(event)
+	}
+}
+
+func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
