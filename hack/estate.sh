@@ -8,6 +8,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh
 . hack/tools.sh
+# shellcheck source=hack/servers.sh
+. hack/servers.sh
 
 fail() {
     echo "FAILED: $*" >&2
@@ -18,7 +20,7 @@ need git git
 need curl curl
 need jq jq
 need_terraform
-command -v moto_server >/dev/null || need_conda moto 5.1.22 moto=5.1.22 flask flask-cors || fail "cannot install moto with micromamba"
+need_moto || fail "cannot install moto with micromamba"
 if [ -z "${PROVIDERS:-}" ]; then
     (need_conda providers aws-6.46.0 terraform-provider-aws=6.46.0) || fail "cannot install the AWS provider with micromamba"
     PROVIDERS=$tools_dir/providers-aws-6.46.0/plugins
