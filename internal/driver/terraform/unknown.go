@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -22,8 +23,9 @@ const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "l
 // previewUnknown plans with the inputs that the Unit will have after its producers' applies, so that the plan shows every
 // resource that they can change. If the tool cannot plan with them, it plans with last or fallback values.
 func (pl *planner) previewUnknown(ctx context.Context) (*plan, error) {
-	in := config.PlannedInputs{Variables: pl.unknownVariables(), EmptyState: filepath.Join(pl.unit.TempDir, "empty.tfstate"),
-		ShowUnknown: len(pl.unit.Unknown) > 0 || pl.unit.Upstream.ShowUnknown}
+	secrets := pl.unknownSecrets()
+	in := config.PlannedInputs{Variables: append(pl.unknownVariables(), secrets...), EmptyState: filepath.Join(pl.unit.TempDir, "empty.tfstate"),
+		ShowUnknown: len(pl.unit.Unknown)+len(secrets) > 0 || pl.unit.Upstream.ShowUnknown}
 	for _, s := range pl.unit.Upstream.States {
 		if planned, ok := s.(plannedState); ok {
 			in.States = append(in.States, planned.state)
@@ -88,6 +90,18 @@ func (pl *planner) unknownVariables() (variables []config.PlannedVariable) {
 		value := cmp.Or(spec.Path("terraform", "variables", f.Key), placeholder)
 		if v, declared := pl.cli.module.Variable(f.Key); declared && len(pl.unit.Unknown) > 0 && len(expression.Placeholders(value)) > 0 {
 			variables = append(variables, config.PlannedVariable{Variable: v, Value: value, Given: f.Value})
+		}
+	}
+	return variables
+}
+
+// unknownSecrets returns the declared variables that secretEnv sets to an unknown value, unless the spec overrides them.
+func (pl *planner) unknownSecrets() (variables []config.PlannedVariable) {
+	for _, entry := range pl.cli.spec.SecretEnv {
+		name, isVariable := strings.CutPrefix(entry.Name, "TF_VAR_")
+		secret := pl.unit.Secrets[entry.Value]
+		if v, declared := pl.cli.module.Variable(name); isVariable && declared && secret.Unknown && !pl.settings.Variables.Has(name) {
+			variables = append(variables, config.PlannedVariable{Variable: v, Value: document.NewString(expression.Placeholder), Given: secret.Value})
 		}
 	}
 	return variables

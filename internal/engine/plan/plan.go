@@ -288,6 +288,7 @@ func (p *planning) settle(d planned) {
 		d.predicted = cmp.Or(d.predicted, document.NewMap()) // new consumers can be planned now
 	}
 	plan.running, plan.result, plan.inexact = d.predicted != nil, d.result, d.inexact
+	p.tracker.Touch(p.next.Consumers(d.unit)...) // clean ones may read a changing output
 	if d.state != nil {
 		p.states[d.unit] = d.state
 	}

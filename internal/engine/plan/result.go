@@ -36,6 +36,7 @@ func (p *planning) results(ctx context.Context) ([]report.UnitResult, error) {
 	})
 	for i := range results {
 		p.complete(ctx, &results[i])
+		p.completeSecrets(&results[i])
 	}
 	if p.request.WholeEnvironment() {
 		inspect.MarkUnauthored(results, p.next, p.scope.Environment, p.applier.Documents.Authors)

@@ -57,7 +57,7 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 		return schedule.Busy, nil // a consumer with a dryFallback must wait for its planned outputs too
 	}
 	status, err := p.next.Status(name)
-	if err == nil && (status.Condition == observed.Ready || status.Condition == observed.Clean && p.replaces(name)) {
+	if err == nil && (status.Condition == observed.Ready || status.Condition == observed.Clean && (p.replaces(name) || p.rereadReason(name) != "")) {
 		return schedule.Ready, nil
 	}
 	return schedule.Settled, err
@@ -82,6 +82,12 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	if t.Earlier, err = observed.ArtifactsOf(p.next).Last(name); err != nil {
 		return err
+	}
+	if t.Generations, err = p.next.InputGenerations(u); err != nil {
+		return err
+	}
+	if t.ChangingOutputs = p.changingOutputs(name); status.Condition == observed.Clean {
+		t.Reason = p.rereadReason(name)
 	}
 	if p.replaces(name) {
 		t.Replace, t.Reason = p.request.Replace, "replacing "+strings.Join(p.request.Replace, ", ")

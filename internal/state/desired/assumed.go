@@ -2,6 +2,7 @@ package desired
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -23,14 +24,21 @@ type substituting struct {
 // Receipt implements expression.Lookup.
 func (s substituting) Receipt(unit string) (expression.Evidence, error) {
 	e, err := s.Lookup.Receipt(unit)
-	// Unlike a local producer's Receipt, an external one stays current when the producer's document changes.
-	if _, waits := errors.AsType[*expression.Unavailable](err); waits || resource.IsExternal(unit) {
-		if substitute, ok := s.receipt(unit); ok {
-			substitute.Planned = true // a missing output waits
-			return substitute, nil
-		}
+	substitute, planned := s.receipt(unit)
+	// A Receipt stays current if the producer is in another environment, or runs again without a new document.
+	if _, waits := errors.AsType[*expression.Unavailable](err); planned &&
+		(waits || resource.IsExternal(unit) || changesOutputs(e.Document, substitute.Document)) {
+		substitute.Planned = true // a missing output waits
+		return substitute, nil
 	}
 	return e, err
+}
+
+// changesOutputs reports whether a planned result differs in an output that is recorded.
+func changesOutputs(recorded, planned *document.Node) bool {
+	return slices.ContainsFunc(recorded.Get("outputs").Fields(), func(f document.Field) bool {
+		return !document.Equal(f.Value, planned.Path("outputs", f.Key))
+	})
 }
 
 // Artifact implements expression.Lookup.

@@ -33,6 +33,9 @@ func (b *builder) outputWaits(in *unitInput) (waits []*expression.Unavailable) {
 		if resource.IsExternal(name) {
 			receipt, _ := b.State.DeployedReceipt(name) // the producer's own environment reports an invalid Receipt
 			cause, ready = expression.NotDeployed, receipt != nil
+			if !ready && b.Planned != nil {
+				_, ready = b.Planned(name)
+			}
 		} else {
 			_, _, ready = b.producer(name)
 		}

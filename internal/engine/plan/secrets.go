@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A Unit that reads an output with fromOutput runs again after its producer has changed outputs, although its own document stays
+// the same. It is therefore planned too, with the changing outputs unknown.
+
+// An outputFate says what a producer's apply will do to a consumer of one output.
+type outputFate int
+
+const (
+	outputStays outputFate = iota
+	// outputReread keeps its value, but the consumer runs because another output that is not recorded changes.
+	outputReread
+	outputChanges
+)
+
+// fateOf judges an output by its producer's plan. A producer without a successful plan is taken as it is deployed.
+func (p *planning) fateOf(source resource.OutputSource) outputFate {
+	producer := source.Producer()
+	plan := p.plans[producer]
+	if plan == nil || plan.result.Outcome != report.Planned || p.request.Static {
+		return outputStays
+	}
+	owner, unit := p.view.State.Locate(producer)
+	if owner == nil {
+		return outputChanges
+	}
+	receipt, _ := owner.Receipt(unit) // the producer's own status reports an invalid one
+	if receipt == nil {
+		return outputChanges
+	}
+	recorded, changes := receipt.Result.Get("outputs"), plan.result.Changes
+	planned := assumption{p}.result(producer).Get("outputs")
+	unlisted := changes.Outputs > len(changes.OutputNames) || plan.inexact != "" && changes.Any()
+	switch {
+	case recorded.Has(source.Name) && changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)),
+		!recorded.Has(source.Name) && (unlisted || slices.Contains(changes.OutputNames, source.Name)):
+		return outputChanges
+	case !recorded.Has(source.Name) && slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) }):
+		return outputReread
+	}
+	return outputStays
+}
+
+// outputsRead returns the fromOutput sources of a Unit that have at least the given fate.
+func (p *planning) outputsRead(name string, least outputFate) []resource.SecretUse {
+	u := p.next.Unit(name)
+	if u == nil {
+		return nil
+	}
+	return slices.DeleteFunc(resource.OutputsRead(u.Kind, u.Spec), func(use resource.SecretUse) bool { return p.fateOf(use.Output) < least })
+}
+
+// rereadReason explains why a clean Unit will run after its producers, or returns "".
+func (p *planning) rereadReason(name string) string {
+	if uses := p.outputsRead(name, outputReread); len(uses) > 0 {
+		return "outputs of " + uses[0].Output.Producer() + " will change"
+	}
+	return ""
+}
+
+// changingOutputs returns the sources that a Unit's plan treats as unknown.
+func (p *planning) changingOutputs(name string) (sources []resource.OutputSource) {
+	for _, use := range p.outputsRead(name, outputChanges) {
+		sources = append(sources, use.Output)
+	}
+	return sources
+}
+
+// completeSecrets marks a plan with unknown secrets as approximate, or as deferred if it failed.
+func (p *planning) completeSecrets(r *report.UnitResult) {
+	f, plan := r.Forecast, p.plans[r.Unit]
+	uses := p.outputsRead(r.Unit, outputChanges)
+	if len(uses) == 0 || plan == nil || f.Certainty == report.Deferred {
+		return
+	}
+	var awaited []report.Awaited
+	for _, use := range uses {
+		awaited = append(awaited, report.Awaited{Value: use.Output.Producer() + "." + use.Output.Name, At: "/spec" + use.At,
+			Cause: "known after apply of " + use.Output.Producer(), Unknown: plan.inexact == "" && r.Outcome != report.Failed})
+	}
+	f.Awaited = append(f.Awaited, awaited...)
+	if r.Outcome == report.Failed && !r.Blocked {
+		r.Outcome, f.Certainty = report.Waiting, report.Deferred
+		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(true)
+		return
+	}
+	f.Certainty = report.Approximate
+	r.Reason += "; planned with " + assumedValues(plan.inexact == "") + ": " + awaitedValues(awaited)
+}
