@@ -69,6 +69,7 @@ func (v *validation) references(env *resource.Environment, units map[string]*res
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		u, stack := units[name], resource.StackOf(name)
 		v.failOnce(stack, desired.Below(u.At, desired.CheckReferences(u, known, true)))
+		v.failOnce(stack, v.undeclaredOutputs(env.Name, u))
 		for _, err := range desired.CheckEnvironmentReferences(u, env) {
 			v.failOnce(stack, desired.Below(u.At, err))
 		}

@@ -54,6 +54,10 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 	if !module.Complete {
 		return
 	}
+	out.DeclaresOutput = func(name string) bool {
+		_, declared := module.Output(name)
+		return declared || a.spec.Prepare != nil // prepare may generate files
+	}
 	out.Errors = append(out.Errors, undeclared(module, unit, a.dir)...)
 	if !runnable {
 		return
