@@ -15,6 +15,7 @@ need_terraform
 optional need_tofu
 optional need_providers
 optional need_attesters
+optional need_sops
 optional need curl curl
 optional need openssl openssl
 optional need ssh-keygen openssh-client

@@ -12,6 +12,7 @@ KUBERNETES_VERSION=1.34.3
 KUSTOMIZE_VERSION=5.8.1
 NODE_VERSION=24.16.0
 OPENTOFU_VERSION=1.11.5
+SOPS_VERSION=3.13.1
 SYFT_VERSION=1.44.0
 VERSITYGW_VERSION=v1.8.0
 
@@ -84,6 +85,11 @@ need_providers() {
 # need_tofu: OpenTofu, for the tests of its own features.
 need_tofu() {
     command -v tofu >/dev/null || need_conda opentofu "$OPENTOFU_VERSION" "opentofu=$OPENTOFU_VERSION"
+}
+
+# need_sops: sops, for the tests of encrypted files.
+need_sops() {
+    command -v sops >/dev/null || need_conda sops "$SOPS_VERSION" "go-sops=$SOPS_VERSION"
 }
 
 # need_buildkit: buildkitd of the version that go.mod has, built from its module, and buildx of conda-forge.

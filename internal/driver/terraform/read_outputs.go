@@ -13,6 +13,11 @@ var _ driver.OutputReader = (*Driver)(nil)
 
 // ReadOutputs returns all outputs in the Unit's state. It neither locks nor refreshes it.
 func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	decrypted, err := decryptFiles(ctx, u, document.As[spec](u.Spec), true) // the consumer's job need not have the producer's keys
+	if err != nil {
+		return nil, err
+	}
+	defer decrypted.remove()
 	s, err := d.open(ctx, u)
 	if err != nil {
 		return nil, err

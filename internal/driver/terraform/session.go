@@ -27,16 +27,26 @@ type session struct {
 	planner  *planner
 	observer *observer
 	release  func()
+	// decrypted is removed by close.
+	decrypted plaintexts
 }
 
 // open validates the Unit and initializes its working directory. The caller closes the session.
-func (d *Driver) open(ctx context.Context, u driver.Unit) (*session, error) {
+func (d *Driver) open(ctx context.Context, u driver.Unit) (_ *session, err error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {
 		return nil, err
 	}
 	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env)))}
 	s := &session{driver: d, unit: u, spec: spec, cli: c, release: func() {}}
+	if s.decrypted, err = decryptFiles(ctx, u, spec, false); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			s.decrypted.remove()
+		}
+	}()
 	if err := s.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -100,5 +110,6 @@ func realModulePath(checkout, sourcePath string) (string, error) {
 
 func (s *session) close() {
 	s.planner.held.release()
+	s.decrypted.remove()
 	s.release()
 }

@@ -199,6 +199,9 @@ func (s *session) pack(ctx context.Context, project *os.Root) (string, error) {
 		return "", &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = dist.Close() }()
+	if err := checkCiphertext(dist.FS()); err != nil {
+		return "", err
+	}
 	path := filepath.Join(s.unit.TempDir, bundle.ArchiveName)
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
 	if err != nil {
