@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	maxGrowth  = 1.3     // of the cost per Unit, from 1,000 to 10,000 Units
+	maxGrowth  = 1.3     // of the cost per Unit, for ten times as many Units
 	maxPeakKiB = 1 << 20 // 1 GiB
 )
 
@@ -46,6 +46,19 @@ func BenchmarkLimits(b *testing.B) {
 			b.Errorf("a no-op converge takes %s, want less than the %s of terraform init", noop, init)
 		}
 	})
+}
+
+// BenchmarkFirstConverge fails if the first converge of 5,000 Units costs too much more per Unit than that of 500. With -short
+// it uses a fiftieth of the Units, which only checks the benchmark itself.
+//
+//	go test -v -run - -bench FirstConverge -benchtime 1x -timeout 60m ./test/bench
+func BenchmarkFirstConverge(b *testing.B) {
+	units := 500
+	if testing.Short() {
+		units = 10
+	}
+	small, large := newEnvironment(b, units, tree), newEnvironment(b, 10*units, tree)
+	checkGrowth(b, "first-converge", deploy(b, small), deploy(b, large))
 }
 
 // checkGrowth compares the cost of a command with its cost for ten times as many Units.

@@ -13,7 +13,7 @@ import (
 var faultShop = map[string]string{"alone": "one", "net": "one", "app": "@net"}
 
 // requests are the requests at which something goes wrong, each at its first and at a later time. They are those of a
-// first run, or of a second one after a change.
+// first run, or of a second one after a change. Leases have pushes of their own only on a server without atomic pushes.
 var requests = []struct {
 	name   string
 	second bool
@@ -84,6 +84,9 @@ func TestFaults(t *testing.T) {
 				t.Run(fmt.Sprintf("%s/%s/%d", q.name, trouble.name, nth), func(t *testing.T) {
 					t.Parallel()
 					s := newShop(t, true, faultShop)
+					if q.ref == leaseRef {
+						s.withoutAtomicPushes(t)
+					}
 					effects := len(faultShop)
 					if q.second {
 						effects *= 2
@@ -181,6 +184,9 @@ func TestOutage(t *testing.T) {
 			t.Run(q.name+"/"+trouble.name, func(t *testing.T) {
 				t.Parallel()
 				s := newShop(t, true, faultShop)
+				if q.ref == leaseRef {
+					s.withoutAtomicPushes(t)
+				}
 				s.remote.disturb(fault{on: q.on, ref: q.ref, do: trouble.do})
 				explained(t, s.converge(t, "--max-parallel", "1"))
 				s.settle(t)

@@ -21,6 +21,7 @@ var killMatrix = []struct {
 	nth          int
 	behind       int // pushes of the observed branch
 	before       bool
+	separate     bool   // the step exists only if the server has no atomic pushes
 	hook         string // by the tool
 	recover      bool
 	unit         string
@@ -29,10 +30,11 @@ var killMatrix = []struct {
 }{
 	{step: "before the first desired push", ref: desiredRef, nth: 1, before: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "after the first desired push", ref: desiredRef, nth: 1, unit: "alone", effects: 1, withoutLease: 1},
-	{step: "before the lease push", ref: leaseRef, nth: 1, before: true, unit: "alone", effects: 1},
-	{step: "after the lease push", ref: leaseRef, nth: 1, recover: true, unit: "alone", effects: 1},
+	{step: "before the lease push", separate: true, ref: leaseRef, nth: 1, before: true, unit: "alone", effects: 1},
+	{step: "after the lease push", separate: true, ref: leaseRef, nth: 1, recover: true, unit: "alone", effects: 1},
 	{step: "at the start of the driver", hook: "before-init", recover: true, unit: "alone", effects: 1, withoutLease: 1},
-	{step: "before the attempt push", on: record, ref: observedRef, nth: 1, before: true, recover: true, unit: "alone", effects: 1, withoutLease: 1},
+	{step: "before the push of lease and attempt", on: record, ref: leaseRef, nth: 1, before: true, unit: "alone", effects: 1},
+	{step: "before the attempt push", separate: true, on: record, ref: observedRef, nth: 1, before: true, recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "after the attempt push", on: record, ref: observedRef, nth: 1, recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "before the effect", hook: "before-apply", recover: true, unit: "alone", effects: 1, withoutLease: 1},
 	{step: "in the middle of the effect", hook: "during-apply", recover: true, unit: "alone", effects: 1, withoutLease: 1},
@@ -40,15 +42,15 @@ var killMatrix = []struct {
 	{step: "at the end of the driver", hook: "after-output", recover: true, unit: "alone", effects: 2, withoutLease: 2},
 	{step: "before the Receipt push", ref: observedRef, nth: 1, before: true, recover: true, unit: "alone", effects: 2, withoutLease: 2},
 	{step: "after the Receipt push", ref: observedRef, nth: 1, unit: "alone", effects: 1, withoutLease: 1},
-	{step: "before the lease release push", ref: leaseRef, nth: 1, behind: 1, before: true, unit: "alone", effects: 1},
-	{step: "after the lease release push", ref: leaseRef, nth: 1, behind: 1, unit: "alone", effects: 1},
+	{step: "before the lease release push", separate: true, ref: leaseRef, nth: 1, behind: 1, before: true, unit: "alone", effects: 1},
+	{step: "after the lease release push", separate: true, ref: leaseRef, nth: 1, behind: 1, unit: "alone", effects: 1},
 	{step: "before the desired push that resolves the consumer", ref: desiredRef, nth: 2, before: true, unit: "net", effects: 1, withoutLease: 1},
 	{step: "after the desired push that resolves the consumer", ref: desiredRef, nth: 2, unit: "net", effects: 1, withoutLease: 1},
 	{step: "after the effect of the consumer", hook: "after-apply", recover: true, unit: "app", effects: 2, withoutLease: 2},
 	{step: "before the last Receipt push", ref: observedRef, nth: 3, before: true, recover: true, unit: "app", effects: 2, withoutLease: 2},
 	{step: "after the last Receipt push", ref: observedRef, nth: 3, unit: "app", effects: 1, withoutLease: 1},
-	{step: "before the last lease release push", ref: leaseRef, nth: 1, behind: 3, before: true, unit: "app", effects: 1},
-	{step: "after the last lease release push", ref: leaseRef, nth: 1, behind: 3, unit: "app", effects: 1},
+	{step: "before the last lease release push", separate: true, ref: leaseRef, nth: 1, behind: 3, before: true, unit: "app", effects: 1},
+	{step: "after the last lease release push", separate: true, ref: leaseRef, nth: 1, behind: 3, unit: "app", effects: 1},
 }
 
 // A process that is killed at any step leaves refs from which the next run converges to the same state, with the help of
@@ -74,6 +76,9 @@ func TestKill(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				s := newShop(t, leases, killShop)
+				if row.separate {
+					s.withoutAtomicPushes(t)
+				}
 				if row.hook != "" {
 					s.tool.mark(t, "kill-"+row.hook+"-"+row.unit, true)
 				} else {

@@ -32,7 +32,7 @@ const (
 	download operation = "download"
 	pushRefs operation = "push: read refs"
 	push     operation = "push"
-	// record is a push of the observed branch that has attempt records and no evidence.
+	// record is a push of the observed branch that has attempt records and no evidence. It may take leases too.
 	record operation = "push: attempt record"
 	// question is a push that cannot succeed: it asks whether one would be let through.
 	question operation = "push: question"
@@ -69,6 +69,7 @@ type remote struct {
 	late   map[int]int    // requests that a fault, by its place, has counted behind its pushes
 	proven int            // pushes of the observed branch that were carried out since the last disturb
 	pushes map[string]int // pushes ever, by ref
+	moved  []string       // the refs of each push since the last disturb, joined by spaces
 }
 
 func newRemote(t *testing.T, bare string) *remote {
@@ -110,7 +111,7 @@ func newRemote(t *testing.T, bare string) *remote {
 func (m *remote) disturb(faults ...fault) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.faults, m.seen, m.late, m.proven = faults, map[string]int{}, map[int]int{}, 0
+	m.faults, m.seen, m.late, m.proven, m.moved = faults, map[string]int{}, map[int]int{}, 0, nil
 }
 
 func (m *remote) carriedOut(c call) {
@@ -128,10 +129,20 @@ func (m *remote) pushesOf(ref string) int {
 	return m.pushes[ref]
 }
 
+// pushed lists the refs that each push since the last disturb moved.
+func (m *remote) pushed() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.moved)
+}
+
 func (m *remote) mishapFor(c call) mishap {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.seen[string(c.operation)]++
+	if c.operation == push || c.operation == record {
+		m.moved = append(m.moved, strings.Join(c.refs, " "))
+	}
 	for _, ref := range c.refs {
 		m.seen[string(c.operation)+" "+ref]++
 		if c.operation == push || c.operation == record {
@@ -188,9 +199,9 @@ func callOf(r *http.Request) (call, error) {
 	return c, err
 }
 
-var attemptCommit = regexp.MustCompile(`\n\n(Start|Record unsuccessful|Record attempts) `)
+var attemptCommit = regexp.MustCompile(`\n\n(Start|Record unsuccessful|Record attempts|Acquire effect lease) `)
 
-// onlyAttempts reports whether every commit of a push writes attempt records.
+// onlyAttempts reports whether every commit of a push writes attempt records or takes a lease.
 func onlyAttempts(body []byte) bool {
 	pack := packfile.NewScanner(bytes.NewReader(body[max(0, bytes.Index(body, []byte("PACK"))):]))
 	_, count, err := pack.Header()

@@ -38,19 +38,19 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 // Apply runs a Unit's driver and publishes its Receipt.
 func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
+	t.journal = w.newJournal(t, resource.AttemptApply)
 	held, result, ok := e.Lock(ctx, w.scope, &t, false)
 	if !ok {
 		e.Emit(report.UnitFinished{Result: result})
 		return result
 	}
-	if result, ok := w.restamp(driver.WithHeld(ctx, held.file), t); ok {
+	if result, ok := w.restamp(driver.WithHeld(ctx, held.file), t, held); ok {
 		e.unlockAfter(ctx, w.scope, held, t, nil, &result)
 		if result.Outcome == report.Failed {
 			e.Emit(report.UnitFinished{Result: result})
 		}
 		return result
 	}
-	t.journal = w.newJournal(t, resource.AttemptApply)
 	if t.Recorded == nil && t.Receipt != nil && t.Receipt.Current(t.Unit.Blob) {
 		t.Recorded = t.Earlier // consumers have pinned these artifacts, even though a later run failed
 	}
@@ -59,7 +59,7 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 	cause := effect
 	t.approval = result.Approval
 	if result.Outcome == report.Applied {
-		rec, err := e.publishReceipt(ctx, t, evidence)
+		rec, err := e.publishReceipt(ctx, t, held, evidence)
 		if err != nil {
 			result.Outcome, cause = report.Failed, &driver.Error{Op: "publish the Receipt", Err: err}
 			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
@@ -90,17 +90,18 @@ func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journ
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
 		Scope: w.scope, Unit: t.Unit, Revision: t.DesiredRevision, Reapply: t.Reapply, Generations: t.Generations, Operation: operation}
-	if t.lease == "" {
+	if w.scope.Leases == nil {
 		j.Unlocked = t.Observed
 	}
 	return j
 }
 
 // publishReceipt records a result. It continues for a while after cancellation, because the changes have been made.
-func (e *Executor) publishReceipt(ctx context.Context, t Task, result driver.Result) (journal.Published, error) {
+func (e *Executor) publishReceipt(ctx context.Context, t Task, held *Lock, result driver.Result) (journal.Published, error) {
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
 		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: t.lease}
-	return t.journal.Publish(ctx, result, e.withApproval(controller.Node(), t.approval), journal.Replacement{Outputs: t.resumes(), Anything: t.Accept})
+	return t.journal.Publish(ctx, result, e.withApproval(controller.Node(), t.approval),
+		journal.Replacement{Outputs: t.resumes(), Anything: t.Accept}, held.release)
 }

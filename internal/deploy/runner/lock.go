@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
@@ -21,12 +22,16 @@ import (
 // A Lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
 type Lock struct {
 	lease *resource.EffectLease // nil without leases
+	// release may join the push that ends the task. It is nil without leases.
+	release *gitstate.Extra
+	// journal is set if the task's attempt record may have been pushed with the lease.
+	journal *journal.Journal
 	// file holds the lock of this machine, nil without one.
 	file *os.File
 }
 
 // Lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
-// and the result has the reason. It stores the lease's token in the task.
+// and the result has the reason. It stores the lease's token in the task. If the task has a journal, its attempt starts with the lease.
 func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, result report.UnitResult, ok bool) {
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
 		Producers: t.Unit.Producers()}
@@ -77,7 +82,12 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 			func() { e.Emit(report.WaitingForLock{Unit: t.Unit.Name}) })
 		return &Lock{file: f}, waited, err
 	}
-	l, err := e.acquireLease(ctx, s, t, destroy)
+	h = &Lock{}
+	var attempt *gitstate.Extra
+	if t.journal != nil && !t.mayRestamp() {
+		h.journal, attempt = t.journal, t.journal.StartEarly()
+	}
+	l, err := e.acquireLease(ctx, s, t, destroy, attempt)
 	var held *lease.HeldError
 	if err != nil {
 		if !errors.As(err, &held) { // the push may have succeeded anyway
@@ -85,18 +95,34 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 		}
 		return nil, false, err
 	}
-	t.lease = l.Token
-	return &Lock{lease: l}, true, nil
+	t.lease, h.lease, h.release = l.Token, l, s.Leases.Releasing(l)
+	return h, true, nil
 }
 
 // Unlock releases a Unit.
 func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
-	e.releaseLease(ctx, s, h.lease)
+	if h.journal != nil {
+		e.withdrawAttempt(ctx, h)
+	}
+	if !h.release.Published() {
+		e.releaseLease(ctx, s, h.lease)
+	}
 	locallock.Release(h.file)
 }
 
-// acquireLease takes the Unit's lease at the task's desired revision.
-func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (*resource.EffectLease, error) {
+// withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
+func (e *Executor) withdrawAttempt(ctx context.Context, h *Lock) {
+	ctx, cancel := pause.AfterEffect(ctx)
+	defer cancel()
+	if err := h.journal.Withdraw(ctx, h.release); err != nil {
+		e.Emit(report.Problem{Severity: report.Warning, Unit: h.lease.QualifiedName,
+			Message: "it was not changed, but its attempt record says that it may have been: " + e.Masker.String(err.Error())})
+	}
+}
+
+// acquireLease takes the Unit's lease at the task's desired revision. attempt may be nil.
+func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool,
+	attempt *gitstate.Extra) (*resource.EffectLease, error) {
 	desired, err := e.store.SourceSnapshot(ctx, t.DesiredRevision)
 	if err != nil {
 		return nil, err
@@ -111,7 +137,7 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 	}
 	return s.Leases.Acquire(ctx, lease.Claim{
 		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.DesiredRevision, Snapshot: snapshot,
-		Resume: destroy && t.Evidence != nil,
+		Resume: destroy && t.Evidence != nil, Extra: attempt,
 		Ended: func(held *resource.EffectLease) (bool, error) {
 			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
 			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Leases.Replaceable(ctx, held) {

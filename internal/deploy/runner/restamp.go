@@ -21,11 +21,17 @@ const (
 	CarryEqual EqualInputs = "carry" // the last result is recorded for the new document
 )
 
+// mayRestamp reports whether the task's last result may stand for its new document.
+func (t Task) mayRestamp() bool {
+	return (t.Equal == PlanEqual || t.Equal == CarryEqual) && t.Receipt != nil && !t.resumes()
+}
+
 // restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
-func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult, ok bool) {
-	if t.Equal != PlanEqual && t.Equal != CarryEqual || t.Receipt == nil || t.resumes() {
+func (w *Session) restamp(ctx context.Context, t Task, held *Lock) (result report.UnitResult, ok bool) {
+	if !t.mayRestamp() {
 		return result, false
 	}
+	t.journal = w.newJournal(t, "")
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),
 		Outcome: report.Unchanged, Restamped: true,
 		Reason: "same values as before; its result stands"}
@@ -37,9 +43,8 @@ func (w *Session) restamp(ctx context.Context, t Task) (result report.UnitResult
 		result.Duration = planned.Duration
 	}
 	t.driverEnded()
-	t.journal = w.newJournal(t, "")
 	e := w.executor
-	rec, err := e.publishReceipt(ctx, t, driver.Result{Result: t.Receipt.Result})
+	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.Receipt.Result})
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has made the last result doubtful
 	}

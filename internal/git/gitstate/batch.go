@@ -17,6 +17,9 @@ func (p *Publisher) tryBatch(ctx context.Context, ref string, updates []*update,
 	refs := []string{ref}
 	for _, u := range updates {
 		refs = append(refs, u.others...)
+		if u.extra != nil {
+			refs = append(append(refs, u.extra.Ref), u.extra.Others...)
+		}
 	}
 	slices.Sort(refs)
 	refs = slices.Compact(refs)
@@ -71,7 +74,11 @@ func (p *Publisher) publishOn(ctx context.Context, ref string, refs []string, he
 	}
 	after := r.head
 	if r.head != before {
-		var expect, pins []RefUpdate
+		locked, extras, err := p.commitExtras(r.open, heads)
+		if err != nil {
+			return err
+		}
+		var expect []RefUpdate
 		for _, other := range refs {
 			at := heads[other].revisionOrNone()
 			pinned := other != ref && slices.ContainsFunc(updates,
@@ -80,12 +87,18 @@ func (p *Publisher) publishOn(ctx context.Context, ref string, refs []string, he
 				expect = append(expect, RefUpdate{Ref: other, Expected: at})
 			}
 			if pinned && at != "" {
-				pins = append(pins, RefUpdate{Ref: other, New: at, Expected: at})
+				locked = append(locked, RefUpdate{Ref: other, New: at, Expected: at})
 			}
 		}
-		revision, err := p.publishExpecting(ctx, ref, r.head.Revision(), before.Revision(), pins, expect)
+		revision, err := p.publishExpecting(ctx, ref, r.head.Revision(), before.Revision(), locked, expect)
 		if err != nil {
+			if len(extras) > 0 && !cached && transport.KindOf(err) == transport.Moved {
+				p.withoutExtras.Store(true) // other runs are pushing, and a push of two branches loses more races
+			}
 			return err
+		}
+		for _, extra := range extras {
+			extra.published = true
 		}
 		if revision != r.head.Revision() { // another run published the same tree
 			for _, u := range r.open {

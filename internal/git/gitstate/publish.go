@@ -25,6 +25,8 @@ type Publisher struct {
 	pushURLErr error // see MayPush
 	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
 	restricted atomic.Bool
+	// withoutExtras is set once a push with an Extra was refused or lost a race. Later pushes have none.
+	withoutExtras atomic.Bool
 
 	mu         sync.Mutex
 	queues     map[string]*queue             // by branch
@@ -38,9 +40,9 @@ func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (re
 	return p.publishExpecting(ctx, ref, head, expected, nil, nil)
 }
 
-// publishExpecting is Publish with conditions on other branches: pins are locked during the push, others are checked at
-// its start.
-func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, pins, others []RefUpdate) (revision string, err error) {
+// publishExpecting is Publish with other branches: those in locked are moved or pinned by the same atomic push, and others
+// are checked at its start.
+func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, locked, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
 		from, to := plumbing.NewHash(head), plumbing.NewHash(expected)
 		if forward, _, err := p.history.search(ctx, to, to, from); err != nil {
@@ -49,7 +51,7 @@ func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected st
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
 		}
 	}
-	return p.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, pins...), others)
+	return p.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, locked...), others)
 }
 
 // Push updates several branches atomically. It also succeeds if all are already at their new commits. Commits that the

@@ -85,6 +85,8 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 type queue struct {
 	turn   chan struct{} // capacity 1; full while another caller publishes
 	urgent chan struct{} // capacity 1; full while an urgent update waits
+	// pushing has capacity 1, and is full during an attempt of any queue that moves this branch.
+	pushing chan struct{}
 
 	mu      sync.Mutex
 	waiting []*update
@@ -142,6 +144,7 @@ type update struct {
 	others []string
 	urgent bool // it must not wait for more updates
 	pinned bool // the other branches must not move
+	extra  *Extra
 	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
 	done   chan struct{} // closed when result and err are set
 	result UpdateResult
@@ -153,7 +156,7 @@ func (p *Publisher) queue(ref string) *queue {
 	defer p.mu.Unlock()
 	q := p.queues[ref]
 	if q == nil {
-		q = &queue{turn: make(chan struct{}, 1), urgent: make(chan struct{}, 1)}
+		q = &queue{turn: make(chan struct{}, 1), urgent: make(chan struct{}, 1), pushing: make(chan struct{}, 1)}
 		p.queues[ref] = q
 	}
 	return q
@@ -210,7 +213,7 @@ func (p *Publisher) publishBatch(ref string, updates []*update) {
 	attempt := 0
 	err := p.retry.publish(ctx, func() (err error) {
 		attempt++
-		if updates, err = p.tryBatch(ctx, ref, updates, attempt); len(updates) == 0 {
+		if updates, err = p.tryWithExtras(ctx, ref, updates, attempt); len(updates) == 0 {
 			return nil
 		}
 		return err

@@ -70,8 +70,18 @@ func (r *Remote) pushSession(ctx context.Context, use func(context.Context, tran
 		if err != nil {
 			return err
 		}
+		r.mu.Lock()
+		r.atomic = server.Capabilities.Supports(capability.Atomic)
+		r.mu.Unlock()
 		return use(ctx, session, server)
 	})
+}
+
+// Atomic reports whether the server offered atomic pushes in the last push or probe. It is false before the first.
+func (r *Remote) Atomic() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.atomic
 }
 
 // send sends the updates and returns their outcome. The server's messages go to progress.

@@ -39,6 +39,7 @@ type Remote struct {
 	mu            sync.Mutex
 	defaultBranch string // as of the last fetch
 	refs          map[string]plumbing.Hash
+	atomic        bool // as of the last push
 }
 
 // Options configure a [Remote].

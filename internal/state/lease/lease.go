@@ -59,6 +59,8 @@ type Claim struct {
 	Resume bool
 	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
 	Ended func(*resource.EffectLease) (bool, error)
+	// Extra, if set, may join the push that creates the lease.
+	Extra *gitstate.Extra
 }
 
 // A HeldError reports that another run holds the Unit's lease.
@@ -84,7 +86,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 		return nil, err
 	}
 	got := fresh
-	_, err = s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err = s.git.Publisher.UpdateWith(ctx, s.ref, nil, c.Extra, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 		got = fresh
 		held, err := Find(current, c.Unit)
 		if err != nil {

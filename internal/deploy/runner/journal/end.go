@@ -42,7 +42,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 				resource.Representations(resource.UnitsPath+"/"+j.Unit.Name), func(path string) bool { return desired.BlobID(path) != "" }) {
 				return nil, nil // the Unit was finalized meanwhile, so no run would remove the record
 			}
-			previous, err := observed.ReadAttempt(current, j.Unit.Name)
+			previous, err := j.previous(current)
 			if err != nil {
 				return nil, err
 			}
@@ -50,6 +50,9 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			return j.change(current, record, "Record unsuccessful")
 		})
 	result.LastFailure = report.FailureOf(record)
+	if err == nil {
+		j.early = nil
+	}
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
 		j.Emit(report.Problem{Severity: report.Warning, Unit: j.Unit.Name,
@@ -125,6 +128,6 @@ func (j *Journal) repairs(current *gitstate.Snapshot) bool {
 	if j.begun {
 		return j.found.Invalidates()
 	}
-	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
+	attempt, err := j.previous(current)
 	return err == nil && attempt.Invalidates()
 }

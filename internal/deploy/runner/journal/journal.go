@@ -37,6 +37,8 @@ type Journal struct {
 	Operation resource.AttemptOperation
 
 	mu sync.Mutex
+	// early is nil without StartEarly, and once the task's outcome is recorded.
+	early *earlyRecord
 	// begun reports that the driver was allowed to make changes. found is the record that existed before that.
 	begun bool
 	found *resource.Attempt
@@ -87,7 +89,7 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	refs := j.Scope.Refs
 	_, err := j.Environments.Store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			previous, err := observed.ReadAttempt(current, j.Unit.Name)
+			previous, err := j.previous(current)
 			if err != nil {
 				return nil, err
 			}

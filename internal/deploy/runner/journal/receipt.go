@@ -31,8 +31,10 @@ type Published struct {
 // A Replacement allows a result to differ from the one recorded for the same desired document.
 type Replacement struct{ Outputs, Anything bool }
 
-// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/d-reconcile.md, sections 4 and 5).
-func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement) (Published, error) {
+// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/d-reconcile.md, sections 4 and 5). release, which
+// may be nil, joins the push if it can.
+func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement,
+	release *gitstate.Extra) (Published, error) {
 	s := j.Scope
 	artifacts, files, err := j.describeArtifacts(evidence, s.Project.WriteFormat)
 	if err != nil {
@@ -41,7 +43,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	var out Published
 	var message string
 	var renewed []string
-	result, err := j.Environments.Store.Publisher.UpdateReading(ctx, s.Refs.Observed, []string{s.Refs.Desired},
+	result, err := j.Environments.Store.Publisher.UpdateWith(ctx, s.Refs.Observed, []string{s.Refs.Desired}, release,
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			var revision string
 			out = Published{Path: resource.ReceiptPath(j.Unit.Name, s.Project.WriteFormat)}
@@ -102,7 +104,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	if err != nil {
 		return Published{}, err
 	}
-	out.Revision = result.After.Revision()
+	j.early, out.Revision = nil, result.After.Revision()
 	if n := len(result.Commits); n > 0 {
 		j.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
 			Message: message, Units: []string{j.Unit.Name}})

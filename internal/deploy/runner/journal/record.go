@@ -51,7 +51,7 @@ func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 	return j.Revision
 }
 
-// startChange returns the commit that precedes the driver's changes.
+// startChange returns the commit that precedes the driver's changes. There is none if the early record covers them.
 func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
 	a := j.record(previous, resource.AttemptStarted)
 	a.Dirty, a.Inventory = true, sortedUnion(a.Inventory, inventory)
@@ -66,6 +66,9 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 	var stale []gitstate.Edit
 	if j.Operation == resource.AttemptApply {
 		stale = j.dropTeardownEvidence(current)
+	}
+	if j.startedEarly(current) && len(stale) == 0 && len(inventory) == 0 && !j.unrecordedOutputs {
+		return nil, nil
 	}
 	return j.change(current, a, "Start", stale...)
 }
@@ -93,11 +96,15 @@ func (j *Journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb s
 	if current.Revision() == "" {
 		more = append(more, gitstate.Edit{Path: branchMarker, Content: []byte("observed\n")})
 	}
-	return []gitstate.Change{{
+	return []gitstate.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Content: data})...)}, nil
+}
+
+func (j *Journal) attemptChange(verb string, edits ...gitstate.Edit) gitstate.Change {
+	return gitstate.Change{
 		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.Operation, j.Unit.Name, j.Revision),
 		Together: "Record attempts of %d Units",
-		Edits:    append(more, gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Content: data}),
-	}}, nil
+		Edits:    edits,
+	}
 }
 
 // recordable makes a driver's text fit for Git: redacted, one line, valid UTF-8 and of bounded length.

@@ -1,0 +1,86 @@
+package journal
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// An earlyRecord is an attempt record that was pushed with the Unit's lease, before the driver started. It saves the push in
+// BeginChange. If the driver changes nothing, the record that it replaced counts again.
+type earlyRecord struct {
+	push *gitstate.Extra
+	blob string
+	// replaced is nil if the Unit had no record.
+	replaced     *resource.Attempt
+	replacedData []byte
+}
+
+// StartEarly returns the attempt record to push with the Unit's lease. It is written only while the Receipt is for another
+// document, so that it never makes a deployed Unit look stale. The caller must call Withdraw before it releases the lease.
+func (j *Journal) StartEarly() *gitstate.Extra {
+	refs, early := j.Scope.Refs, &earlyRecord{}
+	build := func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+		if _, moved := j.revisionHolding(heads[refs.Desired]); moved {
+			return nil, nil
+		}
+		receipt, err := ReadReceipt(current, j.Unit.Name)
+		if err != nil || receipt != nil && receipt.UnitBlob == j.Unit.Blob {
+			return nil, err
+		}
+		if early.replaced, err = observed.ReadAttempt(current, j.Unit.Name); err != nil {
+			return nil, err
+		}
+		if early.replaced != nil {
+			if early.replacedData, err = current.ReadFile(resource.AttemptPath(j.Unit.Name)); err != nil {
+				return nil, err
+			}
+		}
+		a := j.record(early.replaced, resource.AttemptStarted)
+		a.Dirty = true
+		data, err := a.Encode()
+		if err != nil {
+			return nil, err
+		}
+		early.blob = document.BlobID(data)
+		return j.change(current, a, "Start")
+	}
+	early.push = &gitstate.Extra{Ref: refs.Observed, Others: []string{refs.Desired}, Build: build}
+	j.early = early
+	return early.push
+}
+
+// startedEarly reports whether the Unit's record in current is this task's early one.
+func (j *Journal) startedEarly(current *gitstate.Snapshot) bool {
+	return j.early != nil && j.early.push.Published() && current.BlobID(resource.AttemptPath(j.Unit.Name)) == j.early.blob
+}
+
+// previous returns the Unit's record in current as if this task had not written an early one.
+func (j *Journal) previous(current *gitstate.Snapshot) (*resource.Attempt, error) {
+	if j.startedEarly(current) {
+		return j.early.replaced, nil
+	}
+	return observed.ReadAttempt(current, j.Unit.Name)
+}
+
+// Withdraw undoes the early record of a task that ends without a change and without a result. release may join its push.
+func (j *Journal) Withdraw(ctx context.Context, release *gitstate.Extra) error {
+	if j.early == nil || !j.early.push.Published() || j.begun {
+		return nil
+	}
+	_, err := j.Environments.Store.Publisher.UpdateWith(ctx, j.Scope.Refs.Observed, nil, release,
+		func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+			if !j.startedEarly(current) {
+				return nil, nil
+			}
+			edit := gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Delete: true}
+			if j.early.replaced != nil {
+				edit = gitstate.Edit{Path: edit.Path, Content: j.early.replacedData}
+			}
+			return []gitstate.Change{j.attemptChange("Withdraw", edit)}, nil
+		})
+	return err
+}
