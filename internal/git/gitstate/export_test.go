@@ -28,7 +28,7 @@ func SetIdleTimeout(s *Store, limit time.Duration) { s.Remote.conn.IdleTimeout =
 // TookLong has the last publication of a branch taken an hour.
 func TookLong(s *Store, ref string) {
 	q := s.Publisher.queue(ref)
-	q.published(time.Now().Add(-time.Hour), time.Now())
+	q.published(time.Now().Add(-time.Hour), time.Now(), nil)
 }
 
 // Waiting is how many updates of a branch wait for their turn.

@@ -3,8 +3,6 @@ package gitstate
 import (
 	"context"
 	"fmt"
-	"slices"
-	"sync"
 	"time"
 )
 
@@ -43,7 +41,7 @@ func (p *Publisher) UpdateReading(
 }
 
 // UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Publisher.Gather], and takes the updates
-// that have gathered along.
+// that have gathered along, unless they are too few for the size of the branch.
 func (p *Publisher) UpdateNow(
 	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
@@ -62,81 +60,25 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 	ctx := u.ctx
 	q := p.queue(ref)
 	q.add(u)
-	select {
-	case <-u.done:
-	case q.turn <- struct{}{}:
-		if !u.finished() {
-			q.gather(ctx, p.retry.Gather)
-			begun := time.Now()
-			p.publishBatch(ref, q.drain())
-			q.published(begun, time.Now())
+	for !u.finished() {
+		select {
+		case <-u.done:
+		case q.turn <- struct{}{}:
+			if !u.finished() {
+				q.gather(ctx, p.retry.Gather)
+				begun, batch := time.Now(), q.drain(p.retry.Gather)
+				p.publishBatch(ref, batch)
+				q.published(begun, time.Now(), batch[0].result.After)
+			}
+			<-q.turn
+		case <-ctx.Done():
+			if q.withdraw(u) {
+				return UpdateResult{}, fmt.Errorf("publish %s: %w", ref, ctx.Err())
+			}
+			<-u.done
 		}
-		<-q.turn
-	case <-ctx.Done():
-		if q.withdraw(u) {
-			return UpdateResult{}, fmt.Errorf("publish %s: %w", ref, ctx.Err())
-		}
-		<-u.done
 	}
 	return u.result, u.err
-}
-
-// A queue holds the pending updates of one branch. The goroutine that has the turn publishes all of them.
-type queue struct {
-	turn   chan struct{} // capacity 1; full while another caller publishes
-	urgent chan struct{} // capacity 1; full while an urgent update waits
-	// pushing has capacity 1, and is full during an attempt of any queue that moves this branch.
-	pushing chan struct{}
-
-	mu      sync.Mutex
-	waiting []*update
-	// hurry is nil while batching is off, and closed when it is turned off.
-	hurry chan struct{}
-	// ended and took are the end time and duration of the last publication.
-	ended time.Time
-	took  time.Duration
-}
-
-// gatherShare is the batching delay, as a multiple of the last publication's duration.
-const gatherShare = 3
-
-// Gather turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
-// of the time. Turning it off publishes the waiting updates at once.
-func (p *Publisher) Gather(ref string, on bool) {
-	q := p.queue(ref)
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	switch {
-	case on && q.hurry == nil:
-		q.hurry = make(chan struct{})
-	case !on && q.hurry != nil:
-		close(q.hurry)
-		q.hurry = nil
-	}
-}
-
-// gather waits for more updates.
-func (q *queue) gather(ctx context.Context, most time.Duration) {
-	q.mu.Lock()
-	hurry, rest := q.hurry, time.Until(q.ended.Add(min(gatherShare*q.took, most)))
-	q.mu.Unlock()
-	if hurry == nil || rest <= 0 {
-		return
-	}
-	timer := time.NewTimer(rest)
-	defer timer.Stop()
-	select {
-	case <-hurry:
-	case <-q.urgent:
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-}
-
-func (q *queue) published(begun, ended time.Time) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.ended, q.took = ended, ended.Sub(begun)
 }
 
 type update struct {
@@ -145,51 +87,11 @@ type update struct {
 	urgent bool // it must not wait for more updates
 	pinned bool // the other branches must not move
 	extra  *Extra
+	added  time.Time
 	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
 	done   chan struct{} // closed when result and err are set
 	result UpdateResult
 	err    error
-}
-
-func (p *Publisher) queue(ref string) *queue {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	q := p.queues[ref]
-	if q == nil {
-		q = &queue{turn: make(chan struct{}, 1), urgent: make(chan struct{}, 1), pushing: make(chan struct{}, 1)}
-		p.queues[ref] = q
-	}
-	return q
-}
-
-func (q *queue) add(u *update) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.waiting = append(q.waiting, u)
-	if u.urgent && len(q.urgent) == 0 {
-		q.urgent <- struct{}{}
-	}
-}
-
-func (q *queue) drain() []*update {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	taken := q.waiting
-	q.waiting = nil
-	select {
-	case <-q.urgent:
-	default:
-	}
-	return taken
-}
-
-// withdraw removes an update that is not yet part of a batch.
-func (q *queue) withdraw(u *update) bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	before := len(q.waiting)
-	q.waiting = slices.DeleteFunc(q.waiting, func(w *update) bool { return w == u })
-	return len(q.waiting) < before
 }
 
 func (u *update) finished() bool {

@@ -1,0 +1,59 @@
+package gitstate_test
+
+import (
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		files, gathered int
+		taken           bool
+	}{
+		"a small branch":          {500, 1, true},
+		"too few in a large one":  {800, 2, false},
+		"enough in the large one": {800, 3, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Retry: gitstate.Retry{Gather: 24 * time.Hour}})
+			files := map[string]string{}
+			for i := range test.files {
+				files[fmt.Sprint("units/", i)] = ""
+			}
+			publish(t, s, "b", "first", files)
+			gitstate.TookLong(s, "b")
+			s.Publisher.Gather("b", true)
+			var group sync.WaitGroup
+			for i := range test.gathered {
+				group.Go(func() {
+					if _, err := s.Publisher.Update(t.Context(), "b", put("m", map[string]string{fmt.Sprint("new/", i): ""})); err != nil {
+						t.Error(err)
+					}
+				})
+			}
+			for gitstate.Waiting(s, "b") < test.gathered {
+				time.Sleep(time.Millisecond)
+			}
+			r, err := s.Publisher.UpdateNow(t.Context(), "b", nil, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+				return put("m", map[string]string{"urgent": ""})(current)
+			})
+			group.Wait() // what was left behind follows without another call
+			if err != nil {
+				t.Fatal(err)
+			}
+			if taken := len(r.After.Files("new")) > 0; taken != test.taken {
+				t.Errorf("taken along: want %t, got %t", test.taken, taken)
+			}
+			if got := len(fetch(t, s, "b").Files("new")); got != test.gathered {
+				t.Errorf("want %d updates published in the end, got %d", test.gathered, got)
+			}
+		})
+	}
+}
