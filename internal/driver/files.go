@@ -13,7 +13,38 @@ type FileUsage struct {
 	Reads []FileRead
 	// AbsolutePaths are the locations of expressions whose value depends on where the repository is checked out.
 	AbsolutePaths []string
+	// Incidental lists files and directories, from the repository root, that the tool reads although only the Unit's inputs among
+	// them affect the result, such as a build context. They are always checked out, and reading them is no reason for a warning.
+	Incidental []string
+	// Needs judges content of the user's working tree, in the directories of the Unit's inputs, that the checkout lacks. If it is
+	// nil, everything but caches and hidden files is Optional.
+	Needs func(LocalFile) Need
 }
+
+// A LocalFile is a file or directory that the user's working tree has, but a checkout does not.
+type LocalFile struct {
+	// Path is relative to the repository root.
+	Path string
+	Dir  bool
+	// Converted reports that the checkout has the file, but without the change that a Git filter made. Otherwise it is untracked.
+	Converted bool
+	Read      func() ([]byte, error)
+	// Ignored reports whether Git ignores it, which means that it is not a draft of a later commit.
+	Ignored func() bool
+}
+
+// A Need says how a LocalFile matters to a tool.
+type Need int
+
+// The values of Need.
+const (
+	// Unneeded content would not be used.
+	Unneeded Need = iota
+	// Optional content may be used. The Unit runs with a warning.
+	Optional
+	// Required content would change the result. The Unit does not run.
+	Required
+)
 
 // A FileRead is an expression that reads files.
 type FileRead struct {

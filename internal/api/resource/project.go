@@ -24,6 +24,8 @@ type Project struct {
 	SourceRevisionPolicy                                 SourceRevisionPolicy
 	// LeaseTemplate is the ref template of the lease store, "" when leases are off.
 	LeaseTemplate string
+	// CheckoutExclude holds globs of paths that are checked out only for the Units that need them.
+	CheckoutExclude []string
 	// Document is the whole document as authored.
 	Document *document.Node
 }
@@ -117,8 +119,9 @@ func DecodeProject(file string, data []byte) (*Project, error) {
 			DuringApply:     WhenUnavailable(or(policy.Get("whenUnavailableDuringApply").Str(), string(Refresh))),
 			DuringPlan:      WhenUnavailable(or(policy.Get("whenUnavailableDuringPlan").Str(), string(Refuse))),
 		},
-		LeaseTemplate: spec.Path("effectLease", "store", "branch", "ref").Str(),
-		Document:      n,
+		LeaseTemplate:   spec.Path("effectLease", "store", "branch", "ref").Str(),
+		CheckoutExclude: document.As[[]string](spec.Path("checkout", "exclude")),
+		Document:        n,
 	}, nil
 }
 
@@ -158,4 +161,8 @@ var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a re
 					requiredField("ref", text(leaseTemplate), "Branch of the leases; may contain {environment}.")),
 					"Leases are kept on a branch."),
 			)), "Where leases are kept; null: no leases."))), "Locks that stop two runs from changing a Unit at once. null disables them."),
+		addedField("checkout", object("The private copies of the repository in which drivers run.",
+			requiredField("exclude", list(text(sourcePath)),
+				"Globs, relative to the repository root, of large paths that are checked out only for Units that have them as inputs."),
+		), "The private copies of the repository in which drivers run."),
 	), "The configuration."))

@@ -57,9 +57,21 @@ func Owned(info fs.FileInfo, uid int) bool {
 }
 
 // SetTimes sets the access and modification times of an entry of dir, without following links.
-func SetTimes(dir *os.File, name string, to time.Time) error {
-	t := unix.NsecToTimespec(to.UnixNano())
-	return unix.UtimesNanoAt(int(dir.Fd()), name, []unix.Timespec{t, t}, unix.AT_SYMLINK_NOFOLLOW)
+func SetTimes(dir *os.File, name string, accessed, modified time.Time) error {
+	times := []unix.Timespec{unix.NsecToTimespec(accessed.UnixNano()), unix.NsecToTimespec(modified.UnixNano())}
+	return unix.UtimesNanoAt(int(dir.Fd()), name, times, unix.AT_SYMLINK_NOFOLLOW)
+}
+
+// FreeSpace returns the bytes that an ordinary user can still write to the file system of dir.
+func FreeSpace(dir string) (int64, error) {
+	var stat unix.Statfs_t
+	err := unix.Statfs(dir, &stat)
+	return int64(stat.Bavail) * int64(stat.Bsize), err //nolint:unconvert // the types differ between systems
+}
+
+// IsDiskFull reports whether a write failed for lack of space.
+func IsDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
 // Raise sends a signal to this process.

@@ -53,12 +53,28 @@ func IsLink(error) bool { return false }
 func Owned(fs.FileInfo, int) bool { return true }
 
 // SetTimes sets the access and modification times of an entry of dir. It skips links.
-func SetTimes(dir *os.File, name string, to time.Time) error {
+func SetTimes(dir *os.File, name string, accessed, modified time.Time) error {
 	path := filepath.Join(dir.Name(), name)
 	if info, err := os.Lstat(path); err != nil || info.Mode()&fs.ModeSymlink != 0 {
 		return err
 	}
-	return os.Chtimes(path, to, to)
+	return os.Chtimes(path, accessed, modified)
+}
+
+// FreeSpace returns the bytes that the user can still write to the volume of dir.
+func FreeSpace(dir string) (int64, error) {
+	name, err := windows.UTF16PtrFromString(dir)
+	if err != nil {
+		return 0, err
+	}
+	var free uint64
+	err = windows.GetDiskFreeSpaceEx(name, &free, nil, nil)
+	return int64(free), err
+}
+
+// IsDiskFull reports whether a write failed for lack of space.
+func IsDiskFull(err error) bool {
+	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL)
 }
 
 // Raise exits with the status that a Unix shell reports for the signal.

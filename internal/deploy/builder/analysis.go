@@ -79,7 +79,7 @@ func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source
 
 func (b *Builder) renderer() *runner.Renderer {
 	if b.cache.renderer == nil {
-		b.cache.renderer = b.Runner.NewRenderer(b.Scope.Environment, b.Request.Untrusted, b.Analyzer.Index)
+		b.cache.renderer = b.Runner.NewRenderer(b.Scope, b.Request.Untrusted, b.Analyzer.Index)
 	}
 	return b.cache.renderer
 }

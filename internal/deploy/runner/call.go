@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -35,6 +36,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
 	var outcome callReport
 	var warnings []string
+	t.sourceWarning = func(message string) { warnings = append(warnings, message) }
 	if action == report.Plan {
 		t.warn = func(message string) { warnings = append(warnings, message) }
 	}
@@ -109,13 +111,14 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if t.Unit.Metadata.Deletion != nil {
 		u.DeletionGeneration = t.Unit.Metadata.Deletion.Generation
 	}
+	var files *checkout.Checkout
 	if src != nil {
-		dir, release, err := w.checkouts.Open(ctx, d, src)
+		ctx, files, err = w.checkouts.Begin(ctx, checkout.Call{Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp, Warn: w.sourceWarnings(t)})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}
-		defer release()
-		u.SourceDir = dir
+		defer files.Close()
+		u.SourceDir = files.Dir()
 	}
 	if err := driver.CheckCiphertext(u.Kind, u.Spec); err != nil && t.Unit.Metadata.Deletion == nil {
 		return err
@@ -125,7 +128,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	u.SecretsChanged = action != report.Verify && len(u.Secrets) > 0 && t.inputsChanged()
 	if src != nil {
-		if err := w.checkouts.Prepare(ctx, t.Unit.Unit, &u); err != nil {
+		if err := files.Prepare(ctx, t.Unit.Unit, &u); err != nil {
 			return err
 		}
 	}
@@ -144,7 +147,7 @@ func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Uni
 	if previous == nil || previous.Kind != t.Unit.Kind {
 		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
 	}
-	task := Task{Unit: &observed.Unit{Unit: previous, Name: t.Unit.Name}, DesiredRevision: revision}
+	task := Task{Unit: &observed.Unit{Unit: previous, Name: t.Unit.Name}, DesiredRevision: revision, previous: true}
 	return w.callDriver(ctx, task, report.Verify, func(_ context.Context, _ driver.Driver, u driver.Unit) error { return call(u) })
 }
 

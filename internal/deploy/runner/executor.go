@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
@@ -62,6 +63,7 @@ type Executor struct {
 	Holds     *rescue.Holds
 	Secrets   *secrets.Guard
 	store     *gitstate.Store
+	checkouts *checkout.Pool
 	recording recording
 	// head is the worktree's HEAD, read once: Receipts name it.
 	head struct {
@@ -72,7 +74,7 @@ type Executor struct {
 
 // New returns the Executor of a run.
 func New(c Config) *Executor {
-	e := &Executor{Config: c, store: c.Environments.Store}
+	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Emit)}
 	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
 		Emit: c.Emit, Now: c.Now}
 	e.Holds = &rescue.Holds{StateDir: c.StateDir, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}

@@ -43,12 +43,12 @@ func blockedBy(check error) error {
 func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u driver.Unit, p driver.Proposal) (string, error) {
 	e, dir := w.executor, w.executor.Root
 	if check.Revision != "" {
-		private, release, err := w.checkouts.BuildContext(ctx, check.Revision) // keeps all links, as the worktree does
+		private, err := w.checkouts.Whole(ctx, check.Revision) // checkout.exclude must not hide a policy
 		if err != nil {
 			return "", fmt.Errorf("plan-check: %w", err)
 		}
-		defer release()
-		dir = private
+		defer private.Release()
+		dir = private.Dir()
 	}
 	file, err := os.CreateTemp(u.TempDir, "plan-*.json")
 	if err != nil {

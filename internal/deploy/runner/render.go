@@ -9,10 +9,12 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Renderer renders the payloads of a candidate. A run builds many candidates, so it caches each Unit's last payload.
@@ -20,11 +22,10 @@ type Renderer struct {
 	executor    *Executor
 	environment string
 	untrusted   *driver.Distrust
-	trees       func(ctx context.Context, revision string) (*source.Index, error)
+	sources     *checkout.Sources
 
-	mu        sync.Mutex
-	checkouts *source.Checkouts // nil before the first rendering
-	last      map[string]rendered
+	mu   sync.Mutex
+	last map[string]rendered
 }
 
 // rendered is the payload that a Unit's spec came to last.
@@ -35,9 +36,9 @@ type rendered struct {
 
 // NewRenderer returns the renderer of one apply. untrusted is nil for trusted sources; trees are the
 // sources, by revision.
-func (e *Executor) NewRenderer(environment string, untrusted *driver.Distrust,
+func (e *Executor) NewRenderer(s *environment.Scope, untrusted *driver.Distrust,
 	trees func(ctx context.Context, revision string) (*source.Index, error)) *Renderer {
-	return &Renderer{executor: e, environment: environment, untrusted: untrusted, trees: trees, last: map[string]rendered{}}
+	return &Renderer{executor: e, environment: s.Environment, untrusted: untrusted, sources: e.sources(s, trees), last: map[string]rendered{}}
 }
 
 // Materializes implements desired.Materializer.
@@ -81,19 +82,18 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ dri
 		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(request.Spec), e.Env, e.Masker)
 	}
 	if src := request.Source; src != nil {
-		if r.checkouts == nil {
-			dir, err := e.tempDir("sources-")
-			if err != nil {
-				return driver.Payload{}, err
-			}
-			r.checkouts = source.NewCheckouts(dir, r.trees)
-		}
-		dir, release, err := r.checkouts.Private(ctx, src.Revision, src.Path)
+		_, files, err := r.sources.Begin(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
+			Warn: func(message string) {
+				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message})
+			}})
 		if err != nil {
 			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)
 		}
-		defer release()
-		task.SourceDir = dir
+		defer files.Close()
+		if err := files.CheckWorktree(ctx); err != nil {
+			return driver.Payload{}, err
+		}
+		task.SourceDir = files.Dir()
 	}
 	return e.Drivers.Materializer(request.Kind).Materialize(ctx, task)
 }

@@ -36,24 +36,18 @@ type ClaimChecker interface {
 	Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error
 }
 
-// NewSession is for the driver calls of one run on one environment. They share checkouts of sources.
+// NewSession is for the driver calls of one run on one environment.
 func (e *Executor) NewSession(ctx context.Context, s *environment.Scope, claims ClaimChecker) (*Session, error) {
 	declared, err := e.Environments.Policy(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	policy := e.Review.Under(declared)
-	dir, err := e.tempDir("sources-")
-	if err != nil {
-		return nil, err
-	}
 	w := &Session{executor: e, scope: s, claims: claims, policy: policy, reviewer: review.New(policy, s, e.store, e.Masker.String)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})
-	w.checkouts = &checkout.Sources{Environment: s.Environment, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env,
-		Masker: e.Masker, Emit: e.Emit}
-	w.checkouts.Checkouts = source.NewCheckouts(dir, func(ctx context.Context, revision string) (*source.Index, error) {
+	w.checkouts = e.sources(s, func(ctx context.Context, revision string) (*source.Index, error) {
 		snapshot, err := e.store.SourceSnapshot(ctx, revision)
 		if err != nil {
 			return nil, err

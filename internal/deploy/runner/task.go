@@ -71,6 +71,10 @@ type Task struct {
 	approval string
 	// warn is set in a plan, which warns about a missing output instead of failing.
 	warn func(message string)
+	// sourceWarning, if set, collects the warnings about the Unit's checkout for its result.
+	sourceWarning func(message string)
+	// previous marks a call with the Unit of the last Receipt.
+	previous bool
 	// journal is set while the task may change the Unit.
 	journal *journal.Journal
 }

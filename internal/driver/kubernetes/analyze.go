@@ -23,7 +23,23 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	if spec.Helm() {
 		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }
 	}
+	if !spec.Helm() && !spec.Kustomize() {
+		a.Files = func() driver.FileUsage { return plainFiles(spec) }
+	}
 	return a
+}
+
+// plainFiles returns the manifests that a Unit without a renderer copies.
+func plainFiles(spec config.Spec) (usage driver.FileUsage) {
+	patterns := spec.Materialize.Paths
+	if len(patterns) == 0 {
+		patterns = defaultPaths
+	}
+	for _, pattern := range patterns {
+		usage.Reads = append(usage.Reads, driver.FileRead{Pattern: path.Join(spec.Source.Path, pattern), Location: "materialize.paths"})
+	}
+	usage.Needs = func(driver.LocalFile) driver.Need { return driver.Unneeded }
+	return usage
 }
 
 // checkSpec refuses values that the schema accepts: paths that leave the source, empty strings and timeouts that are not positive.

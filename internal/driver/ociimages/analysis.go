@@ -23,6 +23,7 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	file := path.Clean(spec.Build.Dockerfile)
 	analysis.Warnings = recipeWarnings(spec.Source, file, s.Tree)
 	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), file, s.Tree) }
+	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, file) }
 	var failure *driver.Error
 	if _, err := readSettings(s.Tree, file); errors.As(err, &failure) {
 		failure.Detail = strings.TrimPrefix(failure.Op, "read ") + ": " + failure.Detail

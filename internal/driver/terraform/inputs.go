@@ -89,7 +89,9 @@ func (a *analyzer) files() driver.FileUsage {
 			values[variable.Name] = *variable.Value
 		}
 	}
-	return config.FileUsage(a.subject.Tree, a.dir, values)
+	usage := config.FileUsage(a.subject.Tree, a.dir, values)
+	usage.Needs = a.needs
+	return usage
 }
 
 // loads reports whether a file in the root module is read automatically, or selects the tool or its providers.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -12,7 +13,7 @@ import (
 // Analyze checks the spec and looks for npm's lock file.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
-	analysis := driver.Analysis{Invalid: spec.check()}
+	analysis := driver.Analysis{Invalid: spec.check(), Files: func() driver.FileUsage { return driver.FileUsage{Needs: needs} }}
 	dir := path.Clean(spec.Source.Path)
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return analysis
@@ -21,6 +22,14 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 		analysis.Broken = noLockFile(dir)
 	}
 	return analysis
+}
+
+// needs assumes that ignored files, apart from .env files, are results of a build that the driver repeats.
+func needs(file driver.LocalFile) driver.Need {
+	if file.Converted || strings.HasPrefix(path.Base(file.Path), ".env") || !file.Ignored() {
+		return driver.Optional
+	}
+	return driver.Unneeded
 }
 
 func noLockFile(dir string) *driver.Error {

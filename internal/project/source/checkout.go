@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -19,6 +20,10 @@ import (
 // reproducible. It is not the epoch because zip archives cannot represent dates before 1980, in any time zone.
 const FileTime int64 = 315619200
 
+// unreadTime is the access time of a file that no tool has read. It is before FileTime, because file systems with relatime
+// update an access time only if it is older than the modification time.
+const unreadTime = FileTime - 2
+
 // A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
 // does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat. Between Units of one revision,
 // a watcher saves even that.
@@ -28,6 +33,8 @@ type checkout struct {
 	dir string
 	// externalLinks keeps symbolic links that lead out of the tree. Otherwise they are omitted.
 	externalLinks bool
+	// omitted holds the paths that are left out, with everything below them.
+	omitted map[string]bool
 
 	written map[string]writtenFile // by path in the tree
 	// resetAt is the file system's time at the end of the last reset. Its clock is coarse, so a file written in that same
@@ -36,6 +43,8 @@ type checkout struct {
 
 	resets  int
 	watcher watcher
+	// touched holds the paths that the watcher has reported since the last reset. It is complete unless current is nil.
+	touched map[string]bool
 	// current is the tree of the last reset, or nil if the next one must scan everything.
 	current *Index
 }
@@ -62,11 +71,13 @@ func (c *checkout) reset(ctx context.Context, x *Index) error {
 	if c.written == nil {
 		c.written = map[string]writtenFile{}
 	}
-	changed, complete := c.watcher.changes()
+	c.collect()
+	changed := slices.Sorted(maps.Keys(c.touched))
+	c.touched = nil
 	if c.resets++; c.resets == watchAfter {
 		c.watcher.start(c.dir)
 	}
-	if complete && c.current == x && !slices.Contains(changed, ".") {
+	if c.current == x && !slices.Contains(changed, ".") {
 		for _, name := range changed { // sorted, so a directory is restored before its entries
 			err = errors.Join(err, c.resetPath(ctx, x, root, name))
 		}
@@ -89,13 +100,58 @@ func (c *checkout) reset(ctx context.Context, x *Index) error {
 	return nil
 }
 
+// collect adds the watcher's events to touched.
+func (c *checkout) collect() {
+	paths, complete := c.watcher.changes()
+	if !complete {
+		c.current = nil
+	}
+	c.touch(paths...)
+}
+
+func (c *checkout) touch(paths ...string) {
+	if c.touched == nil {
+		c.touched = map[string]bool{}
+	}
+	for _, name := range paths {
+		c.touched[name] = true
+	}
+}
+
+// configure sets the options of the next reset.
+func (c *checkout) configure(r Request) {
+	if c.externalLinks != r.ExternalLinks {
+		c.externalLinks, c.current = r.ExternalLinks, nil
+	}
+	omitted := make(map[string]bool, len(r.Omit))
+	for _, name := range r.Omit {
+		if omitted[name] = true; !c.omitted[name] {
+			c.touch(name)
+		}
+	}
+	for name := range c.omitted {
+		if !omitted[name] {
+			c.touch(name)
+		}
+	}
+	c.omitted = omitted
+}
+
+// child is entry.child without the omitted entries.
+func (c *checkout) child(dir *entry, name string) *entry {
+	if e := dir.child(name); e != nil && !c.omitted[e.file.Path] {
+		return e
+	}
+	return nil
+}
+
 // resetPath resets one path and everything below it.
 func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name string) error {
 	parent := x.root
 	parts := strings.Split(name, "/")
 	for _, part := range parts[:len(parts)-1] {
-		if parent = parent.child(part); parent == nil || !parent.dir() && parent.file.Mode != ModeSubmodule {
-			return nil // a directory of an earlier revision
+		if parent = c.child(parent, part); parent == nil || !parent.dir() && parent.file.Mode != ModeSubmodule {
+			return nil // omitted, or a directory of an earlier revision
 		}
 	}
 	dir, err := root.OpenRoot(path.Dir(name))
@@ -108,7 +164,7 @@ func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name 
 		return err
 	}
 	defer func() { _ = handle.Close() }()
-	if base := path.Base(name); parent.child(base) == nil {
+	if base := path.Base(name); c.child(parent, base) == nil {
 		err = dir.RemoveAll(base)
 	} else {
 		err = c.resetEntry(ctx, x, dir, handle, namedEntry{base, parent.child(base)})
@@ -146,10 +202,13 @@ func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name
 	}
 	defer func() { _ = handle.Close() }()
 	c.watcher.add(e.file.Path)
-	if err := removeUntracked(dir, handle, e); err != nil {
+	if err := c.removeUntracked(dir, handle, e); err != nil {
 		return err
 	}
 	for _, child := range e.children {
+		if c.omitted[child.file.Path] {
+			continue
+		}
 		if err := c.resetEntry(ctx, x, dir, handle, child); err != nil {
 			return fmt.Errorf("%s: %w", child.name, err)
 		}
@@ -157,10 +216,10 @@ func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name
 	return setFileTime(handle, ".") // last, because every new entry changes it
 }
 
-func removeUntracked(dir *os.Root, handle *os.File, e *entry) error {
+func (c *checkout) removeUntracked(dir *os.Root, handle *os.File, e *entry) error {
 	names, err := handle.Readdirnames(0)
 	for _, name := range names {
-		if e.child(name) == nil {
+		if c.child(e, name) == nil {
 			err = errors.Join(err, dir.RemoveAll(name))
 		}
 	}
@@ -203,26 +262,23 @@ func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link named
 func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
 	last := c.written[m.file.Path]
 	info, err := dir.Lstat(m.name)
-	exists := err == nil
-	sameStatus := exists && last.file == m.file && equalStatus(last.info, info)
-	if sameStatus && m.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt) {
+	sameStatus := err == nil && last.file == m.file && equalStatus(last.info, info)
+	intact := sameStatus && m.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt)
+	if intact && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
 		return nil
 	}
-	data, err := x.tree.ReadFile(m.file.Path)
-	if err != nil {
-		return err
-	}
-	if sameStatus {
-		if current, err := dir.ReadFile(m.name); err == nil && bytes.Equal(current, data) {
-			return nil
+	if !intact {
+		data, readErr := x.tree.ReadFile(m.file.Path)
+		if readErr != nil {
+			return readErr
+		}
+		if !sameStatus || !hasContent(dir, m.name, data) {
+			if err := replaceFile(dir, m, data, err == nil); err != nil {
+				return err
+			}
 		}
 	}
-	if exists {
-		if err := dir.RemoveAll(m.name); err != nil {
-			return err
-		}
-	}
-	if err := errors.Join(createFile(dir, m, data), setFileTime(handle, m.name)); err != nil {
+	if err := setFileTime(handle, m.name); err != nil {
 		return err
 	}
 	if info, err = dir.Lstat(m.name); err != nil {
@@ -232,12 +288,22 @@ func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEnt
 	return nil
 }
 
+func hasContent(dir *os.Root, name string, data []byte) bool {
+	current, err := dir.ReadFile(name)
+	return err == nil && bytes.Equal(current, data)
+}
+
 func equalStatus(a, b fs.FileInfo) bool {
 	return os.SameFile(a, b) && a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()) &&
 		platform.ChangeTime(a).Equal(platform.ChangeTime(b))
 }
 
-func createFile(dir *os.Root, m namedEntry, data []byte) error {
+func replaceFile(dir *os.Root, m namedEntry, data []byte, exists bool) error {
+	if exists {
+		if err := dir.RemoveAll(m.name); err != nil {
+			return err
+		}
+	}
 	perm := os.FileMode(0o644)
 	if m.file.Mode&0o111 != 0 {
 		perm = 0o755
@@ -250,9 +316,9 @@ func createFile(dir *os.Root, m namedEntry, data []byte) error {
 	return errors.Join(err, f.Chmod(perm), f.Close()) // Chmod overrides the umask
 }
 
-// setFileTime gives FileTime to an entry of an open directory without following links.
+// setFileTime gives FileTime to an entry of an open directory, and marks it as unread. It does not follow links.
 func setFileTime(dir *os.File, name string) error {
-	if err := platform.SetTimes(dir, name, time.Unix(FileTime, 0)); err != nil {
+	if err := platform.SetTimes(dir, name, time.Unix(unreadTime, 0), time.Unix(FileTime, 0)); err != nil {
 		return &os.PathError{Op: "set the times of", Path: name, Err: err}
 	}
 	return nil

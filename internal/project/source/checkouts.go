@@ -5,112 +5,194 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// Checkouts is a pool of directories that each hold the whole tree of a revision. A directory has one user at a time and
-// is reset before the next, so a run writes the repository once per worker and Units never see each other's writes.
-// It is safe for concurrent use.
+// Checkouts is a pool of directories that each hold the tree of a revision. A directory has one user at a time and is reset
+// before the next, so a run writes the repository once per worker and Units never see each other's writes. The pool grows
+// only while the disk has room; otherwise a user waits for a directory. It is safe for concurrent use.
 type Checkouts struct {
-	dir  string
-	open func(ctx context.Context, revision string) (*Index, error)
+	dir       string
+	freeSpace func(dir string) (int64, error)
+	// recordsReads probes the file system once.
+	recordsReads func() bool
 
-	mu        sync.Mutex
-	revisions map[string]*lazyIndex
-	idle      []*checkout
+	mu   sync.Mutex
+	idle []*checkout
+	// busy counts the directories in use. Of these, writing are being created, and blocked belong to users who wait for another.
+	busy, writing, blocked int
+	// size is the disk use of the largest new directory, or 0 before the first.
+	size int64
+	// full is set once a write has failed for lack of space.
+	full bool
+	// limit, unless 0, caps busy for first checkouts, which keeps one directory free for the users who need a second.
+	limit int
+	// changed is closed and replaced when a waiting user should look again.
+	changed chan struct{}
 }
 
-type lazyIndex struct {
-	mu    sync.Mutex
+// NewCheckouts uses an existing directory, which the caller removes after the run.
+func NewCheckouts(dir string) *Checkouts {
+	return &Checkouts{dir: dir, freeSpace: platform.FreeSpace, changed: make(chan struct{}),
+		recordsReads: sync.OnceValue(func() bool { return probeAccessTimes(dir) })}
+}
+
+// A Request describes a checkout.
+type Request struct {
+	Index *Index
+	// ExternalLinks keeps symbolic links that lead out of the tree, as Git does. It is for a directory that is sent to a builder,
+	// where such links have other targets. The caller must not follow them.
+	ExternalLinks bool
+	// Omit lists paths to leave out, with everything below them.
+	Omit []string
+	// Holding is the number of checkouts that the caller already has. It keeps users from waiting for each other forever.
+	Holding int
+	// Waiting, if set, is called before the caller waits for lack of disk space, possibly more than once.
+	Waiting func()
+}
+
+// A Checkout is a writable directory, which is the caller's alone until Release.
+type Checkout struct {
+	pool  *Checkouts
 	index *Index
+	files *checkout
 }
 
-// NewCheckouts uses an existing directory, which the caller removes after the run. open reads the tree of a revision; it
-// is not called again for a revision once it has succeeded.
-func NewCheckouts(dir string, open func(ctx context.Context, revision string) (*Index, error)) *Checkouts {
-	return &Checkouts{dir: dir, open: open, revisions: map[string]*lazyIndex{}}
+// Dir returns the absolute path of the directory.
+func (c *Checkout) Dir() string { return c.files.dir }
+
+// Release returns the directory to the pool.
+func (c *Checkout) Release() {
+	c.pool.update(func() {
+		c.pool.busy--
+		c.pool.idle = append(c.pool.idle, c.files)
+	})
 }
 
-// Index returns the index of a revision.
-func (c *Checkouts) Index(ctx context.Context, revision string) (*Index, error) {
+// Copies returns the number of directories in the pool.
+func (c *Checkouts) Copies() int {
 	c.mu.Lock()
-	r := c.revisions[revision]
-	if r == nil {
-		r = &lazyIndex{}
-		c.revisions[revision] = r
-	}
-	c.mu.Unlock()
+	defer c.mu.Unlock()
+	return c.busy + len(c.idle)
+}
 
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.index == nil {
-		index, err := c.open(ctx, revision)
+// Acquire returns a checkout.
+func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
+	for {
+		files, alone, err := c.reserve(ctx, r)
 		if err != nil {
-			return nil, fmt.Errorf("read the source revision %s: %w", revision, err)
+			return nil, err
 		}
-		r.index = index
-	}
-	return r.index, nil
-}
-
-// Private returns a writable checkout of a revision, which is the caller's alone until release. Symbolic links that lead
-// out of the tree are omitted; at or below sourcePath they are an *InputError.
-func (c *Checkouts) Private(ctx context.Context, revision, sourcePath string) (dir string, release func(), err error) {
-	index, err := c.Index(ctx, revision)
-	if err == nil {
-		err = index.checkSource(sourcePath)
-	}
-	if err != nil {
-		return "", nil, err
-	}
-	return c.acquire(ctx, index, false)
-}
-
-// BuildContext is like Private, but keeps links that lead out of the tree, as Git does. It is for a directory that is sent
-// to a builder, where such links have other targets. The caller must not follow them.
-func (c *Checkouts) BuildContext(ctx context.Context, revision string) (dir string, release func(), err error) {
-	index, err := c.Index(ctx, revision)
-	if err != nil {
-		return "", nil, err
-	}
-	return c.acquire(ctx, index, true)
-}
-
-func (c *Checkouts) acquire(ctx context.Context, index *Index, externalLinks bool) (string, func(), error) {
-	if used := c.takeIdle(); used != nil {
-		if used.externalLinks != externalLinks {
-			used.externalLinks, used.current = externalLinks, nil
+		if files == nil {
+			if files, err = c.create(ctx, r); err == nil {
+				return &Checkout{c, r.Index, files}, nil
+			}
+			if alone || !platform.IsDiskFull(err) {
+				return nil, err
+			}
+			continue
 		}
-		if used.reset(ctx, index) == nil {
-			return used.dir, func() { c.release(used) }, nil
+		files.configure(r)
+		if files.reset(ctx, r.Index) == nil {
+			return &Checkout{c, r.Index, files}, nil
 		}
 		// The last user may have left files that we cannot remove. That must not fail the next one.
-		_ = os.RemoveAll(used.dir)
+		_ = os.RemoveAll(files.dir)
+		c.update(func() { c.busy-- })
 	}
+}
+
+// reserve waits for an idle directory, or for the right to create one, in which case it returns nil. alone reports that no
+// other user could release a directory.
+func (c *Checkouts) reserve(ctx context.Context, r Request) (_ *checkout, alone bool, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.blocked += r.Holding
+	defer func() { c.blocked -= r.Holding }()
+	for ctx.Err() == nil {
+		switch alone = c.busy <= c.blocked; {
+		case r.Holding == 0 && c.limit > 0 && c.busy >= c.limit:
+		case len(c.idle) > 0:
+			c.busy++
+			return c.takeIdle(r), false, nil
+		case alone || c.hasRoom():
+			if alone && c.limit == 0 && !c.hasRoom() {
+				c.limit = c.busy
+			}
+			c.busy++
+			c.writing++
+			return nil, alone, nil
+		}
+		changed, measured := c.changed, c.size > 0
+		c.mu.Unlock()
+		if measured && r.Waiting != nil {
+			r.Waiting()
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+		c.mu.Lock()
+	}
+	return nil, false, context.Cause(ctx)
+}
+
+// takeIdle prefers a directory with the same omissions, which needs the fewest writes.
+func (c *Checkouts) takeIdle(r Request) *checkout {
+	at := len(c.idle) - 1
+	for i, files := range c.idle {
+		if len(files.omitted) == len(r.Omit) && !slices.ContainsFunc(r.Omit, func(name string) bool { return !files.omitted[name] }) {
+			at = i
+		}
+	}
+	files := c.idle[at]
+	c.idle = slices.Delete(c.idle, at, at+1)
+	return files
+}
+
+// maxHeadroom limits the space that the pool leaves to tools.
+const maxHeadroom = 2 << 30
+
+// hasRoom reports whether another directory fits. It leaves room for the tools, and for one user's second checkout. The first
+// directory is written alone, to learn the size.
+func (c *Checkouts) hasRoom() bool {
+	if c.full || c.size == 0 {
+		return false
+	}
+	free, err := c.freeSpace(c.dir)
+	return err != nil || free >= c.size*int64(c.writing+2)+min(2*c.size, maxHeadroom)
+}
+
+// create writes the directory that reserve has allowed.
+func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err error) {
+	var size int64
+	defer c.update(func() {
+		c.writing--
+		c.size, c.full = max(c.size, size), c.full || platform.IsDiskFull(err)
+		if err != nil {
+			c.busy--
+		}
+	})
 	dir, err := os.MkdirTemp(c.dir, "source-")
 	if err != nil {
-		return "", nil, fmt.Errorf("create a directory for the source: %w", err)
+		return nil, fmt.Errorf("create a directory for the source: %w", err)
 	}
-	fresh := &checkout{dir: dir, externalLinks: externalLinks}
-	if err := fresh.reset(ctx, index); err != nil {
-		return "", nil, errors.Join(err, os.RemoveAll(dir))
+	files := &checkout{dir: dir}
+	files.configure(r)
+	if err := files.reset(ctx, r.Index); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return dir, func() { c.release(fresh) }, nil
+	size = files.diskUse(r.Index.root)
+	return files, nil
 }
 
-func (c *Checkouts) takeIdle() *checkout {
+func (c *Checkouts) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.idle) == 0 {
-		return nil
-	}
-	last := c.idle[len(c.idle)-1]
-	c.idle = c.idle[:len(c.idle)-1]
-	return last
-}
-
-func (c *Checkouts) release(used *checkout) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.idle = append(c.idle, used)
+	change()
+	close(c.changed)
+	c.changed = make(chan struct{})
 }

@@ -15,27 +15,26 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func pool(t testing.TB, revisions map[string]*Index) *Checkouts {
+// use checks out a tree, calls work in it and releases it.
+func use(t testing.TB, c *Checkouts, x *Index, work func(dir string) error) {
 	t.Helper()
-	return NewCheckouts(t.TempDir(), func(_ context.Context, revision string) (*Index, error) {
-		if revisions[revision] == nil {
-			return nil, fs.ErrNotExist
-		}
-		return revisions[revision], nil
-	})
-}
-
-// use checks out a revision, calls work in it and releases it.
-func use(t testing.TB, c *Checkouts, revision string, work func(dir string) error) {
-	t.Helper()
-	dir, release, err := c.Private(t.Context(), revision, "u")
+	files, err := c.Acquire(t.Context(), Request{Index: x})
 	if err == nil {
-		defer release()
-		err = work(dir)
+		defer files.Release()
+		err = work(files.Dir())
 	}
 	if err != nil {
 		t.Error(err)
 	}
+}
+
+func acquire(t *testing.T, c *Checkouts, r Request) *Checkout {
+	t.Helper()
+	files, err := c.Acquire(t.Context(), r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
 }
 
 func holds(t *testing.T, want map[string]string) func(string) error {
@@ -78,10 +77,10 @@ func TestNextUnitSeesNoWrites(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := pool(t, map[string]*Index{"r": index(t, repository())})
+			c, x := NewCheckouts(t.TempDir()), index(t, repository())
 			for range watchAfter + 1 { // first by scanning, then by watching
-				use(t, c, "r", change)
-				use(t, c, "r", holds(t, wholeTree))
+				use(t, c, x, change)
+				use(t, c, x, holds(t, wholeTree))
 			}
 		})
 	}
@@ -89,21 +88,15 @@ func TestNextUnitSeesNoWrites(t *testing.T) {
 
 func TestCheckoutIsReusedAcrossRevisions(t *testing.T) {
 	t.Parallel()
-	c := pool(t, map[string]*Index{
-		"old": index(t, repository()),
-		"new": index(t, map[string]memoryFile{"u/main.tf": file("n"), "modules": file("f"), "top": file("")}),
-	})
+	c, older := NewCheckouts(t.TempDir()), index(t, repository())
+	newer := index(t, map[string]memoryFile{"u/main.tf": file("n"), "modules": file("f"), "top": file("")})
 	for range watchAfter {
-		use(t, c, "old", holds(t, wholeTree))
+		use(t, c, older, holds(t, wholeTree))
 	}
-	_, release, err := c.BuildContext(t.Context(), "old")
-	if err != nil {
-		t.Fatal(err)
-	}
-	release()
-	use(t, c, "old", holds(t, wholeTree))
-	use(t, c, "new", holds(t, map[string]string{"u": "directory", "u/main.tf": "false n", "modules": "false f", "top": "false "}))
-	use(t, c, "old", holds(t, wholeTree))
+	acquire(t, c, Request{Index: older, ExternalLinks: true}).Release()
+	use(t, c, older, holds(t, wholeTree))
+	use(t, c, newer, holds(t, map[string]string{"u": "directory", "u/main.tf": "false n", "modules": "false f", "top": "false "}))
+	use(t, c, older, holds(t, wholeTree))
 	if dirs, err := os.ReadDir(c.dir); err != nil || len(dirs) != 1 {
 		t.Errorf("want one directory, got %v, %v", dirs, err)
 	}
@@ -112,14 +105,20 @@ func TestCheckoutIsReusedAcrossRevisions(t *testing.T) {
 func TestConcurrentUnitsShareTheIndexOnly(t *testing.T) {
 	t.Parallel()
 	var opened atomic.Int64
-	c := NewCheckouts(t.TempDir(), func(context.Context, string) (*Index, error) {
+	c := NewCheckouts(t.TempDir())
+	revisions := NewRevisions(func(context.Context, string) (*Index, error) {
 		opened.Add(1)
 		return NewIndex(newTree(repository()))
 	})
 	var wg sync.WaitGroup
 	for range 6 {
 		wg.Go(func() {
-			use(t, c, "r", func(dir string) error {
+			x, err := revisions.Index(t.Context(), "r")
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			use(t, c, x, func(dir string) error {
 				return errors.Join(holds(t, wholeTree)(dir), os.WriteFile(filepath.Join(dir, "u/main.tf"), []byte("changed"), 0o600))
 			})
 		})
@@ -132,24 +131,25 @@ func TestConcurrentUnitsShareTheIndexOnly(t *testing.T) {
 
 func TestFailedCheckoutLeavesNothing(t *testing.T) {
 	t.Parallel()
-	c := pool(t, map[string]*Index{"r": index(t, repository())})
+	c, x := NewCheckouts(t.TempDir()), index(t, repository())
 	for path, want := range map[string]error{"bad": ErrLeavesTree, "bad/up": ErrLeavesTree, "w": ErrMissing, "../w": ErrUnsafePath} {
-		if _, _, err := c.Private(t.Context(), "r", path); !errors.Is(err, want) {
+		if err := x.CheckSource(path); !errors.Is(err, want) {
 			t.Errorf("%s: want %v, got %v", path, want, err)
 		}
 	}
-	if _, _, err := c.Private(t.Context(), "unknown", "u"); !errors.Is(err, fs.ErrNotExist) {
+	none := NewRevisions(func(context.Context, string) (*Index, error) { return nil, fs.ErrNotExist })
+	if _, err := none.Index(t.Context(), "unknown"); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("want %v, got %v", fs.ErrNotExist, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := c.Private(ctx, "r", "u"); !errors.Is(err, context.Canceled) {
+	if _, err := c.Acquire(ctx, Request{Index: x}); !errors.Is(err, context.Canceled) {
 		t.Errorf("want %v, got %v", context.Canceled, err)
 	}
 	if left, err := os.ReadDir(c.dir); err != nil || len(left) != 0 {
 		t.Errorf("want nothing left, got %v, %v", left, err)
 	}
-	use(t, c, "r", holds(t, wholeTree))
+	use(t, c, x, holds(t, wholeTree))
 }
 
 // BenchmarkCheckout compares a worker's first checkout of 5,000 files with its later ones.
@@ -158,20 +158,20 @@ func BenchmarkCheckout(b *testing.B) {
 	for i := range 5000 {
 		entries[fmt.Sprintf("u/m%d/%d.tf", i/10, i%10)] = file(fmt.Sprintf("resource %d {}\n", i))
 	}
-	revisions := map[string]*Index{"r": index(b, entries)}
+	x := index(b, entries)
 	work := func(dir string) error { return os.WriteFile(filepath.Join(dir, "u/m1/new"), nil, 0o600) }
 	b.Run("first", func(b *testing.B) {
 		for b.Loop() {
-			use(b, pool(b, revisions), "r", work)
+			use(b, NewCheckouts(b.TempDir()), x, work)
 		}
 	})
 	b.Run("reused", func(b *testing.B) {
-		c := pool(b, revisions)
+		c := NewCheckouts(b.TempDir())
 		for range watchAfter {
-			use(b, c, "r", work)
+			use(b, c, x, work)
 		}
 		for b.Loop() {
-			use(b, c, "r", work)
+			use(b, c, x, work)
 		}
 	})
 }

@@ -55,8 +55,21 @@ func (x *Index) IsLink(name string) bool {
 	return e != nil && e.file.Symlink()
 }
 
-// checkSource checks that sourcePath exists and that no link at or below it leads out of the tree.
-func (x *Index) checkSource(sourcePath string) error {
+// LinkTargets returns the resolved targets of the links at and below a path.
+func (x *Index) LinkTargets(name string) (targets []string) {
+	if !x.hasLinks {
+		return nil
+	}
+	for f := range x.Below(name) {
+		if target, exists := x.Real(f.Path); exists && f.Symlink() {
+			targets = append(targets, target)
+		}
+	}
+	return targets
+}
+
+// CheckSource checks that sourcePath exists and that no link at or below it leads out of the tree. The error is an *InputError.
+func (x *Index) CheckSource(sourcePath string) error {
 	if err := CheckPath(sourcePath); err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A watcher asks inotify which paths of a checkout have changed. The kernel queues an event before the call that caused it
-// returns, so the answer is complete once the tool has exited. Libraries deliver events asynchronously and cannot promise
-// that. Files are watched as well as directories, to catch writes through hard links.
+// A watcher asks inotify which paths of a checkout were changed or opened. The kernel queues an event before the call that
+// caused it returns, so the answer is complete once the tool has exited. Libraries deliver events asynchronously and cannot
+// promise that. Files are watched as well as directories, to catch writes through hard links.
 //
 // A watcher that has failed, for example at the user's watch limit, knows nothing.
 type watcher struct {
@@ -26,7 +26,7 @@ type watcher struct {
 }
 
 const watchedEvents = unix.IN_MODIFY | unix.IN_CLOSE_WRITE | unix.IN_ATTRIB | unix.IN_CREATE | unix.IN_DELETE | unix.IN_MOVE |
-	unix.IN_DELETE_SELF | unix.IN_MOVE_SELF
+	unix.IN_DELETE_SELF | unix.IN_MOVE_SELF | unix.IN_OPEN
 
 func (w *watcher) start(dir string) {
 	if fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK); err == nil {
@@ -52,7 +52,7 @@ func (w *watcher) add(name string) {
 	w.paths[descriptor] = name
 }
 
-// changes returns the sorted paths that changed since the last call, and whether that list is complete.
+// changes returns the sorted paths that were changed or opened since the last call, and whether that list is complete.
 func (w *watcher) changes() (paths []string, complete bool) {
 	changed, complete := map[string]bool{}, true
 	buffer := make([]byte, 16<<10)
@@ -70,7 +70,9 @@ func (w *watcher) changes() (paths []string, complete bool) {
 			name := bytes.TrimRight(events.Next(int(event.Len)), "\x00")
 			watched, known := w.paths[int(event.Wd)] // an overflow of the queue has no descriptor
 			complete = complete && known && err == nil
-			changed[path.Join(".", watched, string(name))] = true
+			if event.Mask != unix.IN_OPEN|unix.IN_ISDIR { // listing a directory is no reason to scan everything below it
+				changed[path.Join(".", watched, string(name))] = true
+			}
 			if event.Mask&unix.IN_IGNORED != 0 {
 				delete(w.paths, int(event.Wd))
 			}

@@ -1,11 +1,17 @@
-// Package checkout prepares the source of a Unit for its driver, and compares sources across revisions.
+// Package checkout gives a driver call a private copy of its source, and reports where that copy and the Unit's inputs fall
+// short of what the tool uses. Before the call it compares the copy with the user's working tree; afterwards it compares the
+// files that were read with the inputs. It knows no Unit kind: a driver's FileUsage only refines these checks.
+//
+// It also compares sources across revisions.
 package checkout
 
 import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -15,52 +21,124 @@ import (
 
 // Sources serves the driver calls of one run on one environment.
 type Sources struct {
-	*source.Checkouts
+	*source.Revisions
+	Pool        *Pool
 	Environment string
-	Store       *gitstate.Store
-	Drivers     driver.Registry
+	// Exclude holds the Project's checkout.exclude.
+	Exclude []string
+	Store   *gitstate.Store
+	Drivers driver.Registry
 	// Root is the user's worktree, and Env the filtered environment of the job.
 	Root   string
 	Env    []string
 	Masker *driver.Masker
-	Emit   func(report.Event)
+
+	// excluded caches the matches of Exclude by *source.Index.
+	excluded sync.Map
 }
 
-// Open returns a private copy of the whole repository at the Unit's source revision.
-func (s *Sources) Open(ctx context.Context, d driver.Driver, src *resource.Source) (dir string, release func(), err error) {
-	if d.Capabilities().BuildContext {
-		return s.BuildContext(ctx, src.Revision)
-	}
-	return s.Private(ctx, src.Revision, src.Path)
+// A Call is a driver call that needs a source.
+type Call struct {
+	Kind   string
+	Spec   *document.Node
+	Source *resource.Source
+	// TempDir is the call's private directory, which must exist until Close.
+	TempDir string
+	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
+	Warn func(string)
 }
 
-// Prepare makes the checkout in u.SourceDir ready for the driver.
-func (s *Sources) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	src := unit.Source()
-	index, err := s.Index(ctx, src.Revision)
+// A Checkout is the source of one driver call.
+type Checkout struct {
+	sources *Sources
+	call    Call
+	index   *source.Index
+	files   *source.Checkout
+
+	analysis driver.Analysis
+	usage    driver.FileUsage
+	inputs   inputs
+	// prepared holds the files that the prepare commands read.
+	prepared []string
+}
+
+// Begin returns a private copy of the repository at the Unit's source revision. The call must use the returned context, and
+// close the checkout.
+func (s *Sources) Begin(ctx context.Context, call Call) (context.Context, *Checkout, error) {
+	index, err := s.Index(ctx, call.Source.Revision)
 	if err != nil {
-		return err
+		return ctx, nil, err
 	}
-	u.Unlike = index.Unlike
-	u.ExternalInputs = func(ctx context.Context) (string, error) { return s.externalInputs(ctx, unit) }
-	if err := s.runPrepare(ctx, *u, src); err != nil {
-		return err
+	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext}
+	if !request.ExternalLinks {
+		if err := index.CheckSource(call.Source.Path); err != nil {
+			return ctx, nil, err
+		}
 	}
-	if unit.Metadata.Deletion != nil {
-		return nil // a teardown destroys everything anyway
+	c := &Checkout{sources: s, call: call, index: index}
+	c.analysis = s.Drivers.Analyze(call.Kind, driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: call.Spec,
+		Tree: index.FileSystem()})
+	c.usage, c.inputs = c.analysis.Files(), inputsOf(index, call.Source, c.analysis.ExternalInputs())
+	request.Omit = c.omissions()
+	if ctx, c.files, err = s.Pool.acquire(ctx, request); err != nil {
+		return ctx, nil, err
 	}
-	return s.checkUntracked(ctx, *u, index)
+	return ctx, c, nil
+}
+
+// Whole returns a private copy of a revision with all its files and links, like a Git checkout.
+func (s *Sources) Whole(ctx context.Context, revision string) (*source.Checkout, error) {
+	index, err := s.Index(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	_, files, err := s.Pool.acquire(ctx, source.Request{Index: index, ExternalLinks: true})
+	return files, err
+}
+
+// Dir returns the absolute path of the repository root in the checkout.
+func (c *Checkout) Dir() string { return c.files.Dir() }
+
+// Close warns about files that the call read although they are not inputs, and releases the checkout.
+func (c *Checkout) Close() {
+	defer c.files.Release()
+	if c.call.Warn == nil {
+		return
+	}
+	read, observed := c.files.Reads()
+	if !observed {
+		c.sources.Pool.noteOnce(report.ReadsUnobserved{})
+		return
+	}
+	c.checkReads(read)
+	c.suggestExclusions(read)
+}
+
+// Prepare makes the checkout ready for the driver.
+func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
+	u.Unlike = c.index.Unlike
+	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
+	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
+		err := c.runPrepare(ctx, *u, scripts)
+		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
+		if err != nil && c.call.Warn != nil {
+			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return c.CheckWorktree(ctx)
 }
 
 // runPrepare runs the commands of spec.prepare in the Unit's checkout, under the same rules as a driver's tools.
-func (s *Sources) runPrepare(ctx context.Context, u driver.Unit, src *resource.Source) error {
-	scripts := resource.SettingsOf(u.Spec).Prepare
+func (c *Checkout) runPrepare(ctx context.Context, u driver.Unit, scripts []string) error {
 	for i, script := range scripts {
 		command := driver.Command{
 			Name: fmt.Sprintf("prepare command %d of %d", i+1, len(scripts)),
 			Path: "sh", Args: []string{"-e", "-c", script}, Install: "spec.prepare needs a POSIX shell in PATH",
-			Dir: filepath.Join(u.SourceDir, filepath.FromSlash(src.Path)), Env: u.Env.Apply(s.Env),
-			Log: u.Log, Mask: s.Masker, ReadOnly: true,
+			Dir: filepath.Join(u.SourceDir, filepath.FromSlash(c.call.Source.Path)), Env: u.Env.Apply(c.sources.Env),
+			Log: u.Log, Mask: c.sources.Masker, ReadOnly: true,
 		}
 		_, _ = fmt.Fprintln(u.Log, "RUN     "+command.Name)
 		if err := command.Run(ctx); err != nil {

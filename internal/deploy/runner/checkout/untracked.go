@@ -1,62 +1,127 @@
 package checkout
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// checkUntracked refuses a Unit that lists a directory which has only untracked files in the user's working tree, such as
-// the output of an earlier job step. The tool would find nothing there and destroy the resources made from those files.
-// If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers. A single file is a warning
-// too: either it is optional, or the tool fails without it.
-func (s *Sources) checkUntracked(ctx context.Context, u driver.Unit, index *source.Index) error {
-	for _, read := range s.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: index.FileSystem()}).Files().Reads {
-		visible := contentFiles(read, u.SourceDir)
-		missing, err := s.uncommitted(ctx, slices.DeleteFunc(contentFiles(read, s.Root), func(file string) bool {
-			_, found := slices.BinarySearch(visible, file)
-			return found
-		}))
-		if err != nil {
-			return err
+// checkUntracked looks for untracked files that the tool would use, such as the output of an earlier job step.
+func (c *Checkout) checkUntracked(w worktree) error {
+	reported, err := c.checkExpressions(w)
+	if err != nil {
+		return err
+	}
+	candidates := slices.Clone(c.inputs.external)
+	for _, dir := range c.inputDirs() {
+		candidates = append(candidates, w.entries(dir)...)
+	}
+	if c.usage.Needs == nil {
+		candidates = append(candidates, c.namedBySpec()...)
+	}
+	var optional []driver.LocalFile
+	var required []string
+	for _, file := range w.lacking(candidates) {
+		switch need := c.needs(file); {
+		case need == driver.Required:
+			required = append(required, file.Path)
+		case need == driver.Optional && !reported.Overlaps(file.Path):
+			optional = append(optional, file)
+		}
+	}
+	c.warnUntracked(optional)
+	if len(required) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the tool loads untracked files, which the Unit's checkout does not have: %s; %s",
+		wording.Some(required, 3), c.remedy("commit them, move their values to the Unit (secrets to spec.secretEnv)", "create them"))
+}
+
+// localState matches the names of caches, settings and leftovers that people and tools keep in a working tree.
+var localState = regexp.MustCompile(`^(\..*|node_modules|__pycache__|venv|charts|Chart\.lock|` +
+	`.*\.(log|pyc|swp|bak|orig|tfstate|backup)|.*~|gha-creds-.*\.json)$`)
+
+// needs asks the driver about a file. If it cannot say, any content may matter.
+func (c *Checkout) needs(file driver.LocalFile) driver.Need {
+	switch name := path.Base(file.Path); {
+	case c.usage.Needs != nil:
+		return c.usage.Needs(file)
+	case !file.Converted && localState.MatchString(name) && name != ".env":
+		return driver.Unneeded
+	}
+	return driver.Optional
+}
+
+func (c *Checkout) warnUntracked(files []driver.LocalFile) {
+	var names []string
+	for _, file := range files {
+		if file.Dir {
+			file.Path += "/"
+		}
+		names = append(names, file.Path)
+	}
+	fix := "commit them"
+	if resource.HasPrepare(c.call.Kind) {
+		fix += ", or build them with spec.prepare"
+	}
+	if len(names) > 0 {
+		c.call.Warn(fmt.Sprintf("it runs without untracked files of the working tree: %s; if it needs them, %s",
+			wording.Some(names, 3), fix))
+	}
+}
+
+// inputDirs returns the Unit's directory, the directories below it that have inputs, and those that are inputs as a whole.
+func (c *Checkout) inputDirs() []string {
+	within := pathsOf(c.inputs.Sorted(), []string{c.inputs.dir})
+	dirs, seen := []string{c.inputs.dir}, map[string]bool{c.inputs.dir: true}
+	for _, name := range c.inputs.Sorted() {
+		for file := range c.index.Below(name) {
+			for dir := path.Dir(file.Path); !seen[dir] && within.Covers(dir); dir = path.Dir(dir) {
+				dirs, seen[dir] = append(dirs, dir), true
+			}
+		}
+	}
+	return dirs
+}
+
+// checkExpressions refuses a Unit that lists a directory which has only untracked files. The tool would find nothing there and
+// destroy the resources made from those files. If only some of the files are untracked, it warns: they may be drafts or an
+// editor's leftovers. A single file is a warning too: either it is optional, or the tool fails without it.
+func (c *Checkout) checkExpressions(w worktree) (reported *source.Paths, _ error) {
+	reported = &source.Paths{}
+	for _, read := range c.usage.Reads {
+		var missing []string
+		for _, file := range w.lacking(contentFiles(read, w.root)) {
+			missing = append(missing, file.Path)
 		}
 		if len(missing) == 0 {
 			continue
 		}
-		const fix = "commit them, build them with spec.prepare, or remove them from the working tree"
-		problem := fmt.Sprintf("%s reads untracked files, which the Unit's checkout does not have: %s", read.Location, wording.Some(missing, 3))
-		if read.Listing && len(visible) == 0 {
-			return fmt.Errorf("%s; %s", problem, fix)
+		problem := fmt.Sprintf("%s reads untracked files, which the Unit's checkout does not have: %s; %s",
+			read.Location, wording.Some(missing, 3), c.remedy("commit them", "build them"))
+		if read.Listing && len(contentFiles(read, c.Dir())) == 0 {
+			return nil, errors.New(problem)
 		}
-		s.Emit(report.Problem{Severity: report.Warning, Unit: u.QualifiedName, Message: problem, Fix: fix})
+		c.call.Warn(problem)
+		reported.Add(missing...)
 	}
-	return nil
+	return reported, nil
 }
 
-// uncommitted drops the files that HEAD has: a Unit may be pinned to a commit from before they were added.
-func (s *Sources) uncommitted(ctx context.Context, files []string) ([]string, error) {
-	if len(files) == 0 {
-		return nil, nil
+// remedy lists the ways out of a refusal. It mentions spec.prepare only for kinds that have it.
+func (c *Checkout) remedy(first, verb string) string {
+	if resource.HasPrepare(c.call.Kind) {
+		first += ", " + verb + " with spec.prepare"
 	}
-	head, known := s.Store.Known(ctx, "HEAD")
-	if !known {
-		return files, nil
-	}
-	index, err := s.Index(ctx, head.Revision())
-	if err != nil {
-		return nil, err
-	}
-	return slices.DeleteFunc(files, func(file string) bool {
-		_, committed := index.Real(file)
-		return committed
-	}), nil
+	return first + ", or remove them from the working tree"
 }
 
 // contentFiles returns the sorted files below dir that a read matches, without the placeholders that keep an empty

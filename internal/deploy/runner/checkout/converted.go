@@ -1,0 +1,105 @@
+package checkout
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// checkConverted looks for files that Git converted in the working tree, for example by decrypting them with git-crypt. The
+// checkout has them as they were committed. A filtered file that the tool is known to read is an error.
+func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
+	attributes, certain := c.index.Attributes(), c.certainReads()
+	smudges := map[string]bool{}
+	var optional, required []string
+	for _, name := range pathsOf(c.inputs.Sorted(), certain.Sorted()).Sorted() {
+		for committed := range c.index.Below(name) {
+			conversion := attributes.Of(committed.Path)
+			if _, asked := smudges[conversion.Filter]; !asked && conversion.Filter != "" {
+				smudges[conversion.Filter] = c.sources.Store.Clone.Smudges(ctx, conversion.Filter)
+			}
+			filtered, read := smudges[conversion.Filter], certain.Covers(committed.Path)
+			if !filtered && (!read || conversion.Builtin == "") {
+				continue
+			}
+			file, differs := w.converted(committed)
+			switch {
+			case !differs:
+			case !filtered:
+				optional = append(optional, fmt.Sprintf("%s (%s)", file.Path, conversion.Builtin))
+			case read || c.needs(file) == driver.Required:
+				required = append(required, fmt.Sprintf("%s (filter=%s)", file.Path, conversion.Filter))
+			case c.needs(file) == driver.Optional:
+				optional = append(optional, fmt.Sprintf("%s (filter=%s)", file.Path, conversion.Filter))
+			}
+		}
+	}
+	fix := "commit them without the conversion"
+	if resource.HasPrepare(c.call.Kind) {
+		fix = "convert them with spec.prepare, or " + fix
+	}
+	const problem = "files that Git converts in the working tree, but the Unit's checkout has them as they were committed"
+	if len(optional) > 0 {
+		c.call.Warn(fmt.Sprintf("it may use %s: %s; if that matters, %s", problem, wording.Some(optional, 3), fix))
+	}
+	if len(required) > 0 {
+		return fmt.Errorf("the tool reads %s: %s; %s", problem, wording.Some(required, 3), fix)
+	}
+	return nil
+}
+
+// certainReads returns the committed files that static analysis shows the tool to read.
+func (c *Checkout) certainReads() *source.Paths {
+	names := slices.Clone(c.inputs.external)
+	for _, read := range c.usage.Reads {
+		names = append(names, read.Matches(c.index.FileSystem())...)
+	}
+	if c.usage.Needs == nil {
+		names = append(names, c.namedBySpec()...)
+	}
+	if c.analysis.Loads != nil {
+		entries, _ := c.index.FileSystem().ReadDir(c.inputs.dir) // the driver reports a source that is not a directory
+		for _, entry := range entries {
+			if c.analysis.Loads(entry.Name()) {
+				names = append(names, path.Join(c.inputs.dir, entry.Name()))
+			}
+		}
+	}
+	certain := &source.Paths{}
+	for _, name := range names {
+		if real, exists := c.index.Real(name); exists {
+			if file, _ := c.index.Entry(real); file.Mode != source.ModeDir {
+				certain.Add(real)
+			}
+		}
+	}
+	return certain
+}
+
+// converted returns the working tree's version of a file if it is neither HEAD's nor the pinned one, and prepare has not
+// replaced the checkout's.
+func (w worktree) converted(committed source.File) (file driver.LocalFile, differs bool) {
+	file, exists := w.file(committed.Path)
+	if !exists || file.Dir || committed.Symlink() || w.head() == nil {
+		return file, false
+	}
+	info, err := os.Lstat(filepath.Join(w.checkout.Dir(), file.Path))
+	if err != nil || info.ModTime().Unix() != source.FileTime {
+		return file, false
+	}
+	file.Converted = true
+	local, err := file.Read()
+	return file, err == nil && !slices.ContainsFunc([]*source.Index{w.head(), w.checkout.index}, func(index *source.Index) bool {
+		stored, err := index.FileSystem().ReadFile(file.Path)
+		return err != nil || bytes.Equal(local, stored)
+	})
+}

@@ -1,0 +1,79 @@
+package checkout
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+)
+
+// withoutIdleCopies drops the files that were read only because a tool copied a directory around the Unit's inputs and then
+// ignored them, as Terragrunt does with the other modules beside the one that it runs. A file stays if any copy of it was read.
+func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
+	if len(missed) == 0 {
+		return nil
+	}
+	byName := map[string][]string{}
+	for _, file := range missed {
+		byName[path.Base(file)] = append(byName[path.Base(file)], file)
+	}
+	surrounds := map[treeCopy]bool{}
+	copied, used := map[string]bool{}, map[string]bool{}
+	c.eachNewFile(func(name string, entry fs.DirEntry) {
+		for _, original := range byName[entry.Name()] {
+			tree := copyOf(original, name)
+			if _, known := surrounds[tree]; !known {
+				surrounds[tree] = c.surroundsInput(tree, read)
+			}
+			if !surrounds[tree] {
+				continue
+			}
+			if info, err := entry.Info(); err == nil {
+				copied[original] = true
+				used[original] = used[original] || platform.AccessTime(info).After(platform.ChangeTime(info))
+			}
+		}
+	})
+	return slices.DeleteFunc(missed, func(file string) bool { return copied[file] && !used[file] })
+}
+
+// eachNewFile visits the regular files that the call has left in its directories.
+func (c *Checkout) eachNewFile(visit func(name string, entry fs.DirEntry)) {
+	for _, root := range []string{c.Dir(), c.call.TempDir} {
+		// The files of an unreadable directory count as absent.
+		_ = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.Type().IsRegular() {
+				if _, committed := c.index.Entry(name); !committed || root != c.Dir() {
+					visit(path.Join(filepath.ToSlash(root), name), entry)
+				}
+			}
+			return nil
+		})
+	}
+}
+
+// A treeCopy pairs a directory of the repository with the absolute path of its supposed copy.
+type treeCopy struct{ from, to string }
+
+// copyOf returns the largest directory that could have been copied to turn original into duplicate.
+func copyOf(original, duplicate string) treeCopy {
+	for original != "." && path.Base(original) == path.Base(duplicate) {
+		original, duplicate = path.Dir(original), path.Dir(duplicate)
+	}
+	return treeCopy{original, duplicate}
+}
+
+// surroundsInput reports whether the whole directory was read, and an input below it has a counterpart in the copy.
+func (c *Checkout) surroundsInput(tree treeCopy, read []string) bool {
+	return allRead(c.index, tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
+		below, err := filepath.Rel(tree.from, file)
+		if err != nil || !filepath.IsLocal(below) || !c.inputs.Covers(file) {
+			return false
+		}
+		_, err = os.Lstat(filepath.Join(tree.to, below))
+		return err == nil
+	})
+}

@@ -1,0 +1,119 @@
+package checkout
+
+import (
+	"encoding/json"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// checkReads warns about the files that were read although a change to them would not redeploy the Unit.
+func (c *Checkout) checkReads(read []string) {
+	src, incidental := c.call.Source, pathsOf(c.usage.Incidental)
+	if src.Inputs != nil && len(src.Inputs) == 0 { // the user has said that no file of the directory counts
+		incidental.Add(c.inputs.dir)
+	}
+	missed := slices.DeleteFunc(slices.Clone(read), func(file string) bool {
+		_, byPrepare := slices.BinarySearch(c.prepared, file)
+		return c.inputs.Covers(file) || isMetadata(file) || incidental.Covers(file) && !byPrepare
+	})
+	if missed = c.withoutIdleCopies(missed, read); len(missed) == 0 {
+		return
+	}
+	if scanned(missed, read, c.index) {
+		c.call.Warn("it read the whole repository, so its inputs cannot be checked; list the files that it depends on in source.extraInputs")
+		return
+	}
+	verb := "is not an input, so a change to it"
+	if len(missed) > 1 {
+		verb = "are not inputs, so a change to them"
+	}
+	c.call.Warn(fmt.Sprintf("it read %s, which %s does not redeploy the Unit; set in spec.source: extraInputs: %s",
+		wording.Some(missed, 3), verb, flowList(src.ExtraInputs, c.summarize(missed, read))))
+}
+
+// metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.
+var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.gitattributes|\.gitkeep|\.editorconfig|\.tool-versions|` +
+	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
+
+func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
+
+// scanned reports whether a tool went through the whole repository. No deployment depends on the Project file.
+func scanned(missed, read []string, index *source.Index) bool {
+	at := slices.IndexFunc(missed, func(file string) bool { return slices.Contains(resource.ProjectFileNames(), path.Base(file)) })
+	return at >= 0 && allRead(index, path.Dir(missed[at]), read)
+}
+
+// allRead reports whether every file below a directory was read, apart from hidden files and metadata, which tools often skip.
+func allRead(index *source.Index, dir string, read []string) bool {
+	for file := range index.Below(dir) {
+		_, wasRead := slices.BinarySearch(read, file.Path)
+		hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, dir+"/"), "/.")
+		if !wasRead && !hidden && !isMetadata(file.Path) && !file.Symlink() && file.Mode != source.ModeSubmodule {
+			return false
+		}
+	}
+	return true
+}
+
+// maxSuggested is the length from which a list of paths is shortened by naming their directories.
+const maxSuggested = 8
+
+// summarize returns a short list of paths that covers the files. A directory that was read in full stands for its files,
+// which also covers those that are added later.
+func (c *Checkout) summarize(files, read []string) []string {
+	count := map[string]int{}
+	for _, file := range files {
+		for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
+			count[dir]++
+		}
+	}
+	covering := pathsOf(files)
+	for dir, n := range count {
+		if n > 1 && allRead(c.index, dir, read) {
+			covering.Add(dir)
+		}
+	}
+	for {
+		paths, deepest := covering.Sorted(), 0
+		for _, name := range paths {
+			deepest = max(deepest, strings.Count(name, "/"))
+		}
+		if len(paths) <= maxSuggested || deepest == 0 {
+			return paths
+		}
+		for _, name := range paths {
+			if strings.Count(name, "/") == deepest {
+				covering.Add(path.Dir(name))
+			}
+		}
+	}
+}
+
+var (
+	globLiteral = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]")
+	// plainScalar matches paths that YAML reads as strings without quotes.
+	plainScalar = regexp.MustCompile(`^[A-Za-z_][\w./-]*$`)
+	yamlKeyword = regexp.MustCompile(`^(?i:true|false|yes|no|on|off|null)$`)
+)
+
+// flowList returns a YAML list of the existing globs, followed by globs for the paths.
+func flowList(globs, paths []string) string {
+	items := slices.Clone(globs)
+	for _, name := range paths {
+		items = append(items, globLiteral.Replace(name))
+	}
+	for i, item := range items {
+		if !plainScalar.MatchString(item) || yamlKeyword.MatchString(item) {
+			quoted, _ := json.Marshal(item) //nolint:errchkjson // a string is always valid
+			items[i] = string(quoted)
+		}
+	}
+	return "[" + strings.Join(items, ", ") + "]"
+}

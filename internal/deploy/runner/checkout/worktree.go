@@ -1,0 +1,140 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// CheckWorktree names the content of the user's working tree that the tool would use but that the checkout lacks. It returns an
+// error if the result would be wrong without it, and warns otherwise.
+func (c *Checkout) CheckWorktree(ctx context.Context) error {
+	if c.call.Warn == nil || c.sources.Root == "" {
+		return nil
+	}
+	w := c.worktree(ctx)
+	return errors.Join(c.checkUntracked(w), c.checkConverted(ctx, w))
+}
+
+// A worktree is the user's working tree, compared with one checkout.
+type worktree struct {
+	root     string
+	checkout *Checkout
+	// head returns the tree of HEAD, or nil.
+	head func() *source.Index
+	// unignored returns the paths that Git does not ignore, or nil if they are unknown.
+	unignored func() *source.Paths
+}
+
+func (c *Checkout) worktree(ctx context.Context) worktree {
+	s := c.sources
+	return worktree{root: s.Root, checkout: c,
+		head: sync.OnceValue(func() *source.Index {
+			head, known := s.Store.Known(ctx, "HEAD")
+			if !known {
+				return nil
+			}
+			index, _ := s.Index(ctx, head.Revision()) // without it, more files count as untracked
+			return index
+		}),
+		unignored: sync.OnceValue(func() *source.Paths {
+			files, err := s.Store.Clone.WorktreeFiles(ctx)
+			if err != nil {
+				return nil
+			}
+			defer func() { _ = files.Close() }()
+			paths := &source.Paths{}
+			for _, file := range files.Files("") {
+				paths.Add(file.Path)
+			}
+			return paths
+		})}
+}
+
+// lacking returns the sorted paths that only the working tree has. Those of HEAD do not count: a Unit may be pinned to a commit
+// from before they were added.
+func (w worktree) lacking(names []string) (files []driver.LocalFile) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if _, committed := w.checkout.index.Real(name); committed || w.root == "" {
+			continue
+		}
+		file, exists := w.file(name)
+		if _, err := os.Lstat(filepath.Join(w.checkout.Dir(), name)); !exists || err == nil {
+			continue
+		}
+		if head := w.head(); head != nil {
+			if _, committed := head.Real(name); committed {
+				continue
+			}
+		}
+		files = append(files, file)
+	}
+	return files
+}
+
+// file describes a regular file or a directory with content.
+func (w worktree) file(name string) (_ driver.LocalFile, exists bool) {
+	at := filepath.Join(w.root, name)
+	info, err := os.Stat(at)
+	if err != nil {
+		return driver.LocalFile{}, false
+	}
+	return driver.LocalFile{
+		Path: name, Dir: info.IsDir(),
+		Read:    func() ([]byte, error) { return os.ReadFile(at) },
+		Ignored: func() bool { return w.unignored() != nil && !w.unignored().Overlaps(name) },
+	}, info.Mode().IsRegular() || info.IsDir() && len(w.entries(name)) > 0
+}
+
+// entries returns the paths in a directory.
+func (w worktree) entries(dir string) (names []string) {
+	entries, _ := os.ReadDir(filepath.Join(w.root, dir)) // a sparse or older working tree may lack it
+	for _, entry := range entries {
+		if entry.Name() != ".git" {
+			names = append(names, path.Join(dir, entry.Name()))
+		}
+	}
+	return names
+}
+
+// named returns the paths, from the repository root, that the words of shell commands would mean in source.path.
+func (c *Checkout) named(texts []string) (names []string) {
+	for _, text := range texts {
+		for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n\"'`;=|&()<>,@", r) }) {
+			word, _, _ = strings.Cut(word, "/*")
+			if name := path.Join(c.inputs.dir, word); !path.IsAbs(word) && fs.ValidPath(name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// stringsIn returns the strings of a spec that may name files.
+func stringsIn(n *document.Node) (texts []string) {
+	if text := n.Str(); text != "" {
+		return []string{text}
+	}
+	for _, item := range n.Items() {
+		texts = append(texts, stringsIn(item)...)
+	}
+	for _, field := range n.Fields() {
+		texts = append(texts, stringsIn(field.Value)...)
+	}
+	return texts
+}
+
+// namedBySpec returns the paths that the Unit's own settings may mean.
+func (c *Checkout) namedBySpec() []string {
+	return c.named(stringsIn(c.call.Spec.Without("source").Without("resolvedInputs")))
+}

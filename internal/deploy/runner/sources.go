@@ -1,0 +1,30 @@
+package runner
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// sources returns the checkouts of an environment's Units. open reads the tree of a revision.
+func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, revision string) (*source.Index, error)) *checkout.Sources {
+	return &checkout.Sources{Revisions: source.NewRevisions(open), Pool: e.checkouts, Environment: s.Environment,
+		Exclude: s.Project.CheckoutExclude, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env, Masker: e.Masker}
+}
+
+// sourceWarnings returns checkout.Call.Warn for a task. A teardown destroys everything anyway, and the source of a payload
+// was checked when it was rendered.
+func (w *Session) sourceWarnings(t Task) func(string) {
+	if t.previous || t.Unit.Metadata.Deletion != nil || w.executor.Drivers.Materializer(t.Unit.Kind) != nil {
+		return nil
+	}
+	return func(message string) {
+		w.executor.Emit(report.Problem{Severity: report.Warning, Unit: t.Unit.Name, Message: message})
+		if t.sourceWarning != nil {
+			t.sourceWarning(message)
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package source
+
+import (
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+)
+
+// Reads returns the sorted files of the tree that have been read, and not rewritten, since Acquire. It relies on access times,
+// so it covers every process at no cost to them. observed is false if the file system does not record them.
+func (c *Checkout) Reads() (files []string, observed bool) {
+	if !c.pool.recordsReads() {
+		return nil, false
+	}
+	c.files.collect()
+	candidates := maps.Keys(c.files.touched)
+	if c.files.current == nil {
+		candidates = maps.Keys(c.files.written)
+	}
+	for name := range candidates {
+		if c.wasRead(name) {
+			files = append(files, name)
+		}
+	}
+	slices.Sort(files)
+	return files, true
+}
+
+func (c *Checkout) wasRead(name string) bool {
+	last, written := c.files.written[name]
+	if !written {
+		return false
+	}
+	info, err := os.Lstat(filepath.Join(c.Dir(), name))
+	return err == nil && os.SameFile(info, last.info) && info.ModTime().Equal(last.info.ModTime()) &&
+		platform.AccessTime(info).After(platform.AccessTime(last.info))
+}
+
+// probeAccessTimes reports whether reading a file in dir updates its access time. A mount with noatime does not.
+func probeAccessTimes(dir string) bool {
+	probe, err := os.CreateTemp(dir, "probe-")
+	if err != nil {
+		return false
+	}
+	defer func() { _ = os.Remove(probe.Name()) }() // otherwise it is removed with dir
+	_, err = probe.WriteString("probe")
+	if errors.Join(err, probe.Close(), os.Chtimes(probe.Name(), time.Unix(unreadTime, 0), time.Unix(FileTime, 0))) != nil {
+		return false
+	}
+	if _, err := os.ReadFile(probe.Name()); err != nil {
+		return false
+	}
+	info, err := os.Lstat(probe.Name())
+	return err == nil && platform.AccessTime(info).Unix() > FileTime
+}
