@@ -48,6 +48,9 @@ func (w *Session) outputsFor(t Task, log io.Writer) secrets.OutputFunc {
 			}
 			return secrets.Output{Unknown: true}, nil
 		}
+		if errors.Is(err, errNoOutput) && t.Unit.Metadata.Deletion != nil {
+			err = fmt.Errorf("%w; the teardown needs it too, so declare it there until this Unit is gone", err)
+		}
 		return output, err
 	}
 }

@@ -131,3 +131,14 @@ func TestUnusableInputsAreRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestPlanCommandNeedsALastValueOfEachSecret(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[string]string{expression.Placeholder: "skipped, because it needs PGPASSWORD", "last-value": "it ran"} {
+		d, u := fixture(t, "secretEnv: {PGPASSWORD: {fromOutput: {unit: db, name: password}}}", "plan", "echo it ran")
+		u.Secrets = driver.Secrets{document.As[spec](u.Spec).SecretEnv[0].Value: {Value: document.NewString(value), Unknown: true}}
+		if got, err := d.Plan(t.Context(), u); err != nil || !strings.Contains(got.Text, want) {
+			t.Errorf("%s: want %q, got %q and the error %v", value, want, got.Text, err)
+		}
+	}
+}

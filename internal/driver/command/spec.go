@@ -71,10 +71,15 @@ func names[T any](table document.Table[T]) (all []string) {
 func inputPointer(name string) string { return "/inputs/" + document.PointerToken(name) }
 
 // unknownVariables returns the variables that have no value until another Unit is applied.
-func (s spec) unknownVariables(driver.Unit) (unknown []string) {
+func (s spec) unknownVariables(u driver.Unit) (unknown []string) {
 	for _, input := range s.Inputs {
 		if len(expression.Placeholders(input.Value)) > 0 {
 			unknown = append(unknown, input.Name)
+		}
+	}
+	for _, v := range s.SecretEnv {
+		if secret := u.Secrets[v.Value]; secret.Unknown && secret.Text() == expression.Placeholder {
+			unknown = append(unknown, v.Name)
 		}
 	}
 	return unknown

@@ -28,13 +28,19 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 				return err
 			}
 			if !slices.ContainsFunc(allowed, reveals) {
-				return fmt.Errorf("the output %q contains the value of %s, which is a declared secret, so it cannot be recorded; "+
-					"remove the secret from the output or the output from observeOutputs, or allow committing it with the comment "+
-					"# gitopsctr:observe-sensitive %s", output.Name, s.source, output.Name)
+				return refusal(d, output.Name, s.source)
 			}
 		}
 	}
 	return nil
+}
+
+func refusal(d driver.Driver, output, source string) error {
+	remedy := "remove the secret from the output or the output from observeOutputs"
+	if _, canAllow := d.(driver.SecretLister); canAllow {
+		remedy += ", or allow committing it with the comment # gitopsctr:observe-sensitive " + output
+	}
+	return fmt.Errorf("the output %q contains the value of %s, which is a declared secret, so it cannot be recorded; %s", output, source, remedy)
 }
 
 // secretsOf returns the secrets that can reach a Unit's tools: the declared variables of the job, and the values that it has read.
