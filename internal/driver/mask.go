@@ -68,7 +68,13 @@ func SecretForms(value string) []string {
 	if len(strings.TrimSpace(value)) < minSecret {
 		return nil
 	}
-	return append(escapedForms(value), base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value)))
+	forms := append(escapedForms(value), base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value)))
+	// Within a longer text, the encoding depends on the offset. The characters at both ends depend on the neighbours too.
+	for offset := range 3 {
+		encoded := base64.StdEncoding.EncodeToString(append(make([]byte, offset), value...))
+		forms = append(forms, encoded[(offset*8+5)/6:(offset+len(value))*8/6])
+	}
+	return forms
 }
 
 // escapedForms returns a value as it is, and escaped for JSON, HCL and URLs.

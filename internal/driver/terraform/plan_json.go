@@ -20,7 +20,7 @@ func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
 	p.detailed = pl.unit.Reviewer != nil
 	show := pl.cli.jsonStep("show", pl.planFile)
 	show.stdout = w
-	err := pl.cli.runJSON(ctx, show, p.read)
+	err := pl.cli.runJSON(ctx, show, func(a *jsonReader) error { return p.read(a, pl.options.Mask) })
 	pl.options.Mask.Add(p.secrets.values...)
 	if err != nil {
 		var failed *driver.Error
@@ -46,7 +46,7 @@ func newPlan() *plan {
 }
 
 // read decodes the plan field by field.
-func (p *plan) read(a *jsonReader) error {
+func (p *plan) read(a *jsonReader, mask *driver.Masker) error {
 	return a.object("the plan", func(key string) error {
 		switch key {
 		case "terraform_version": // OpenTofu has kept the name
@@ -61,7 +61,7 @@ func (p *plan) read(a *jsonReader) error {
 		case "resource_changes":
 			return a.array(key, func() error {
 				a.allow("the change of a resource")
-				return p.readChange(a)
+				return p.readChange(a, mask)
 			})
 		case "action_invocations":
 			return a.array(key, func() error { return p.readAction(a) })
@@ -70,7 +70,7 @@ func (p *plan) read(a *jsonReader) error {
 		case "planned_values":
 			return p.readOutputTypes(a)
 		case "output_changes":
-			return a.object(key, func(name string) error { return p.readOutput(a, name) })
+			return a.object(key, func(name string) error { return p.readOutput(a, name, mask) })
 		case "configuration":
 			return a.object(key, func(key string) error {
 				if key != "root_module" {
@@ -84,7 +84,7 @@ func (p *plan) read(a *jsonReader) error {
 }
 
 // readChange reads one planned change. Its errors are not wrapped, because they may quote a value.
-func (p *plan) readChange(a *jsonReader) error {
+func (p *plan) readChange(a *jsonReader, mask *driver.Masker) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -94,10 +94,16 @@ func (p *plan) readChange(a *jsonReader) error {
 		return errors.New("resource_changes has an invalid entry")
 	}
 	p.add(&r)
-	if !p.detailed || r.Change == nil {
+	if r.Change == nil || !p.detailed && (r.Change.Actions.NoOp() || r.Change.Before == nil) {
 		return nil
 	}
 	doc, err := document.DecodeLenient("plan.json", raw)
+	if !r.Change.Actions.NoOp() {
+		maskRotated(mask, doc.Path("change", "before"), doc.Path("change", "after"))
+	}
+	if !p.detailed {
+		return nil
+	}
 	if err != nil {
 		return fmt.Errorf("the change of %s is too large or too deeply nested to review", r.Address)
 	}
@@ -144,7 +150,7 @@ func (p *plan) readDrift(a *jsonReader) error {
 	return nil
 }
 
-func (p *plan) readOutput(a *jsonReader, name string) error {
+func (p *plan) readOutput(a *jsonReader, name string, mask *driver.Masker) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -165,6 +171,7 @@ func (p *plan) readOutput(a *jsonReader, name string) error {
 		return fmt.Errorf("the change of the output %q is not a JSON object", name) // not wrapped, it may repeat a value
 	}
 	p.previous[name], p.values[name] = doc.Get("before"), doc.Get("after")
+	maskRotated(mask, p.previous[name], p.values[name])
 	change.Before, change.After = nil, nil
 	p.outputs[name] = change
 	if p.detailed {

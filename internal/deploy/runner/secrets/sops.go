@@ -131,24 +131,32 @@ func encryptedValues(name string, format driver.SopsFormat, encrypted, plain []b
 		values = assignedValues(string(plain))
 	}
 	return slices.DeleteFunc(values, func(value string) bool {
-		shown := regexp.MustCompile(`(?m)(?:^|[\s"'=])` + regexp.QuoteMeta(strings.ToValidUTF8(value, "")) + `(?:$|[\s"',])`)
-		return bytes.Contains(encrypted, []byte(value)) && shown.Match(encrypted)
+		return bytes.Contains(encrypted, []byte(value))
 	})
 }
 
 // assignedValues guesses the values in a text of unknown syntax, such as HCL or dotenv: quoted strings, the right sides of
 // assignments, and whole lines of other text.
 func assignedValues(text string) (values []string) {
+	delimiter := "" // ends the current here document
 	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if line == "" || strings.HasPrefix(line, "#") {
+		switch line = strings.TrimSpace(line); {
+		case delimiter != "" && line == delimiter:
+			delimiter = ""
+			continue
+		case delimiter != "":
+			values = append(values, line)
+			continue
+		case line == "" || strings.HasPrefix(line, "#"):
 			continue
 		}
 		if _, value, assigns := strings.Cut(line, "="); assigns && strings.Trim(value, "=") != "" { // not the padding of base64
 			line = strings.TrimSpace(value)
 		}
 		quoted := quotedString.FindAllStringSubmatch(line, -1)
-		if len(quoted) == 0 && !strings.HasPrefix(line, "<<") {
+		if strings.HasPrefix(line, "<<") {
+			delimiter = strings.TrimLeft(line, "<-")
+		} else if len(quoted) == 0 {
 			values = append(values, strings.Trim(line, "'"))
 		}
 		for _, match := range quoted {
