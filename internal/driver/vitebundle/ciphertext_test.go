@@ -1,0 +1,18 @@
+package vitebundle
+
+import (
+	"testing"
+	"testing/fstest"
+)
+
+func TestCiphertextInABundleIsRefused(t *testing.T) {
+	t.Parallel()
+	for script, refused := range map[string]bool{
+		`const key = "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]"`: true,
+		`const isSealed = text => text.startsWith("ENC[AES256_GCM,")`:       false,
+	} {
+		if err := checkCiphertext(fstest.MapFS{"assets/index.js": {Data: []byte(script)}}); (err != nil) != refused {
+			t.Errorf("%s: want refused %t, got %v", script, refused, err)
+		}
+	}
+}
