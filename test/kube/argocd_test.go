@@ -51,7 +51,7 @@ func TestArgoCD(t *testing.T) {
 	}()
 	set := func(revision, sync, health string) {
 		t.Helper()
-		app := object("{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: web}, spec: {source: {path: x}}, status: {sync: {status: " + sync + ", revision: " + revision + "}, health: {status: " + health + "}}}")
+		app := object("{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: web}, spec: {source: {path: materialized/web}}, status: {sync: {status: " + sync + ", revision: " + revision + "}, health: {status: " + health + "}}}")
 		_, err := c.client.Resource(applications).Namespace(c.namespace).Apply(t.Context(), "web", app, metav1.ApplyOptions{FieldManager: "argocd", Force: true})
 		check(t, err)
 	}

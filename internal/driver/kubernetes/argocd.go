@@ -1,11 +1,8 @@
 package kubernetes
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -30,28 +27,6 @@ type observer struct {
 	timeout         time.Duration
 	read            func(ctx context.Context) (*application, error) // nil without error when there is none
 	every           time.Duration
-}
-
-// An application holds the relevant fields of an Argo CD Application.
-type application struct {
-	Spec *struct {
-		Source  *struct{} `json:"source"`
-		Sources []any     `json:"sources"`
-	} `json:"spec"`
-	Status struct {
-		Sync struct {
-			Status   string `json:"status"`
-			Revision string `json:"revision"`
-		} `json:"sync"`
-		Health struct {
-			Status  string `json:"status"`
-			Message string `json:"message"`
-		} `json:"health"`
-		Conditions []struct {
-			Type    string `json:"type"`
-			Message string `json:"message"`
-		} `json:"conditions"`
-	} `json:"status"`
 }
 
 // observer connects to the Unit's Application.
@@ -88,55 +63,6 @@ func (d *Driver) observer(u driver.Unit) (*observer, error) {
 	return o, nil
 }
 
-func parseApplication(text []byte) (*application, error) {
-	a := &application{}
-	if err := json.Unmarshal(text, a); err != nil {
-		return nil, &driver.Error{Op: "read the Application", Detail: "its JSON cannot be read: " + err.Error(), Err: err}
-	}
-	if a.Spec == nil || a.Spec.Source == nil || a.Spec.Sources != nil {
-		return nil, &driver.Error{Op: "read the Application", Detail: "it does not have exactly one source",
-			Fix: "observe an Application whose spec.source is the desired ref"}
-	}
-	for _, known := range []struct {
-		what, value string
-		values      []string
-	}{
-		{"sync", a.Status.Sync.Status, []string{"", "Synced", "OutOfSync", "Unknown"}},
-		{"health", a.Status.Health.Status, []string{"", "Healthy", "Progressing", "Degraded", "Suspended", "Missing", "Unknown"}},
-	} {
-		if !slices.Contains(known.values, known.value) {
-			return nil, &driver.Error{Op: "read the Application", Detail: fmt.Sprintf("%q is not a known %s status", known.value, known.what)}
-		}
-	}
-	return a, nil
-}
-
-// state summarizes the Application in one line.
-func (a *application) state() string {
-	if a == nil {
-		return "it does not exist"
-	}
-	or := func(text string) string { return cmp.Or(text, "not known yet") }
-	text := fmt.Sprintf("sync %s, health %s, at revision %s", or(a.Status.Sync.Status), or(a.Status.Health.Status),
-		or(a.Status.Sync.Revision))
-	if a.Status.Health.Message != "" {
-		text += "; " + a.Status.Health.Message
-	}
-	for _, c := range a.Status.Conditions {
-		text += "; " + c.Type + ": " + c.Message
-	}
-	return text
-}
-
-// delivered reports whether the Application has deployed the Unit's manifests: those of the desired revision, or of another commit of
-// the ref that has the same ones.
-func (a *application) delivered(ctx context.Context, u driver.Unit) (bool, error) {
-	if a == nil || a.Status.Sync.Status != "Synced" || a.Status.Health.Status != "Healthy" {
-		return false, nil
-	}
-	return sameManifests(ctx, u, a.Status.Sync.Revision)
-}
-
 func sameManifests(ctx context.Context, u driver.Unit, revision string) (bool, error) {
 	if revision == "" || revision == u.DesiredRevision || u.SameAt == nil {
 		return revision != "" && revision == u.DesiredRevision, nil
@@ -152,16 +78,11 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	}
 	op := "wait for the Application " + o.namespace + "/" + o.name
 	err = o.until(ctx, u, op, func(a *application) (bool, error) {
-		done, err := a.delivered(ctx, u)
-		if done || err != nil || a == nil || a.Status.Health.Status != "Degraded" {
-			return done, err
+		at, err := a.progress(ctx, u)
+		if failure := at.failure(); failure != "" {
+			return false, &driver.Error{Op: op, Detail: failure + ": " + a.state(u), Fix: "fix the cause; the manifests are published"}
 		}
-		// An older revision may be degraded by a problem that the new one fixes.
-		if ours, err := sameManifests(ctx, u, a.Status.Sync.Revision); err != nil || !ours {
-			return false, err
-		}
-		return false, &driver.Error{Op: op, Detail: "it is degraded: " + a.state(),
-			Fix: "fix the cause; the manifests are published"}
+		return at == delivered, err
 	})
 	if err != nil {
 		return driver.Result{}, err
@@ -195,7 +116,7 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, done fun
 		if ended, err := done(a); ended || err != nil {
 			return err
 		}
-		state := a.state()
+		state := a.state(u)
 		if state != logged {
 			_, _ = fmt.Fprintf(u.Log, "waiting for the Application %s: %s\n", o.name, state)
 			logged = state
@@ -203,7 +124,7 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, done fun
 		if time.Since(begun) >= o.timeout {
 			return &driver.Error{Op: op, Pointer: "/delivery/observer/timeoutSeconds",
 				Detail: fmt.Sprintf("not within %s: %s", o.timeout, state),
-				Fix:    "check that the Application tracks the desired branch, or raise timeoutSeconds"}
+				Fix:    "check that the Application tracks the path " + payloadPath(u) + " of the desired branch, or raise timeoutSeconds"}
 		}
 		select {
 		case <-ctx.Done():
@@ -223,10 +144,10 @@ func (d *Driver) verifyApplication(ctx context.Context, u driver.Unit) (driver.D
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	if same, err := a.delivered(ctx, u); same || err != nil {
+	if at, err := a.progress(ctx, u); at == delivered || err != nil {
 		return driver.Drift{}, err
 	}
-	text := "The Application " + o.name + " has not delivered the manifests: " + a.state() + "\n"
+	text := "The Application " + o.name + " has not delivered the manifests: " + a.state(u) + "\n"
 	_, _ = fmt.Fprint(u.Log, text)
 	return driver.Drift{Drifted: true, Text: text,
 		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.namespace + "/" + o.name, Action: "update"}}}}, nil

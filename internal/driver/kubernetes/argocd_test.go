@@ -29,7 +29,7 @@ type argocd struct {
 
 // healthy is an Application that has delivered a revision.
 func healthy(revision string) string {
-	return `200 {"spec": {"source": {"path": "x"}}, "status": {"sync": {"status": "Synced", "revision": "` + revision + `"}, "health": {"status": "Healthy"}}}`
+	return `200 {"spec": {"source": {"path": "materialized/web"}}, "status": {"sync": {"status": "Synced", "revision": "` + revision + `"}, "health": {"status": "Healthy"}}}`
 }
 
 func newArgoCD(t *testing.T, answers ...string) *argocd {
@@ -79,7 +79,7 @@ func observed(t *testing.T, log io.Writer) driver.Unit {
 	t.Helper()
 	spec, err := document.Decode("spec.yaml", []byte("delivery: {mode: external, observer: {type: argocd, access: api, application: web, applicationNamespace: shop, argocdContext: ci, timeoutSeconds: 60}}\n"))
 	check(t, err)
-	return driver.Unit{Kind: Kind, Spec: spec, DesiredRevision: strings.Repeat("a", 40), Log: log}
+	return driver.Unit{Kind: Kind, QualifiedName: "web", Spec: spec, DesiredRevision: strings.Repeat("a", 40), Log: log}
 }
 
 // TestArgoCDServer waits for an Application by the API of the Argo CD server.
@@ -98,7 +98,6 @@ func TestArgoCDServer(t *testing.T) {
 		"server is restarted meanwhile":  {answers: []string{progressing, "gone", "503 busy", healthy(revision)}},
 		"server is broken":               {answers: []string{`500 {"message": "no database"}`}, fails: "the server answered 500 Internal Server Error: no database"},
 		"answer is no JSON":              {answers: []string{"200 <html>"}, fails: "its JSON cannot be read"},
-		"several sources":                {answers: []string{`200 {"spec": {"sources": [{}, {}]}}`}, fails: "it does not have exactly one source"},
 		"unknown health":                 {answers: []string{strings.Replace(healthy(revision), "Healthy", "Fine", 1)}, fails: `"Fine" is not a known health status`},
 		"degraded":                       {answers: []string{strings.Replace(healthy(revision), "Healthy", "Degraded", 1)}, fails: "it is degraded"},
 		"token has expired":              {login: []string{"TOKEN", "canary-of-last-year"}, fails: "401 Unauthorized: invalid session: token has expired; log in again"},

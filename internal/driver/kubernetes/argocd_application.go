@@ -1,0 +1,234 @@
+package kubernetes
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// An application holds the relevant fields of an Argo CD Application.
+type application struct {
+	Spec *argoSources `json:"spec"`
+	// Operation is set from the request of a sync until its end.
+	Operation *struct{} `json:"operation"`
+	Status    struct {
+		// Sync is the result of the last comparison, which precedes the sync.
+		Sync struct {
+			argoRevisions
+			Status     string      `json:"status"`
+			ComparedTo argoSources `json:"comparedTo"`
+		} `json:"sync"`
+		// Health leaves out hooks.
+		Health struct {
+			Status  string `json:"status"`
+			Message string `json:"message"`
+		} `json:"health"`
+		Conditions []struct {
+			Type    string `json:"type"`
+			Message string `json:"message"`
+		} `json:"conditions"`
+		OperationState syncOperation `json:"operationState"`
+		ReconciledAt   time.Time     `json:"reconciledAt"`
+		SourceType     string        `json:"sourceType"`
+		SourceTypes    []string      `json:"sourceTypes"`
+	} `json:"status"`
+}
+
+// A syncOperation is the running or last sync of an Application.
+type syncOperation struct {
+	Phase     string `json:"phase"`
+	Message   string `json:"message"`
+	Operation struct {
+		Sync struct {
+			argoRevisions
+			DryRun bool `json:"dryRun"`
+		} `json:"sync"`
+	} `json:"operation"`
+	SyncResult argoRevisions `json:"syncResult"`
+	FinishedAt time.Time     `json:"finishedAt"`
+}
+
+// argoSources are the sources of an Application. Argo CD ignores Source if there are Sources.
+type argoSources struct {
+	Source  argoSource   `json:"source"`
+	Sources []argoSource `json:"sources"`
+}
+
+type argoSource struct {
+	Path      string `json:"path"`
+	Directory struct {
+		Recurse bool `json:"recurse"`
+	} `json:"directory"`
+}
+
+func (s argoSources) all() []argoSource { return oneOrMany(s.Source, s.Sources) }
+
+// argoRevisions has one revision for each source.
+type argoRevisions struct {
+	Revision  string   `json:"revision"`
+	Revisions []string `json:"revisions"`
+}
+
+func (r argoRevisions) all() []string { return oneOrMany(r.Revision, r.Revisions) }
+
+func oneOrMany[T comparable](one T, many []T) []T {
+	if len(many) > 0 {
+		return many
+	}
+	return []T{one}
+}
+
+// ofSource returns the entry for a source, or "" if Argo CD has not reported it yet.
+func ofSource(entries []string, source int) string {
+	if source < len(entries) {
+		return entries[source]
+	}
+	return ""
+}
+
+func parseApplication(text []byte) (*application, error) {
+	a := &application{}
+	if err := json.Unmarshal(text, a); err != nil {
+		return nil, &driver.Error{Op: "read the Application", Detail: "its JSON cannot be read: " + err.Error(), Err: err}
+	}
+	if a.Spec == nil {
+		return nil, &driver.Error{Op: "read the Application", Detail: "it has no spec"}
+	}
+	for _, known := range []struct {
+		what, value string
+		values      []string
+	}{
+		{"sync", a.Status.Sync.Status, []string{"", "Synced", "OutOfSync", "Unknown"}},
+		{"health", a.Status.Health.Status, []string{"", "Healthy", "Progressing", "Degraded", "Suspended", "Missing", "Unknown"}},
+	} {
+		if !slices.Contains(known.values, known.value) {
+			return nil, &driver.Error{Op: "read the Application", Detail: fmt.Sprintf("%q is not a known %s status", known.value, known.what)}
+		}
+	}
+	return a, nil
+}
+
+// A progress says how far an Application is with a Unit's manifests.
+type progress int
+
+const (
+	pending progress = iota
+	delivered
+	syncFailed
+	degraded
+)
+
+// failure describes a state that waiting will not change, or returns "".
+func (p progress) failure() string {
+	return map[progress]string{syncFailed: "its sync has failed", degraded: "it is degraded"}[p]
+}
+
+// progress judges the Application. Any commit of the desired branch with the Unit's manifests counts as its revision.
+func (a *application) progress(ctx context.Context, u driver.Unit) (progress, error) {
+	if a == nil || a.syncing() || !a.comparedToSpec() {
+		return pending, nil
+	}
+	for _, source := range a.sourcesOf(u) {
+		if at, err := a.progressOf(ctx, u, source); at != pending || err != nil {
+			return at, err
+		}
+	}
+	return pending, nil
+}
+
+func (a *application) progressOf(ctx context.Context, u driver.Unit, source int) (progress, error) {
+	status, last := a.Status, a.Status.OperationState
+	compared := ofSource(status.Sync.all(), source)
+	if ours, err := sameManifests(ctx, u, compared); err != nil || !ours {
+		return pending, err
+	}
+	attempted := cmp.Or(ofSource(last.SyncResult.all(), source), ofSource(last.Operation.Sync.all(), source))
+	if last.Operation.Sync.DryRun {
+		attempted = ""
+	}
+	// An Application that is out of sync at a later commit gets another sync, which may repair it.
+	synced := status.Sync.Status == "Synced"
+	if !synced && attempted != compared {
+		return pending, nil
+	}
+	if last.Phase == "Failed" || last.Phase == "Error" {
+		if ours, err := sameManifests(ctx, u, attempted); err != nil {
+			return pending, err
+		} else if ours {
+			return syncFailed, nil
+		}
+	}
+	switch {
+	case status.Health.Status == "Degraded" && !status.ReconciledAt.Before(last.FinishedAt): // else it is the health before the sync
+		return degraded, nil
+	case status.Health.Status == "Healthy" && synced:
+		return delivered, nil
+	}
+	return pending, nil
+}
+
+// syncing reports whether a sync, including its hooks and retries, is requested or running.
+func (a *application) syncing() bool {
+	return a.Operation != nil || !slices.Contains([]string{"", "Succeeded", "Failed", "Error"}, a.Status.OperationState.Phase)
+}
+
+// comparedToSpec is false while the status describes sources that the Application had before an edit.
+func (a *application) comparedToSpec() bool {
+	compared := a.Status.Sync.ComparedTo.all()
+	return slices.Equal(compared, []argoSource{{}}) || slices.Equal(compared, a.Spec.all())
+}
+
+func payloadPath(u driver.Unit) string { return resource.MaterializedPath + "/" + u.QualifiedName }
+
+// sourcesOf returns the indexes of the sources that can include the Unit's manifests.
+func (a *application) sourcesOf(u driver.Unit) (indexes []int) {
+	within := func(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
+	for i, source := range a.Spec.all() {
+		dir := path.Clean(source.Path)
+		// A kustomization or plugin elsewhere on the branch can refer to any directory.
+		tool := ofSource(oneOrMany(a.Status.SourceType, a.Status.SourceTypes), i)
+		builds := (tool == "Kustomize" || tool == "Plugin") && !strings.HasPrefix(dir, resource.MaterializedPath+"/")
+		if builds || within(dir, payloadPath(u)) || source.Directory.Recurse && within(payloadPath(u), dir) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// state summarizes the Application in one line.
+func (a *application) state(u driver.Unit) string {
+	if a == nil {
+		return "it does not exist"
+	}
+	sources := a.sourcesOf(u)
+	if len(sources) == 0 {
+		var paths []string
+		for _, source := range a.Spec.all() {
+			paths = append(paths, source.Path)
+		}
+		return fmt.Sprintf("it deploys the paths %q, not %s", paths, payloadPath(u))
+	}
+	or := func(text string) string { return cmp.Or(text, "not known yet") }
+	text := fmt.Sprintf("sync %s, health %s, at revision %s", or(a.Status.Sync.Status), or(a.Status.Health.Status),
+		or(ofSource(a.Status.Sync.all(), sources[0])))
+	if last := a.Status.OperationState; last.Phase != "" && last.Phase != "Succeeded" {
+		text += strings.TrimSuffix("; sync operation "+last.Phase+": "+last.Message, ": ")
+	} else if a.syncing() {
+		text += "; a sync is requested"
+	}
+	if a.Status.Health.Message != "" {
+		text += "; " + a.Status.Health.Message
+	}
+	for _, c := range a.Status.Conditions {
+		text += "; " + c.Type + ": " + c.Message
+	}
+	return text
+}
