@@ -217,7 +217,7 @@ func TestChartsOfRegistry(t *testing.T) {
 			host := server.Listener.Addr().String()
 			kind := tc.kind
 			if kind == "" {
-				kind = chartLayers[0]
+				kind = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
 			}
 			image, err := mutate.Append(mutate.MediaType(empty.Image, types.OCIManifestSchema1), mutate.Addendum{Layer: static.NewLayer(archive, kind), MediaType: kind})
 			check(t, err)
@@ -284,7 +284,7 @@ func TestChartsAreFetchedOnce(t *testing.T) {
 	for range 3 {
 		found, err := d.fetchCharts(t.Context(), driver.Rendering{Log: io.Discard}, "render", []chart.Dependency{{Name: "cache", Version: "2.0.1", Repository: server.URL}})
 		check(t, err)
-		if !bytes.Equal(found[0].archive, archive) {
+		if !bytes.Equal(found[0].Data, archive) {
 			t.Error("want the chart")
 		}
 	}
