@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"context"
 	"io"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -21,6 +22,9 @@ type Rendering struct {
 	TempDir string
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
+	// Proposed returns the Unit's payloads in candidates under review; it may be nil. A driver whose output varies keeps one that
+	// it could have rendered itself. They are untrusted, and reading them may fetch.
+	Proposed func(ctx context.Context) ([]map[string][]byte, error)
 	// Untrusted is nil for trusted code.
 	Untrusted *Distrust
 }

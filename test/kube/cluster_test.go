@@ -97,13 +97,17 @@ func (l *transcript) String() string {
 	return l.text.String()
 }
 
-func object(text string) *unstructured.Unstructured {
+func node(text string) *document.Node {
 	n, err := document.Decode("object.yaml", []byte(text))
 	if err != nil {
 		panic(err)
 	}
+	return n
+}
+
+func object(text string) *unstructured.Unstructured {
 	u := &unstructured.Unstructured{}
-	if err := u.UnmarshalJSON(document.CanonicalJSON(n)); err != nil {
+	if err := u.UnmarshalJSON(document.CanonicalJSON(node(text))); err != nil {
 		panic(err)
 	}
 	return u

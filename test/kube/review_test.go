@@ -64,3 +64,21 @@ func TestReviewedPlanCoversResumedPruning(t *testing.T) {
 	r.converge(0, "--reviewed", file)
 	r.wantOnly(configMaps, "a")
 }
+
+func TestReviewedPlanAllowsGeneratedValues(t *testing.T) {
+	r := newRepository(t)
+	file := filepath.Join(t.TempDir(), "plan.json")
+	template := doc("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}\ndata: {x: '"+tag+" {{ randAlpha 20 }}'}") +
+		bare("ConfigMap", "name: 'hook-{{ randAlpha 8 | lower }}', annotations: {"+hook("pre-install,pre-upgrade", 0, "hook-succeeded")+"}")
+	for _, version := range []string{"one", "two"} {
+		r.chart("shop", template, "tag: "+version)
+		r.contains(r.preview(0, "--out", file), "generated in each rendering: /data/x", "x: "+version)
+		r.converge(0, "--reviewed", file)
+		r.contains(r.value("app", "x"), version)
+	}
+	r.chart("shop", template, "tag: three")
+	r.preview(0, "--out", file)
+	r.chart("shop", template, "tag: unreviewed")
+	r.contains(r.converge(1, "--reviewed", file), "unreviewed value for data/x")
+	r.contains(r.value("app", "x"), "two")
+}

@@ -60,7 +60,9 @@ func TestApplicationProgress(t *testing.T) {
 		a, err := parseApplication(text)
 		check(t, err)
 		u := observed(t, io.Discard)
-		u.SameAt = func(_ context.Context, revision string) (bool, error) { return strings.HasPrefix(revision, "ours"), nil }
+		u.SameAt = func(_ context.Context, revision string) (bool, error) {
+			return strings.HasPrefix(revision, "ours"), nil
+		}
 		got, err := a.progress(t.Context(), u)
 		check(t, err)
 		if got != tc.want || !strings.Contains(a.state(u), tc.state) {

@@ -15,8 +15,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
 )
 
@@ -36,12 +34,11 @@ type renderRequest struct {
 }
 
 type renderResponse struct {
-	Manifest []byte
-	Err      string
+	// Rendering has only a Manifest for a kustomization.
+	Rendering chartRendering
+	Err       string
 	// Missing are chart dependencies that a further request must supply.
 	Missing []chart.Dependency
-	// Unstable names the fields that differed in a second rendering.
-	Unstable []string
 }
 
 // runChild renders in a separate process. Templates are programs, and one that never ends or allocates gigabytes cannot be
@@ -53,9 +50,9 @@ func (d *Driver) runChild(ctx context.Context, r driver.Rendering, op string, re
 	}
 	limited, cancel := context.WithTimeoutCause(ctx, d.options.RenderTimeout, fmt.Errorf("it took more than %s", d.options.RenderTimeout))
 	defer cancel()
-	output := driver.Answer{Most: maxPayload + 1<<20}
+	output := driver.Answer{Most: 2 * maxPayload}
 	command := driver.Command{
-		Name: op, Path: d.options.Program, Args: []string{RenderArgument}, Dir: r.TempDir, Env: []string{"HOME=" + r.TempDir},
+		Name: op, Path: d.options.Program, Args: []string{RenderArgument}, Dir: r.TempDir, Env: []string{"HOME=" + r.TempDir, "TZ=UTC"},
 		Stdin: &input, Stdout: &output, Log: r.Log, Mask: d.options.Mask, Grace: 1, ReadOnly: true, // it has nothing to clean up
 	}
 	err = command.Run(limited)
@@ -87,11 +84,9 @@ func RenderChild(stdin io.Reader, stdout, stderr io.Writer) int {
 	var response renderResponse
 	switch {
 	case request.Kustomize != nil:
-		response.Manifest, err = kustomize.Build(*request.Kustomize)
+		response.Rendering.Manifest, err = kustomize.Build(*request.Kustomize)
 	case request.Chart != nil:
-		if response.Manifest, err = chart.Render(context.Background(), *request.Chart); err == nil {
-			response.Unstable = unstableFields(*request.Chart, response.Manifest)
-		}
+		response.Rendering, err = examineChart(context.Background(), *request.Chart)
 	}
 	if err != nil {
 		response.Err = strings.TrimSpace(err.Error())
@@ -104,32 +99,6 @@ func RenderChild(stdin io.Reader, stdout, stderr io.Writer) int {
 		return 1
 	}
 	return 0
-}
-
-// unstableFields renders a chart again and names the differences, without their values.
-func unstableFields(request chart.Request, first []byte) (fields []string) {
-	second, err := chart.Render(context.Background(), request)
-	if err != nil || bytes.Equal(first, second) {
-		return nil
-	}
-	deployed := func(text []byte) manifest.Objects {
-		all, _ := manifest.Read(map[string][]byte{manifestFile: text}) // the parent reports invalid manifests
-		regular, hooks, _ := all.SplitHooks()
-		return append(regular, hooks...)
-	}
-	for _, change := range diff.Manifests(deployed(first), deployed(second)) {
-		if change.Action == diff.Destroy {
-			fields = append(fields, ".metadata.name of "+change.String())
-		}
-		for _, field := range change.Fields() {
-			fields = append(fields, field+" of "+change.String())
-		}
-	}
-	const shown = 10
-	if len(fields) > shown {
-		return append(fields[:shown], fmt.Sprintf("%d more", len(fields)-shown))
-	}
-	return fields
 }
 
 // offline refuses all requests. kustomize accepts a URL wherever it accepts a file name.

@@ -54,22 +54,6 @@ func TestLocalDependencies(t *testing.T) {
 	}
 }
 
-func TestUnstableChart(t *testing.T) {
-	t.Parallel()
-	for template, want := range map[string]string{
-		"metadata: {name: db}\nstringData: {user: a, password: x{{ randAlpha 20 }} }": "each time: .stringData.password of Secret db;",
-		"metadata: {name: x{{ randAlpha 20 }} }":                                      "each time: .metadata.name of Secret x",
-		"metadata: {name: x{{ randAlpha 20 }}, annotations: {helm.sh/hook: test}}":    "[]",
-	} {
-		payload, err := render(t, map[string]string{"Chart.yaml": chartFile("shop", ""), "templates/a.yaml": "apiVersion: v1\nkind: Secret\n" + template},
-			helmUnit+"values: {}}")
-		check(t, err)
-		if got := fmt.Sprint(payload.Warnings); !strings.Contains(got, want) {
-			t.Errorf("want %q, got %s", want, got)
-		}
-	}
-}
-
 func TestOfflinePlan(t *testing.T) {
 	t.Parallel()
 	const budget = "{apiVersion: policy/%s, kind: PodDisruptionBudget, metadata: {name: a}}"

@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
 )
 
@@ -51,7 +53,7 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 	if err != nil {
 		return driver.Payload{}, err
 	}
-	if err := objects.Check(spec.Materialize.AllowSecrets); err != nil {
+	if err := cmp.Or(objects.CheckDuplicates(spec.Helm()), objects.Check(spec.Materialize.AllowSecrets)); err != nil {
 		return driver.Payload{}, err
 	}
 	sealed, err := checkCiphertext(objects, spec.External())
@@ -98,12 +100,17 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	if err != nil {
 		return rendered{}, err
 	}
-	if len(response.Unstable) > 0 {
-		out.warnings = []string{"the chart renders differently each time: " + strings.Join(response.Unstable, ", ") +
-			"; lookup finds nothing during rendering, so any change to the Unit or its source replaces the live value; " +
-			"set the value in the chart's values, or refer to an existing Secret"}
+	out.warnings = response.Rendering.Warnings
+	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil || !response.Rendering.Unstable || r.Proposed == nil {
+		return out, err
 	}
-	out.files, err = d.payloadFiles(op, response, dir, root)
+	proposed, err := r.Proposed(ctx)
+	for _, files := range proposed {
+		if len(files) == 1 && generated.Equivalent(response.Rendering.Manifest, response.Rendering.Generated, files[manifestFile]) {
+			out.files = files
+			break
+		}
+	}
 	return out, err
 }
 
@@ -130,12 +137,12 @@ func (d *Driver) payloadFiles(op string, response renderResponse, temporary ...s
 			response.Err = strings.ReplaceAll(response.Err, dir+string(filepath.Separator), "")
 		}
 		return nil, &driver.Error{Op: op, Detail: d.options.Mask.String(response.Err)}
-	case len(bytes.TrimSpace(response.Manifest)) == 0:
+	case len(bytes.TrimSpace(response.Rendering.Manifest)) == 0:
 		return nil, &driver.Error{Op: op, Detail: "it renders nothing", Fix: "correct its files or spec.materialize"}
-	case len(response.Manifest) > maxPayload:
+	case len(response.Rendering.Manifest) > maxPayload:
 		return nil, tooLarge(op)
 	}
-	return map[string][]byte{manifestFile: response.Manifest}, nil
+	return map[string][]byte{manifestFile: response.Rendering.Manifest}, nil
 }
 
 func tooLarge(op string) error {

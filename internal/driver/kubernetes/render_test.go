@@ -112,6 +112,10 @@ func oneLine(kind, name string) string {
 	return "{apiVersion: v1, kind: " + kind + ", metadata: {name: " + name + "}}\n"
 }
 
+func secret(name, fields string) string {
+	return "{apiVersion: v1, kind: Secret, metadata: {name: " + name + "}, " + fields + "}\n"
+}
+
 func TestPlainSelection(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{
@@ -153,10 +157,15 @@ func TestInventory(t *testing.T) {
 		{"yaml1.1 bool name", oneLine("ConfigMap", "yes"), "metadata.name is not a string"},
 		{"yaml1.1 octal name", oneLine("ConfigMap", "0123"), "metadata.name is not a string"},
 		{"quoted", oneLine("ConfigMap", "'yes'"), "v1 ConfigMap  yes"},
-		{"ns null", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: null}}", "metadata.namespace is not a string"},
+		{"ns null", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: null}}", "v1 ConfigMap  a"},
+		{"ns number", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: 1}}", "metadata.namespace is not a string"},
 		{"ns empty", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: ''}}", "v1 ConfigMap  a"},
 		{"generateName", "{apiVersion: v1, kind: ConfigMap, metadata: {generateName: a-}}", "has no metadata.name"},
-		{"secret", "---\n" + oneLine("Secret", "s"), "a.yaml:2 holds Secret s, which would be visible to all readers of the desired branch"},
+		{"secret", "---\n" + secret("s", "data: {a: '', b: eA==}"), "a.yaml:2 holds Secret s, which would be visible to all readers of the desired branch"},
+		{"secret as a string", secret("s", "stringData: {a: x}"), "holds Secret s"},
+		{"malformed secret", secret("s", "stringData: x"), "holds Secret s"},
+		{"empty secret", secret("s", "data: {a: '', b: null}, stringData: null"), "v1 Secret  s"},
+		{"empty list", "{apiVersion: v1, kind: List, items: []}\n---\n" + oneLine("ConfigMap", "a"), "v1 ConfigMap  a"},
 		{"other Secret", "{apiVersion: x.io/v1, kind: Secret, metadata: {name: s}}", "x.io/v1 Secret  s"},
 		{"dup", oneLine("ConfigMap", "a") + "---\n" + oneLine("ConfigMap", "a"), "a.yaml:3: ConfigMap a is in a.yaml:1 too"},
 		{"scalar doc", "hello", "is not a Kubernetes object"},
@@ -170,7 +179,7 @@ func TestInventory(t *testing.T) {
 			"apps/v1 Deployment a y, v1 ConfigMap  z, v1 ConfigMap a B, v1 ConfigMap a a, v1 Service b x"},
 		// The reference takes a named List for one object and does not look into it.
 		{"list", "{apiVersion: v1, kind: List, items: [" + oneLine("ConfigMap", "a") + ", " + oneLine("Service", "b") + "]}", "v1 ConfigMap  a, v1 Service  b"},
-		{"secret in a list", "{apiVersion: v1, kind: List, metadata: {name: l}, items: [" + oneLine("Secret", "a") + "]}", "a.yaml:1, item 0 holds Secret a"},
+		{"secret in a list", "{apiVersion: v1, kind: List, metadata: {name: l}, items: [" + secret("a", "data: {a: eA==}") + "]}", "a.yaml:1, item 0 holds Secret a"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

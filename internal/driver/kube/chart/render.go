@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"text/template"
 
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/chart/common/util"
@@ -47,7 +48,18 @@ type Request struct {
 }
 
 // Render returns the manifests of a release: its CRDs, its objects in the order of installation, and its hooks, tests included.
-func Render(ctx context.Context, r Request) ([]byte, error) {
+func Render(ctx context.Context, r Request) ([]byte, error) { return RenderVariant(ctx, r, Variant{}) }
+
+// A Variant changes the conditions of a rendering.
+type Variant struct {
+	// Upgrade renders the second revision of the release.
+	Upgrade bool
+	// Funcs replace template functions.
+	Funcs template.FuncMap
+}
+
+// RenderVariant is Render under other conditions.
+func RenderVariant(ctx context.Context, r Request, v Variant) ([]byte, error) {
 	c, err := load(r)
 	if err != nil {
 		return nil, err
@@ -70,11 +82,14 @@ func Render(ctx context.Context, r Request) ([]byte, error) {
 		return nil, fmt.Errorf("it requires Kubernetes %s, but is rendered for %s; set materialize.kubeVersion", wants, capabilities.KubeVersion.String())
 	}
 	options := common.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: true}
+	if v.Upgrade {
+		options.Revision, options.IsInstall, options.IsUpgrade = 2, false, true
+	}
 	values, err := util.ToRenderValues(c, given, options, capabilities)
 	if err != nil {
 		return nil, err
 	}
-	files, err := engine.Engine{}.RenderWithContext(ctx, c, values)
+	files, err := engine.Engine{CustomTemplateFuncs: v.Funcs}.RenderWithContext(ctx, c, values)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package manifest
 
 import (
 	"encoding/base64"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -22,18 +23,13 @@ type Object struct {
 // Objects are manifests in payload order.
 type Objects []Object
 
-// Check refuses an empty payload, duplicates, and Secrets unless they are allowed.
+// Check refuses an empty payload, and Secrets with values unless they are allowed.
 func (o Objects) Check(allowSecrets bool) error {
 	if len(o) == 0 {
 		return &driver.Error{Op: "read the manifests", Detail: "they hold no object"}
 	}
-	first := map[ID]string{}
 	for _, object := range o {
-		if before, twice := first[object.ID]; twice {
-			return errorAt(object.Place, object.String()+" is in "+before+" too")
-		}
-		first[object.ID] = object.Place
-		if object.IsSecret() && !allowSecrets {
+		if object.holdsSecret() && !allowSecrets {
 			return &driver.Error{Op: object.Place, Pointer: "/materialize/allowSecrets",
 				Detail: object.Place + " holds " + object.String() + ", which would be visible to all readers of the desired branch",
 				Fix:    "let the cluster fetch the secret (External Secrets, Sealed Secrets), or set materialize.allowSecrets to true if it is not sensitive"}
@@ -42,13 +38,56 @@ func (o Objects) Check(allowSecrets bool) error {
 	return nil
 }
 
+// holdsSecret reports whether the object is a Secret with a value. An empty one is filled in by the application or a controller.
+func (o Object) holdsSecret() bool {
+	return o.IsSecret() && slices.ContainsFunc([]string{"data", "stringData"}, func(part string) bool {
+		values, isMap := o.Content.Object[part].(map[string]any)
+		for _, value := range values {
+			if value != nil && value != "" {
+				return true
+			}
+		}
+		return !isMap && o.Content.Object[part] != nil
+	})
+}
+
+// CheckDuplicates refuses an object that is declared twice. A chart may do so where Helm's result is clear: as a hook, which
+// exists at another time, with equal content, or in crds/, where its dependencies often repeat each other.
+func (o Objects) CheckDuplicates(chart bool) error {
+	first := map[ID]Object{}
+	for _, object := range o {
+		if chart && (object.IsHook() || object.FromCRDDirectory()) {
+			continue
+		}
+		if before, twice := first[object.ID]; twice && (!chart || !reflect.DeepEqual(before.Content, object.Content)) {
+			return errorAt(object.Place, object.String()+" is in "+before.Place+" too")
+		}
+		first[object.ID] = object
+	}
+	return nil
+}
+
+// Distinct keeps the last declaration of each object, as applying them in order would.
+func (o Objects) Distinct() (distinct Objects) {
+	last := map[ID]int{}
+	for i, object := range o {
+		last[object.ID] = i
+	}
+	for i, object := range o {
+		if last[object.ID] == i {
+			distinct = append(distinct, object)
+		}
+	}
+	return distinct
+}
+
 // Inventory returns the sorted list of objects that desired documents and Receipts contain.
 func (o Objects) Inventory() (ids []ID) {
 	for _, object := range o {
 		ids = append(ids, object.ID)
 	}
 	slices.SortFunc(ids, ID.Compare)
-	return ids
+	return slices.Compact(ids)
 }
 
 // CheckInventory refuses a stored inventory with incomplete entries.

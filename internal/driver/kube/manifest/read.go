@@ -145,10 +145,10 @@ func (o Objects) withContent(place string, content any) (Objects, error) {
 		if items, isList := fields["items"].([]any); isList && strings.HasSuffix(id.Kind, "List") {
 			return o.withItems(place, id, items)
 		}
-		value, exists, err := unstructured.NestedFieldNoCopy(fields, f.path...)
+		value, _, err := unstructured.NestedFieldNoCopy(fields, f.path...)
 		text, isText := value.(string)
 		switch {
-		case err != nil, exists && !isText:
+		case err != nil, value != nil && !isText:
 			return nil, errorAt(place, strings.Join(f.path, ".")+" is not a string; put it in quotes if it looks like something else")
 		case text == "" && !f.optional:
 			return nil, errorAt(place, "has no "+strings.Join(f.path, "."))

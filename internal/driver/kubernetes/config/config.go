@@ -4,6 +4,7 @@ package config
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"sigs.k8s.io/kustomize/api/types"
@@ -53,6 +54,15 @@ func (s Spec) Kubeconfig() string {
 	return ""
 }
 
+// CreatedNamespaces returns the Namespaces of delivery.createNamespace, given the default namespace of the kubeconfig context.
+func (s Spec) CreatedNamespaces(contextNamespace string) []string {
+	if !s.Delivery.CreateNamespace {
+		return nil
+	}
+	target := cmp.Or(s.Delivery.Namespace, s.Materialize.Namespace, contextNamespace)
+	return slices.Compact([]string{target, cmp.Or(s.Materialize.Namespace, target)})
+}
+
 // Materialize holds the settings of all renderers.
 type Materialize struct {
 	Type         string         `json:"type"`
@@ -78,19 +88,22 @@ type Materialize struct {
 
 // Delivery holds the settings of both delivery modes.
 type Delivery struct {
-	Mode           string                  `json:"mode"`
-	KubeContext    string                  `json:"kubeContext"`
-	Namespace      string                  `json:"namespace"`
-	Prune          bool                    `json:"prune"`
-	ForceConflicts bool                    `json:"forceConflicts"`
-	Recreate       bool                    `json:"recreate"`
-	Wait           []Wait                  `json:"wait"`
-	TimeoutSeconds int                     `json:"timeoutSeconds"`
-	DeletionPolicy resource.DeletionPolicy `json:"deletionPolicy"`
-	Observer       *Observer               `json:"observer"`
+	Mode             string                  `json:"mode"`
+	KubeContext      string                  `json:"kubeContext"`
+	Namespace        string                  `json:"namespace"`
+	Prune            bool                    `json:"prune"`
+	ForceConflicts   bool                    `json:"forceConflicts"`
+	Recreate         bool                    `json:"recreate"`
+	Wait             []Wait                  `json:"wait"`
+	TimeoutSeconds   int                     `json:"timeoutSeconds"`
+	CreateNamespace  bool                    `json:"createNamespace"`
+	WaitForWorkloads bool                    `json:"waitForWorkloads"`
+	DeletionPolicy   resource.DeletionPolicy `json:"deletionPolicy"`
+	Observer         *Observer               `json:"observer"`
 }
 
-// Timeout bounds each hook and each deletion. The default is long because finalizers of load balancers and volumes need minutes.
+// Timeout bounds each hook, each deletion and the wait for workloads. The default is long because finalizers of load
+// balancers and volumes need minutes.
 func (d Delivery) Timeout() time.Duration {
 	return time.Duration(cmp.Or(d.TimeoutSeconds, 600)) * time.Second
 }

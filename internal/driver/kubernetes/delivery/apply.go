@@ -23,6 +23,7 @@ type applier struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
 	manager string
+	arbiter *arbiter
 	waiter  *waiter
 	out     *transcript
 
@@ -55,6 +56,11 @@ func stageOf(id manifest.ID) stage {
 
 func (a *applier) applyAll(ctx context.Context, writes []*write) error {
 	for s := range stages {
+		if s == ordinary {
+			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w) }); err != nil {
+				return err
+			}
+		}
 		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != s })
 		if err := cluster.Each(ctx, batch, func(w *write) error { return a.write(ctx, w) }); err != nil {
 			return err
@@ -69,6 +75,25 @@ func (a *applier) applyAll(ctx context.Context, writes []*write) error {
 		}
 	}
 	return nil
+}
+
+// checkLate repeats the dry run of a new object now that its Namespace and CRD exist and the pre hooks have run.
+func (a *applier) checkLate(ctx context.Context, w *write) error {
+	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < ordinary {
+		return nil
+	}
+	o := w.object
+	o.ID = a.cluster.Place(o.ID, "")
+	return schemaReload.Do(ctx, func() error {
+		_, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: true, DryRun: dryRun})
+		switch {
+		case !cluster.IsInvalid(err) && !cluster.IsMissingPrerequisite(err):
+			return nil // the real request decides
+		case w.redefined:
+			return retry.Transient(applyError(a.spec, o.ID, err))
+		}
+		return applyError(a.spec, o.ID, err)
+	})
 }
 
 // terminationGrace is how long a release waits for a declared object that something else is deleting.
@@ -94,7 +119,7 @@ func (a *applier) write(ctx context.Context, w *write) (err error) {
 		return err
 	}
 	err = schemaReload.Do(ctx, func() error {
-		_, err := a.apply(ctx, w.object)
+		_, err := a.apply(ctx, w.object, w.force)
 		if w.redefined && (cluster.IsInvalid(err) || apierrors.IsNotFound(err)) {
 			return retry.Transient(err)
 		}
@@ -115,14 +140,15 @@ func replacePropagation(w *write) metav1.DeletionPropagation {
 	return metav1.DeletePropagationBackground
 }
 
-// apply sends one manifest and remembers the result.
-func (a *applier) apply(ctx context.Context, o manifest.Object) (*unstructured.Unstructured, error) {
+// apply sends one manifest and remembers the result. force overrides conflicts whatever the Unit's settings are.
+func (a *applier) apply(ctx context.Context, o manifest.Object, force bool) (*unstructured.Unstructured, error) {
 	planned := o.Key()
 	o.ID = a.cluster.Place(o.ID, "") // the scope of a new type was unknown during planning
-	live, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: a.spec.Delivery.ForceConflicts})
+	result, err := a.arbiter.apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
 	if err != nil {
 		return nil, applyError(a.spec, o.ID, err)
 	}
+	live := result.object
 	if terminating(live) {
 		return nil, &driver.Error{Op: "apply " + o.String(), Detail: describe(live), Fix: "run again once it is gone"}
 	}

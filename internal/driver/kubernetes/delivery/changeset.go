@@ -90,6 +90,9 @@ func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, erro
 	}
 	d.applier.applied = live
 	set := &changeSet{}
+	if set.writes, err = d.planNamespaces(ctx); err != nil {
+		return nil, err
+	}
 	for _, o := range d.payload.objects {
 		set.writes = append(set.writes, &write{object: o, live: live[o.Key()]})
 	}
@@ -117,6 +120,10 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 	var beforeHooks, afterHooks []*write
 	for _, w := range set.writes {
 		switch {
+		case w.superseded:
+			if err := d.applier.markSuperseded(ctx, w); err != nil {
+				return err
+			}
 		case !w.needed && (!stale || w.Before == nil):
 		case w.IsNamespace() || w.object.FromCRDDirectory():
 			beforeHooks = append(beforeHooks, w)
@@ -134,6 +141,9 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 		return err
 	}
 	if err := d.awaitConditions(ctx, set, false); err != nil {
+		return err
+	}
+	if err := d.awaitWorkloads(ctx); err != nil {
 		return err
 	}
 	if err := d.pruner.removeAll(ctx, set.removals); err != nil {

@@ -65,8 +65,9 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
 		peers:   &peers{unit: u, spec: &spec, options: o, manager: fieldManager(u.Environment, u.QualifiedName)}}
-	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, payload: d.payload, peers: d.peers, out: d.out}
+	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.RolledBack, payload: d.payload, peers: d.peers, out: d.out}
 	d.payload.objects, d.payload.hooks = split(&spec, all)
+	d.payload.generated = generatedFields(&spec, u.Payload, all)
 	return d, nil
 }
 
@@ -90,6 +91,7 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	set, err := d.planRelease(ctx, forPlan)
 	switch {
 	case err == nil:
+		d.markGenerated(set)
 		d.markUnknown(set)
 		return d.propose(ctx, set.changes())
 	case d.unit.Published == nil || ctx.Err() != nil || errors.As(err, new(*rejectedError)):
@@ -127,8 +129,11 @@ func (d *Delivery) connect(ctx context.Context) (err error) {
 	c, manager := d.cluster, d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, payload: d.payload, history: d.history, peers: d.peers, out: d.out}
-	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, waiter: d.waiter, out: d.out,
+	conflicts := &arbiter{cluster: c,
+		autoscalers: &autoscalers{cluster: c, payload: d.payload, history: d.history, peers: d.peers, namespaces: map[string]*scaleTargets{}}}
+	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: conflicts,
+		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
+	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: conflicts, waiter: d.waiter, out: d.out,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}
 	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
 	d.pruner.cluster, d.pruner.waiter = c, d.waiter

@@ -107,7 +107,7 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 		return err
 	}
 	r.out.log("running the %s hook %s", h.phase, h.ID)
-	live, err := r.applier.apply(ctx, h.object)
+	live, err := r.applier.apply(ctx, h.object, false)
 	if err != nil {
 		return err
 	}

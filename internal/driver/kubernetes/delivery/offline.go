@@ -42,6 +42,8 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	for i, c := range changes {
 		switch {
 		case d.spec.External(): // the other controller's rules apply
+		case c.Action == diff.Update && c.IsCRD() && (d.spec.Helm() || d.unit.RolledBack):
+			changes[i].Notes = []string{"skipped if it would downgrade the live definition"}
 		case c.Action == diff.Update && d.spec.Delivery.Recreate:
 			changes[i].Notes = []string{"replaced instead if a changed field is immutable"}
 		case c.Action == diff.Destroy:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 )
 
 // A payload is the Unit's manifests. Connecting to the cluster assigns their final namespaces.
@@ -13,13 +14,15 @@ type payload struct {
 	objects, hooks manifest.Objects
 	// declared are the objects that the Unit still needs. It is empty in a teardown.
 	declared map[manifest.Key]manifest.ID
+	// generated are the fields that differ in each rendering of a chart, by the Place of their object.
+	generated map[string][]generated.Field
 }
 
 func (p *payload) all() manifest.Objects { return slices.Concat(p.objects, p.hooks) }
 
 // tracked returns the declared objects that the Unit may delete later.
 func (p *payload) tracked() manifest.Objects {
-	return slices.DeleteFunc(p.all(), p.outlivesRelease)
+	return slices.DeleteFunc(p.all(), p.outlivesRelease).Distinct()
 }
 
 // outlivesRelease reports whether an object holds data that helm uninstall leaves in place.
@@ -56,5 +59,5 @@ func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Obj
 	if slices.ContainsFunc(regular, manifest.Object.IsHook) {
 		regular = append(regular, slices.DeleteFunc(tests, func(o manifest.Object) bool { return runsToCompletion(o.ID) })...)
 	}
-	return regular, hooks
+	return regular.Distinct(), hooks
 }

@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
@@ -25,10 +24,13 @@ type previewer struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
 	manager string
-	payload *payload
-	history *history
-	peers   *peers
-	out     *transcript
+	// rolledBack is set while the Unit deploys a rollback.
+	rolledBack bool
+	arbiter    *arbiter
+	payload    *payload
+	history    *history
+	peers      *peers
+	out        *transcript
 }
 
 // A write is the planned apply of one object.
@@ -41,8 +43,17 @@ type write struct {
 	// redefined is set if the same release changes the object's CustomResourceDefinition.
 	redefined bool
 	takeover  takeover
+	// force is set for a chart's CustomResourceDefinition, which no other deployer can claim.
+	force bool
+	// superseded is set for a CustomResourceDefinition that a rollback does not restore.
+	superseded bool
 
 	conflict, dryRunErr error
+}
+
+// owns reports whether a manager owns a field of the live object after the takeover.
+func (w *write) owns(manager string, field fieldpath.Path) bool {
+	return appliedFields(w.live, append([]string{manager}, w.takeover.managers...)...).Has(field)
 }
 
 // preview fills in a write from a dry run. It returns an error only if the cluster is inaccessible.
@@ -56,11 +67,12 @@ func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
 	w.Change, w.needed = diff.Between(o.ID, nil, body), true
 	switch {
 	case !absent:
-		w.dryRunErr = v.previewUpdate(ctx, w)
+		w.dryRunErr = v.previewUpdate(ctx, w, p)
 	case w.live != nil:
 		w.Notes = append(w.Notes, "the live object is terminating")
-	case p == forPlan: // an apply gets the same answer from the real request
-		_, w.dryRunErr = v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, DryRun: dryRun})
+	case p != forVerify: // forced, in case another Unit has created the object meanwhile
+		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
+		w.dryRunErr = v.validateElsewhere(ctx, o, err)
 	}
 	if cluster.IsInaccessible(w.dryRunErr) {
 		return cluster.Error("compare "+o.String(), w.dryRunErr)
@@ -68,9 +80,13 @@ func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
 	return nil
 }
 
-func (v *previewer) previewUpdate(ctx context.Context, w *write) error {
+func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) error {
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
-	after, conflicts, err := v.dryRunUpdate(ctx, w)
+	v.arbiter.autoscalers.keepReplicas(ctx, w, v.manager)
+	result, err := v.dryRunUpdate(ctx, w)
+	if w.IsCRD() && (err == nil || cluster.IsInvalid(err)) && v.leaveDefinition(w, result, p) {
+		return nil
+	}
 	if err != nil {
 		w.Action, w.Before = diff.Update, w.live
 		if cluster.IsImmutable(err) && v.spec.Delivery.Recreate {
@@ -78,15 +94,19 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write) error {
 		}
 		return err
 	}
+	after, conflicts := result.object, result.conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
 	w.needed = w.Action != diff.None || w.takeover.needed() || !appliedFields(w.live, v.manager).Equals(appliedFields(after, v.manager))
 	if len(w.takeover.managers) > 0 {
 		w.Action = cmp.Or(w.Action, diff.Import)
 		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.managers, ", "))
 	}
+	if len(result.ceded) > 0 {
+		w.Notes = append(w.Notes, "left to a controller: "+describeConflicts(result.ceded))
+	}
 	switch {
 	case len(conflicts) == 0:
-	case v.spec.Delivery.ForceConflicts:
+	case w.force || v.spec.Delivery.ForceConflicts:
 		w.Notes = append(w.Notes, "forced: "+describeConflicts(conflicts))
 	default:
 		w.conflict = conflictError(w.ID, conflicts)
@@ -94,28 +114,22 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write) error {
 	return nil
 }
 
-// dryRunUpdate returns the result of a forced apply, and the conflicts that remain after the takeover.
-func (v *previewer) dryRunUpdate(ctx context.Context, w *write) (*unstructured.Unstructured, []cluster.Conflict, error) {
-	body := w.takeover.dryRunBody(w.object)
-	options := metav1.ApplyOptions{FieldManager: v.manager, DryRun: dryRun}
-	after, err := v.cluster.Apply(ctx, body, options)
-	conflicts := cluster.Conflicts(err)
-	if len(conflicts) > 0 {
-		options.Force = true
-		after, err = v.cluster.Apply(ctx, body, options)
-	}
+// dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover.
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write) (outcome, error) {
+	result, err := v.arbiter.apply(ctx, w.takeover.dryRunBody(w.object), metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
 	if err != nil {
-		return nil, nil, err
+		return outcome{}, err
 	}
-	if after.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
+	if result.object.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
 		if live, err := v.cluster.Get(ctx, w.ID); err == nil && live != nil {
 			w.live = live
 		}
 	}
 	if w.takeover.needed() {
-		after, err = v.previewTakeover(ctx, w, after)
+		result.object, err = v.previewTakeover(ctx, w, result.object)
 	}
-	return after, slices.DeleteFunc(conflicts, w.takeover.resolves), err
+	result.conflicts = slices.DeleteFunc(result.conflicts, w.takeover.resolves)
+	return result, err
 }
 
 // previewReplace plans to delete and create an object, provided that this is safe and its replacement is valid.
@@ -139,6 +153,8 @@ func applyError(spec *config.Spec, id manifest.ID, err error) error {
 	}
 	e := cluster.Error("apply "+id.String(), err)
 	switch {
+	case cluster.IsNamespaceMissing(err):
+		e.Fix = "add the Namespace to the manifests, or set delivery.namespace and delivery.createNamespace"
 	case !cluster.IsImmutable(err):
 	case spec.Delivery.Recreate || id.Cascades() || id.IsVolume():
 		e.Fix = "revert the change or delete the object yourself; volumes, Namespaces, CRDs, and protected or shared objects are never recreated"
@@ -163,87 +179,3 @@ func describeConflicts(conflicts []cluster.Conflict) string {
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }
-
-// A rejectedError lists the manifests that the server refuses.
-type rejectedError struct{ error }
-
-func (e *rejectedError) Unwrap() error { return e.error }
-
-// judgeDryRuns decides which failed dry runs predict a failed apply. The others may only lack an earlier part of the change.
-func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, p purpose) error {
-	redefined := map[schema.GroupKind]bool{}
-	for _, w := range set.writes {
-		if w.IsCRD() && w.Action != diff.None {
-			redefined[manifest.DefinedKind(w.object.Content)] = true
-		}
-	}
-	var rejections []error
-	for _, w := range set.writes {
-		w.redefined = redefined[w.Key().GroupKind]
-		switch {
-		case w.conflict != nil && p == forApply:
-			rejections = append(rejections, w.conflict)
-		case w.conflict != nil:
-			v.out.warn("%v", w.conflict)
-		}
-		if w.dryRunErr == nil {
-			continue
-		}
-		failure := applyError(v.spec, w.ID, w.dryRunErr)
-		missing := cluster.IsMissingPrerequisite(w.dryRunErr)
-		switch {
-		case w.redefined || missing && p == forVerify || p == forPlan && v.prerequisiteComes(ctx, w):
-			w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
-		case p == forVerify:
-			rejections = append(rejections, failure)
-		case len(set.preHooks) > 0 && (p == forApply || meta.IsNoMatchError(w.dryRunErr) && missing),
-			missing && v.peers.unpredictable(),
-			!missing && !cluster.IsInvalid(w.dryRunErr):
-			w.Notes = append(w.Notes, "not checked")
-			v.out.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
-		default:
-			rejections = append(rejections, failure)
-		}
-	}
-	if p == forPlan {
-		rejections = append(rejections, v.validateHooks(ctx, set, redefined)...)
-	}
-	if err := cluster.Join(rejections); err != nil {
-		return &rejectedError{err}
-	}
-	return nil
-}
-
-// prerequisiteComes reports whether a Unit declares the missing Namespace, or another Unit changes the object's CRD.
-func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
-	if cluster.IsNamespaceMissing(w.dryRunErr) {
-		key := manifest.ID{APIVersion: "v1", Kind: "Namespace", Name: w.Namespace}.Key()
-		_, own := v.payload.declared[key]
-		return own || len(v.peers.declaring(ctx, key)) > 0
-	}
-	for _, p := range v.peers.all {
-		crd, found := p.definition(w.Key().GroupKind)
-		if !found || !v.peers.locate(ctx, p).here {
-			continue
-		}
-		before, err := v.cluster.Get(ctx, crd.ID)
-		if err != nil {
-			continue
-		}
-		after, err := v.cluster.Apply(ctx, crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
-		if err == nil && diff.Between(crd.ID, before, after).Action != diff.None {
-			return true
-		}
-	}
-	return false
-}
-
-// validateHooks returns the errors of the hooks that the server rejects as invalid.
-func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool) (rejections []error) {
-	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
-		if err := v.cluster.ValidateNew(ctx, h.object); cluster.IsInvalid(err) && !redefined[h.Key().GroupKind] {
-			rejections = append(rejections, applyError(v.spec, h.ID, err))
-		}
-	}
-	return rejections
-}

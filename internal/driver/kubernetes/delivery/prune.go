@@ -21,10 +21,12 @@ type pruner struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
 	manager string
-	payload *payload
-	peers   *peers
-	waiter  *waiter
-	out     *transcript
+	// rolledBack is set while the Unit deploys a rollback.
+	rolledBack bool
+	payload    *payload
+	peers      *peers
+	waiter     *waiter
+	out        *transcript
 }
 
 // A removal is the planned fate of a live object that the Unit owns and no longer declares.

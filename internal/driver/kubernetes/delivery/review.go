@@ -17,6 +17,13 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 	if err != nil {
 		return err
 	}
+	if len(d.payload.generated) > 0 { // the text and the plan check keep the actual values
+		masked, err := diff.Proposal(d.maskGenerated(changes))
+		if err != nil {
+			return err
+		}
+		proposal.Resources = masked.Resources
+	}
 	return d.unit.Reviewer.Review(ctx, proposal)
 }
 

@@ -57,6 +57,8 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 		return keep("it is protected by %s", protection)
 	case id.IsNamespace() && slices.Contains(systemNamespaces, id.Name):
 		return keep("it is a system namespace")
+	case id.IsCRD() && pr.rolledBack:
+		return keep("a rollback never deletes a definition")
 	case !id.Cascades():
 		return verdict{action: diff.Destroy}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
@@ -88,6 +89,15 @@ func (w *waiter) await(ctx context.Context, g goal) error {
 		return &driver.Error{Op: op, Pointer: g.pointer, Detail: fmt.Sprintf("not within %s: %s", g.timeout, state), Fix: g.fix}
 	}
 	return err
+}
+
+// awaitAll waits for goals concurrently and returns the first error.
+func (w *waiter) awaitAll(ctx context.Context, goals []goal) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, g := range goals {
+		group.Go(func() error { return w.await(ctx, g) })
+	}
+	return group.Wait()
 }
 
 func (w *waiter) observe(ctx context.Context, g goal) (live *unstructured.Unstructured, err error) {

@@ -1,0 +1,125 @@
+package kubernetes
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/template"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
+)
+
+// A chartRendering is the payload of a chart, and the ways in which it differs from a release by Helm.
+type chartRendering struct {
+	Manifest []byte
+	// Unstable is set if another rendering can give other bytes. Generated lists the fields.
+	Unstable  bool
+	Generated []generated.Field
+	Warnings  []string
+}
+
+// examineChart renders a chart, and renders it again under other conditions to observe what depends on them.
+func examineChart(ctx context.Context, request chart.Request) (out chartRendering, err error) {
+	var lookups []string
+	render := func(upgrade bool, standIns template.FuncMap) ([]byte, error) {
+		funcs := generated.Ordered()
+		maps.Copy(funcs, standIns)
+		funcs["lookup"] = func(_, kind, namespace, name string) map[string]any {
+			lookups = append(lookups, strings.TrimSpace(manifest.ID{Kind: kind, Namespace: namespace, Name: name}.String()))
+			return map[string]any{}
+		}
+		return chart.RenderVariant(ctx, request, chart.Variant{Upgrade: upgrade, Funcs: funcs})
+	}
+	standIns := generated.First()
+	first, firstErr := render(false, standIns.Funcs())
+	out.Manifest, out.Unstable, err = first, standIns.Used, firstErr
+	if out.Unstable {
+		lookups = nil
+		out.Manifest, err = render(false, nil)
+	}
+	if err != nil {
+		return out, err
+	}
+	if len(lookups) > 0 {
+		out.warn("the chart calls lookup, which finds nothing during rendering: %s; set the values that it looks for",
+			slices.Compact(slices.Sorted(slices.Values(lookups))))
+	}
+	if out.Unstable {
+		second, err := render(false, generated.Second().Funcs())
+		if firstErr != nil || err != nil { // the chart inspects a generated value, so only actual ones will do
+			if second, err = render(false, nil); err != nil {
+				return out, err
+			}
+			first = second
+		}
+		out.findGenerated(first, second)
+	}
+	if firstErr == nil {
+		out.compareWithUpgrade(first, func() ([]byte, error) { return render(true, generated.First().Funcs()) })
+	}
+	return out, nil
+}
+
+func (r *chartRendering) findGenerated(first, second []byte) {
+	actual := parse(r.Manifest)
+	fields, matched := generated.Find(actual, parse(first), parse(second))
+	var names []string
+	if !matched {
+		names = []string{"its list of objects"}
+	}
+	for _, f := range fields {
+		if o := actual[f.Object]; len(deployed(manifest.Objects{o})) > 0 {
+			names = append(names, strings.ReplaceAll(f.Pointer, "/", ".")+" of "+o.String())
+		}
+	}
+	r.Manifest, r.Generated = append(generated.Header(fields), r.Manifest...), fields
+	if len(names) > 0 {
+		r.warn("the chart renders differently each time: %s; any change to the Unit or its source replaces the live value; "+
+			"set the value in the chart's values, refer to an existing Secret", names)
+	}
+}
+
+func (r *chartRendering) compareWithUpgrade(install []byte, render func() ([]byte, error)) {
+	var names []string
+	upgrade, err := render()
+	switch {
+	case err != nil && r.Unstable, err == nil && bytes.Equal(install, upgrade):
+		return // such charts refuse an upgrade that would generate a password again, which has its own warning
+	case err != nil:
+		names = []string{"it fails as an upgrade"}
+	default:
+		for _, change := range diff.Manifests(deployed(parse(install)), deployed(parse(upgrade))) {
+			names = append(names, change.String())
+		}
+	}
+	if len(names) > 0 {
+		r.warn("the chart depends on .Release.IsUpgrade, IsInstall or Revision, but is always rendered as a first installation: %s; "+
+			"check that this suits an upgrade", names)
+	}
+}
+
+// warn adds a warning about the first few of some names.
+func (r *chartRendering) warn(format string, names []string) {
+	const shown = 10
+	if len(names) > shown {
+		names = append(names[:shown:shown], fmt.Sprintf("%d more", len(names)-shown))
+	}
+	r.Warnings = append(r.Warnings, fmt.Sprintf(format, strings.Join(names, ", "))+", or deploy the chart with a HelmRelease Unit")
+}
+
+func parse(text []byte) manifest.Objects {
+	all, _ := manifest.Read(map[string][]byte{manifestFile: text}) // the parent process reports invalid manifests
+	return all
+}
+
+// deployed leaves out test hooks.
+func deployed(all manifest.Objects) manifest.Objects {
+	regular, hooks, _ := all.SplitHooks()
+	return append(regular, hooks...)
+}

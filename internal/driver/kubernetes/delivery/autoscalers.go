@@ -1,0 +1,140 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+var replicasPath = fieldpath.MakePathOrDie("spec", "replicas")
+
+// autoscalerTypes have a spec.scaleTargetRef.
+var autoscalerTypes = []manifest.ID{
+	{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
+	{APIVersion: "keda.sh/v1alpha1", Kind: "ScaledObject"},
+}
+
+// autoscalers knows which workloads have an autoscaler after the release.
+type autoscalers struct {
+	cluster *cluster.Cluster
+	payload *payload
+	history *history
+	peers   *peers
+
+	mu         sync.Mutex
+	namespaces map[string]*scaleTargets
+}
+
+// scaleTargets are the autoscaled workloads of one namespace.
+type scaleTargets struct {
+	workloads map[scaleTarget]bool
+	// partial is set if the cluster's autoscalers could not be listed.
+	partial bool
+}
+
+type scaleTarget struct{ kind, name string }
+
+// rule decides a conflict over spec.replicas. Zero replicas switch a HorizontalPodAutoscaler off, so that value is the user's.
+func (a *autoscalers) rule(ctx context.Context, body, live *unstructured.Unstructured, manager string) ruling {
+	byAutoscaler := manager == "kube-controller-manager" || strings.HasPrefix(manager, "keda")
+	wanted, _ := replicas(body)
+	running, _ := replicas(live)
+	targets := a.in(ctx, live.GetNamespace())
+	switch scaled := targets.has(live) || targets.partial && byAutoscaler; {
+	case scaled && wanted > 0 && (running > 0 || byAutoscaler):
+		return cede
+	case byAutoscaler:
+		return reclaim
+	}
+	return disputed
+}
+
+// keepReplicas makes a write repeat the live replicas of an autoscaled workload. That is needed until the autoscaler first changes
+// them: nobody else owns the field yet, so the apply would change or reset it without a conflict.
+func (a *autoscalers) keepReplicas(ctx context.Context, w *write, manager string) {
+	running, _ := replicas(w.live)
+	wanted, declared := replicas(w.object.Content)
+	scaledBefore := slices.ContainsFunc(w.live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Subresource == "scale" && fieldsOf(e).Has(replicasPath)
+	})
+	switch {
+	case running == 0, scaledBefore, declared && (wanted == 0 || wanted == running):
+	case !declared && !w.owns(manager, replicasPath):
+	case a.in(ctx, w.Namespace).has(w.live):
+		w.object.Content = w.object.Content.DeepCopy()
+		_ = unstructured.SetNestedField(w.object.Content.Object, running, "spec", "replicas") // the server reports a malformed spec
+	}
+}
+
+func replicas(o *unstructured.Unstructured) (count int64, found bool) {
+	count, found, _ = unstructured.NestedInt64(o.Object, "spec", "replicas")
+	return count, found
+}
+
+// in combines the Unit's own autoscalers with those of the cluster that the release does not prune.
+func (a *autoscalers) in(ctx context.Context, namespace string) *scaleTargets {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if known := a.namespaces[namespace]; known != nil {
+		return known
+	}
+	targets := &scaleTargets{workloads: map[scaleTarget]bool{}}
+	for _, id := range autoscalerTypes {
+		id.Namespace = namespace
+		for _, o := range a.payload.objects {
+			if o.Key().GroupKind == id.Key().GroupKind && o.Namespace == namespace {
+				targets.add(o.Content)
+			}
+		}
+		live, err := a.list(ctx, id)
+		targets.partial = targets.partial || err != nil && !meta.IsNoMatchError(err)
+		for i := range live {
+			if a.stays(ctx, &live[i]) {
+				targets.add(&live[i])
+			}
+		}
+	}
+	a.namespaces[namespace] = targets
+	return targets
+}
+
+func (a *autoscalers) list(ctx context.Context, collection manifest.ID) ([]unstructured.Unstructured, error) {
+	resource, err := a.cluster.Resource(collection)
+	if err != nil {
+		return nil, err
+	}
+	list, err := resource.List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, err
+	}
+	return list.Items, nil
+}
+
+// stays reports whether the release leaves a live autoscaler as it is.
+func (a *autoscalers) stays(ctx context.Context, live *unstructured.Unstructured) bool {
+	key := manifest.IDOf(live).Key()
+	_, declared := a.payload.declared[key]
+	_, owned := a.history.owned[key]
+	pruned := owned && a.payload.spec.Delivery.Prune && manifest.Protection(live) == "" && len(a.peers.declaring(ctx, key)) == 0
+	owner := metav1.GetControllerOf(live)
+	return !declared && !pruned && (owner == nil || owner.Kind != "ScaledObject") // that one is judged itself
+}
+
+func (t *scaleTargets) add(autoscaler *unstructured.Unstructured) {
+	field := func(name string) string { return manifest.String(autoscaler, "spec", "scaleTargetRef", name) }
+	t.workloads[scaleTarget{cmp.Or(field("kind"), "Deployment"), field("name")}] = true
+}
+
+func (t *scaleTargets) has(workload *unstructured.Unstructured) bool {
+	return t.workloads[scaleTarget{workload.GetKind(), workload.GetName()}]
+}

@@ -1,0 +1,131 @@
+package delivery
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A CustomResourceDefinition describes objects of the whole cluster, and they lose the fields that it drops. Definitions have no
+// version number, so a downgrade is recognized by content, by field ownership and by the record that a rollback leaves.
+
+// supersededAnnotation lists the digests of the definitions that rollbacks did not restore. It protects the live definition
+// after the rollback's hold is lifted.
+const supersededAnnotation = "gitopsctr.io/superseded-definitions"
+
+var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
+
+// leaveDefinition cancels the write of a CustomResourceDefinition that may downgrade the live one, and reports whether it did.
+// result is that of the forced dry run; its object is nil if the server refused it.
+func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
+	chart := v.spec.Helm()
+	live, next := definedFields(w.live), definedFields(w.object.Content)
+	added, lost := missingFrom(live, next), missingFrom(next, live)
+	var reason string
+	switch {
+	case result.object != nil && reflect.DeepEqual(result.object.Object["spec"], w.live.Object["spec"]):
+		if !chart || len(result.conflicts) == 0 || v.spec.Delivery.ForceConflicts {
+			return false
+		}
+		// Only labels or annotations differ, as they do between two releases of a chart.
+	case len(added) > 0 && len(lost) == 0:
+		w.force = chart
+		return false
+	case slices.Contains(supersededDefinitions(w.live), definitionDigest(w.object)):
+		reason = "a rollback has recorded this definition as an older one"
+	case v.rolledBack && (chart || len(lost) > 0):
+		reason, w.superseded = "a rollback never downgrades a definition", true
+	case !chart:
+		return false
+	case len(lost) > 0 && len(added) == 0:
+		reason = "the chart's definition lacks " + abridge(lost)
+	case !w.owns(v.manager, versionsPath):
+		reason = "the live definition comes from another deployment and may be newer"
+	default:
+		w.force = true
+		return false
+	}
+	if reason != "" && p != forVerify {
+		v.out.warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
+	}
+	w.Change, w.needed, w.takeover = diff.Change{ID: w.ID}, false, takeover{}
+	return true
+}
+
+// markSuperseded records on a live definition that the write's manifest is older.
+func (a *applier) markSuperseded(ctx context.Context, w *write) error {
+	digests := strings.Join(append(supersededDefinitions(w.live), definitionDigest(w.object)), " ")
+	patch, err := json.Marshal(metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{supersededAnnotation: digests}}})
+	if err != nil {
+		return err
+	}
+	resource, err := a.cluster.Resource(w.ID)
+	if err == nil {
+		_, err = resource.Patch(ctx, w.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"})
+	}
+	if err != nil {
+		return cluster.Error("annotate "+w.String(), err)
+	}
+	return nil
+}
+
+func supersededDefinitions(live *unstructured.Unstructured) []string {
+	return strings.Fields(live.GetAnnotations()[supersededAnnotation])
+}
+
+// definitionDigest leaves out the conversion webhook, whose certificate a chart may generate.
+func definitionDigest(crd manifest.Object) string {
+	return document.SHA256Hex(fmt.Append(nil, fieldAt(crd.Content.Object, versionsPath)))[:12] // fmt sorts the keys of maps
+}
+
+// definedFields returns the served versions of a definition and their fields, such as "v1" and "v1.spec.host".
+func definedFields(crd *unstructured.Unstructured) map[string]bool {
+	fields := map[string]bool{}
+	var add func(path string, node any)
+	add = func(path string, node any) {
+		fields[path] = true
+		schema, _ := node.(map[string]any)
+		properties, _ := schema["properties"].(map[string]any)
+		for name, property := range properties {
+			add(path+"."+name, property)
+		}
+		for _, elements := range []string{"items", "additionalProperties"} {
+			if schema[elements] != nil {
+				add(path+"[]", schema[elements])
+			}
+		}
+	}
+	versions, _ := fieldAt(crd.Object, versionsPath).([]any)
+	for _, item := range versions {
+		version, _ := item.(map[string]any)
+		if served, _ := version["served"].(bool); served {
+			add(fmt.Sprint(version["name"]), fieldAt(version, fieldpath.MakePathOrDie("schema", "openAPIV3Schema")))
+		}
+	}
+	return fields
+}
+
+// missingFrom returns the outermost of the wanted fields that a definition lacks, sorted.
+func missingFrom(defined, wanted map[string]bool) (missing []string) {
+	for path := range wanted {
+		parent := strings.LastIndexAny(path, ".[")
+		if !defined[path] && (parent < 0 || !wanted[path[:parent]] || defined[path[:parent]]) {
+			missing = append(missing, path)
+		}
+	}
+	slices.Sort(missing)
+	return missing
+}

@@ -1,0 +1,74 @@
+package delivery
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
+)
+
+// generatedFields reads the header of a chart's payload. Other payloads start with the user's own text.
+func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Objects) map[string][]generated.Field {
+	if !spec.Helm() {
+		return nil
+	}
+	byPlace := map[string][]generated.Field{}
+	for _, file := range files {
+		for _, f := range generated.ReadHeader(file) {
+			if f.Object >= 0 && f.Object < len(all) {
+				byPlace[all[f.Object].Place] = append(byPlace[all[f.Object].Place], f)
+			}
+		}
+	}
+	return byPlace
+}
+
+// rendersAgain reports whether this is the plan of a payload that is not published, so that its deployment may have other values.
+func (d *Delivery) rendersAgain() bool {
+	return d.unit.Published != nil && !maps.EqualFunc(d.unit.Published, d.unit.Payload, bytes.Equal)
+}
+
+// markGenerated notes the generated fields in a plan. Their objects count as changed even if a value, such as a date, is still equal.
+func (d *Delivery) markGenerated(set *changeSet) {
+	if !d.rendersAgain() {
+		return
+	}
+	for _, w := range set.writes {
+		var pointers []string
+		for _, f := range d.payload.generated[w.object.Place] {
+			pointers = append(pointers, f.Pointer)
+		}
+		if len(pointers) == 0 || w.After == nil {
+			continue
+		}
+		if w.Notes = append(w.Notes, "generated in each rendering: "+abridge(pointers)); w.Action == diff.None {
+			w.Action = diff.Update
+		}
+	}
+}
+
+// maskGenerated returns the changes in a form that is equal for all renderings of the same chart and values.
+func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
+	changes, rendersAgain := slices.Clone(changes), d.rendersAgain()
+	for _, o := range d.payload.all() {
+		fields := d.payload.generated[o.Place]
+		for i := range changes {
+			c := &changes[i]
+			if len(fields) == 0 || c.ID != o.ID || c.After == nil {
+				continue
+			}
+			kept := c.Before
+			if rendersAgain {
+				kept = nil
+			}
+			if c.After = generated.Mask(o, fields, kept, c.After); c.Before == nil {
+				c.Name = c.After.GetName()
+			}
+		}
+	}
+	return changes
+}

@@ -1,0 +1,127 @@
+// Package generated handles the fields that a chart renders differently each time: random strings, times, keys and anything
+// derived from them. A plan, the deployment and the check of a candidate each render on their own, and must still agree.
+//
+// The chart is also rendered with two fixed sets of stand-ins for those functions. The fields in which the renderings differ are
+// generated. A header in the payload lists them, each with a digest of its stand-in value, which depends only on the chart and its
+// values. Reviews compare that digest in place of the value. Deployed values always come from Helm's own functions, because
+// values derived from a seed could be guessed.
+package generated
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A Field is a generated part of an object.
+type Field struct {
+	// Object is the position in the payload, since the name may be generated too. Pointer refers to the object's Body.
+	Object  int
+	Pointer string
+	Digest  string
+	// Pattern is a regular expression for the values that the chart can generate. The header does not store it.
+	Pattern string
+}
+
+// Find returns the fields in which a rendering and two renderings with stand-ins differ. It returns false if they have different
+// numbers of objects, so that nothing can be matched.
+func Find(actual, first, second manifest.Objects) (fields []Field, matched bool) {
+	if len(first) != len(actual) || len(second) != len(actual) {
+		return nil, false
+	}
+	for i, o := range actual {
+		differences("", []any{first[i].Body().Object, second[i].Body().Object, o.Body().Object}, func(pointer string, values []any) {
+			text := func(rendering int) string { return textOf(o.ID, pointer, values[rendering]) }
+			fields = append(fields, Field{Object: i, Pointer: pointer, Digest: document.SHA256Hex([]byte(text(0)))[:16],
+				Pattern: pattern(text(0), text(1), text(2))})
+		})
+	}
+	return fields, true
+}
+
+// differences calls found for the innermost parts in which JSON values differ.
+func differences(pointer string, values []any, found func(pointer string, values []any)) {
+	if !slices.ContainsFunc(values[1:], func(v any) bool { return !reflect.DeepEqual(values[0], v) }) {
+		return
+	}
+	parts := make([]map[string]any, len(values))
+	for i, value := range values {
+		parts[i] = children(value)
+		if parts[i] == nil || reflect.TypeOf(value) != reflect.TypeOf(values[0]) ||
+			!maps.EqualFunc(parts[i], parts[0], func(_, _ any) bool { return true }) {
+			found(pointer, values)
+			return
+		}
+	}
+	for _, token := range slices.Sorted(maps.Keys(parts[0])) {
+		below := make([]any, len(values))
+		for i := range parts {
+			below[i] = parts[i][token]
+		}
+		differences(pointer+"/"+token, below, found)
+	}
+}
+
+// children returns the fields or items of a JSON value by pointer token, or nil for a scalar.
+func children(value any) map[string]any {
+	all := map[string]any{}
+	switch value := value.(type) {
+	case map[string]any:
+		for key, child := range value {
+			all[document.PointerToken(key)] = child
+		}
+	case []any:
+		for i, child := range value {
+			all[strconv.Itoa(i)] = child
+		}
+	default:
+		return nil
+	}
+	return all
+}
+
+// textOf returns a string as it is, the data of a Secret decoded, and other values as JSON.
+func textOf(id manifest.ID, pointer string, value any) string {
+	text, isString := value.(string)
+	if !isString {
+		encoded, _ := json.Marshal(value) // it was decoded from JSON
+		return string(encoded)
+	}
+	if plain, err := base64.StdEncoding.DecodeString(text); err == nil && id.IsSecret() && strings.HasPrefix(pointer, "/data/") {
+		return strings.ToValidUTF8(string(plain), "?")
+	}
+	return text
+}
+
+// headerLine is specified in docs/spec/g-drivers.md, section 5.3.
+const headerLine = "# Generated: object %d field %q digest %s\n"
+
+// Header returns the comment lines with which a payload starts. Helm's output starts with a separator, so a chart cannot add any.
+func Header(fields []Field) []byte {
+	var header []byte
+	for _, f := range fields {
+		header = fmt.Appendf(header, headerLine, f.Object, f.Pointer, f.Digest)
+	}
+	return header
+}
+
+// ReadHeader returns the fields that a payload lists.
+func ReadHeader(payload []byte) (fields []Field) {
+	for line := range bytes.Lines(payload) {
+		var f Field
+		if _, err := fmt.Sscanf(string(line), headerLine, &f.Object, &f.Pointer, &f.Digest); err != nil {
+			break
+		}
+		fields = append(fields, f)
+	}
+	return fields
+}
