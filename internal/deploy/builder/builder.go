@@ -130,6 +130,8 @@ type Predictions struct {
 	Changed []string
 	// Assumed supplies the values that no plan knows.
 	Assumed expression.Assumer
+	// Payloads are earlier renderings that a driver may keep.
+	Payloads desired.ProposedPayloads
 }
 
 // A Builder builds the candidates of one request.
@@ -202,6 +204,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		SourceRevision: b.Documents.Revision,
 		Sources:        b.Analyzer.Index,
 		Materializer:   b.renderer(),
+		Proposed:       values.Payloads,
 		Hasher:         b.cache.hasher,
 		State:          view.State,
 		Usable:         b.revisionUsable,

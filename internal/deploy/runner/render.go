@@ -28,10 +28,11 @@ type Renderer struct {
 	last map[string]rendered
 }
 
-// rendered is the payload that a Unit's spec came to last.
+// rendered is the result of a Unit's last rendering.
 type rendered struct {
 	spec    *document.Node
 	payload desired.Payload
+	err     error
 }
 
 // NewRenderer returns the renderer of one apply. untrusted is nil for trusted sources; trees are the
@@ -51,17 +52,19 @@ func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if known, ok := r.last[request.Unit]; ok && document.Equal(known.spec, request.Spec) {
-		return known.payload, nil
+		return known.payload, known.err
 	}
 	payload, err := r.render(ctx, request)
 	if err != nil {
-		return desired.Payload{}, renderError(request, err)
+		err = renderError(request, err)
+		r.last[request.Unit] = rendered{spec: request.Spec, err: err}
+		return desired.Payload{}, err
 	}
 	for _, warning := range payload.Warnings {
 		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: warning})
 	}
 	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
-	r.last[request.Unit] = rendered{request.Spec, out}
+	r.last[request.Unit] = rendered{spec: request.Spec, payload: out}
 	return out, nil
 }
 
@@ -77,6 +80,9 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ dri
 	defer log.flush()
 	task := driver.Rendering{Environment: r.environment, QualifiedName: request.Unit, Kind: request.Kind, Spec: request.Spec,
 		TempDir: temp, Log: e.Masker.Writer(log), Untrusted: r.untrusted}
+	if request.Proposed != nil {
+		task.Proposed = func(ctx context.Context) ([]map[string][]byte, error) { return request.Proposed(ctx, request.Unit) }
+	}
 	if r.untrusted == nil {
 		// A job that only publishes need not have the secrets for delivery, so missing ones are left out.
 		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(request.Spec), e.Env, e.Masker)

@@ -145,6 +145,7 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 
 // Predict builds a candidate with values that have no Receipt yet. Such a candidate must not be published.
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
+	values.Payloads = a.proposedPayloads(view)
 	candidate, err := a.Build(ctx, view, values)
 	if err != nil {
 		return nil, err
@@ -154,8 +155,8 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 		return nil, err
 	}
 	idle := a.OnlyUnitChanges && len(candidate.ChangedUnits())+len(candidate.Blocks)+len(view.State.Blocks) == 0
-	if idle || view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
-		candidate.Withdraw() // there is nothing to review
+	if idle || candidate.OnlyNotesFailedRenderings(view.State.Blocks) || view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
+		candidate.Withdraw() // there is nothing to deploy or review
 	}
 	return candidate, pinProducers(view, candidate)
 }

@@ -87,14 +87,10 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	return operation.Outcome{Run: run, Publication: publication}, err
 }
 
-// Unstorable fails a run in which Units read values that a desired document cannot store. Other Units are not affected.
+// Unstorable fails a run with Units that cannot be rendered, or that read values which a desired document cannot store. Other Units
+// are not affected.
 func Unstorable(run *report.Run, c *desired.Candidate) error {
-	var units []string
-	for _, d := range c.Decisions {
-		if d.Err != nil {
-			units = append(units, d.Unit)
-		}
-	}
+	units := c.Failed()
 	if len(units) == 0 {
 		return nil
 	}

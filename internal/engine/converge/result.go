@@ -89,6 +89,9 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 	if res.source.mode != desiredOnly {
 		lock = res.source.applier.Locked[r.Unit]
 	}
+	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil { // even if its accepted document was deployed first
+		defer func() { r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error()) }()
+	}
 	switch record := res.ledger.records[r.Unit]; {
 	case record != nil:
 		final := *r

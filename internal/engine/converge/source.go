@@ -275,6 +275,8 @@ func (s *source) checkNothingDesired() error {
 	switch {
 	case s.mode != desiredOnly && (s.applier.Documents.Empty() || s.proposes()):
 		return nil // the applier has reported that there are no Units, or that all of them wait
+	case s.candidate != nil && len(s.candidate.Failed()) > 0:
+		return nil // the result has their errors
 	case s.mode == desiredOnly && len(s.request.Units) == 0 && workset.Empty(s.view):
 		s.apply.Report.NothingToDo(s.view.Scope, "do")
 		return nil

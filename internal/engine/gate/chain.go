@@ -118,6 +118,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if err := then.PinProducers(ctx, c.Merge); err != nil {
 		return err
 	}
+	then.Replayed = c.Merge
 	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval}
 	for _, u := range publish.Units(c.Before, editsBetween(c.Before, c.Merge)) {
 		r.changed = append(r.changed, u.Unit)

@@ -63,6 +63,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err := view.PinProducers(ctx, head); err != nil {
 		return "", err
 	}
+	view.Replayed = head
 	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval}
 	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
 	for _, u := range publish.Units(base, editsBetween(base, head)) {
@@ -263,6 +264,14 @@ func (r *replay) applies(ctx context.Context, newApplier func() *apply.Applier) 
 				return false, err
 			}
 			continue
+		}
+		for _, d := range candidate.Decisions {
+			if d.Err == nil {
+				continue
+			}
+			if err := r.missed(ctx, "apply", d.Err); err != nil {
+				return false, err
+			}
 		}
 		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok || len(r.view.State.Deleting()) == 0 {
 			return ok, err

@@ -66,6 +66,9 @@ func (p *planning) complete(ctx context.Context, r *report.UnitResult) {
 		f.Teardown = u.Metadata.Deletion != nil // now, or by an earlier apply
 	}
 	d := p.decision(r.Unit)
+	if d != nil && d.Err != nil { // even if its published document could be planned
+		r.Outcome, r.Err = report.Failed, d.Err.Error()
+	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		r.Reason = p.teardownReason(r.Unit, d)

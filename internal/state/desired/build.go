@@ -30,6 +30,8 @@ type Input struct {
 	Sources func(ctx context.Context, revision string) (*source.Index, error)
 	// Materializer renders payloads; nil renders none.
 	Materializer Materializer
+	// Proposed is passed on to the Materializer.
+	Proposed ProposedPayloads
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
 	// State is the environment's current state.

@@ -43,7 +43,7 @@ type Decision struct {
 	Reason string
 	// Fallbacks are the references that were replaced by their dryFallback.
 	Fallbacks []*expression.Reference
-	// Err reports a resolved value that cannot be stored. The Unit keeps its document, and other Units continue.
+	// Err reports a resolved value that cannot be stored, or a failed rendering. The Unit keeps its document, and other Units continue.
 	Err error
 	// Causes describe the differences from the current document, such as "source inputs changed".
 	Causes []string

@@ -101,6 +101,27 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	return len(c.differs) > 0
 }
 
+// OnlyNotesFailedRenderings reports whether the candidate changes nothing but the blocks of Units that cannot be rendered. Such a
+// block only protects the Unit's objects from the changes of other Units.
+func (c *Candidate) OnlyNotesFailedRenderings(blocks resource.TransitionBlocks) bool {
+	for unit, reason := range c.Blocks {
+		if reason != blocks[unit] && reason != notRendered {
+			return false
+		}
+	}
+	return c.OnlyNotesWaits(blocks) && !maps.Equal(c.Blocks, blocks)
+}
+
+// Failed returns the Units whose decision has an error, sorted.
+func (c *Candidate) Failed() (units []string) {
+	for _, d := range c.Decisions {
+		if d.Err != nil {
+			units = append(units, d.Unit)
+		}
+	}
+	return units
+}
+
 // Withdraw reverts all file changes and keeps the decisions.
 func (c *Candidate) Withdraw() {
 	for _, path := range slices.Collect(maps.Keys(c.differs)) {

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -11,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Materializer renders the files that are published with a Unit (docs/spec/b-apply-references.md, section 8). It is deterministic
-// and has no side effects.
+// A Materializer renders the files that are published with a Unit (docs/spec/b-apply-references.md, section 8). It has no side
+// effects.
 type Materializer interface {
 	// Materializes reports whether Units of a kind can be rendered.
 	Materializes(kind string) bool
@@ -28,7 +29,20 @@ type Rendering struct {
 	Spec *document.Node
 	// Source is the Unit's pinned source, whose revision may differ from the run's.
 	Source *resource.Source
+	// Proposed may be nil.
+	Proposed ProposedPayloads
 }
+
+// ProposedPayloads returns the files of a Unit's payload in each candidate under review.
+type ProposedPayloads func(ctx context.Context, unit string) ([]map[string][]byte, error)
+
+// notRendered is the reason to store for a Unit whose rendering failed. The error itself may vary or quote the source.
+const notRendered = "its manifests cannot be rendered"
+
+// A renderingError is a failure of the Materializer that concerns only one Unit.
+type renderingError struct{ error }
+
+func (e renderingError) Unwrap() error { return e.error }
 
 // A Payload holds the rendered files of a Unit and their metadata.
 type Payload struct {
@@ -41,8 +55,15 @@ type Payload struct {
 
 // materializeIn is Materialize within the context of one build.
 func (in *Input) materializeIn(ctx context.Context) func(Rendering) (Payload, error) {
-	m := in.Materializer // capturing in would keep all earlier candidates in memory
-	return func(r Rendering) (Payload, error) { return m.Materialize(ctx, r) }
+	m, proposed := in.Materializer, in.Proposed // capturing in would keep all earlier candidates in memory
+	return func(r Rendering) (Payload, error) {
+		r.Proposed = proposed
+		payload, err := m.Materialize(ctx, r)
+		if err != nil && ctx.Err() == nil {
+			err = renderingError{err}
+		}
+		return payload, err
+	}
 }
 
 func (in *Input) materializes(kind string) bool {
@@ -57,7 +78,7 @@ func NotRendered(file, kind string) *document.Error {
 
 // materialization adds a Unit's payload and returns spec.materialization, or nil for a kind without payloads. An otherwise unchanged
 // Unit keeps its payload, whatever the renderer's version. A blocked Unit is rendered only as a check, so that nothing is destroyed
-// for a replacement that cannot be rendered.
+// for a replacement that cannot be rendered. Any other Unit that cannot be rendered is refused, and the build continues.
 func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
 	if !kind.Materializes() {
@@ -82,6 +103,10 @@ func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*
 		return nil, in.typeError(err)
 	}
 	payload, err := b.materialize(Rendering{Unit: in.name, Kind: kind.Kind, Spec: resolved, Source: in.source})
+	if errors.As(err, new(renderingError)) && in.blocked == "" {
+		in.refused, in.refusedBy = in.doc.Placed(in.locate(err)), notRendered
+		return nil, nil
+	}
 	if err != nil {
 		return nil, in.locate(err)
 	}

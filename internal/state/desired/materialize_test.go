@@ -103,7 +103,12 @@ func TestRenderingFails(t *testing.T) {
 			t.Parallel()
 			in := vectorSetting(t).input(t)
 			in.Materializer = &tc.renderer
-			_, err := Build(t.Context(), in)
+			c, err := Build(t.Context(), in)
+			if tc.renderer.err != nil { // it fails only its Unit
+				check(t, err)
+				d, _ := c.Decision("cm")
+				err = d.Err
+			}
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("want %q, got %v", tc.want, err)
 			}

@@ -81,6 +81,8 @@ func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
 		return fmt.Sprintf("no Unit %q is known; correct the name, or apply that Unit", wait.Producer)
 	case producer == nil && current.Metadata.Deletion != nil:
 		return fmt.Sprintf("Unit %q is being deleted", wait.Producer)
+	case producer != nil && producer.refusedBy == notRendered:
+		return fmt.Sprintf("Unit %q cannot be rendered", wait.Producer)
 	case producer != nil && producer.refused != nil:
 		return fmt.Sprintf("Unit %q reads a value that cannot be stored", wait.Producer)
 	case producer != nil && (len(producer.waits) > 0 || producer.blocked != ""):

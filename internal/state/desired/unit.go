@@ -228,7 +228,7 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 	}
 	read := inputs.Node()
 	materialization, err := b.materialization(in, spec, read)
-	if err != nil {
+	if err != nil || in.refused != nil {
 		return err
 	}
 	desired, err := resource.BuildDesiredSpec(in.doc.Unit.Kind, spec, in.source, read, materialization)

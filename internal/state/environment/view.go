@@ -22,8 +22,10 @@ type View struct {
 	Hold         *holds.Hold
 	HoldRevision string
 	Cache        *observed.Cache
-	repository   *Repository
-	freshness    *freshness.Checker
+	// Replayed is the candidate that is to be reproduced on this view; nil except in a replay.
+	Replayed   *gitstate.Snapshot
+	repository *Repository
+	freshness  *freshness.Checker
 	// noImpliedHold saves searching the history again on each refresh.
 	noImpliedHold bool
 	// pinned is set by PinProducers.

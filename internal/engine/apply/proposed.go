@@ -1,0 +1,60 @@
+package apply
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// proposedPayloads offers the payloads of candidates to drivers whose renderings vary. A replay can then reproduce its candidate,
+// and a repeated run keeps its pull request and the approvals on it.
+func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPayloads {
+	return func(ctx context.Context, unit string) (payloads []map[string][]byte, _ error) {
+		candidates, err := a.underReview(ctx, view)
+		if err != nil {
+			return nil, err
+		}
+		prefix := resource.MaterializedPath + "/" + unit + "/"
+		for _, candidate := range candidates {
+			files := map[string][]byte{}
+			for _, f := range candidate.Files(prefix) {
+				if files[strings.TrimPrefix(f.Path, prefix)], err = candidate.ReadFile(f.Path); err != nil {
+					return nil, err
+				}
+			}
+			payloads = append(payloads, files)
+		}
+		return payloads, nil
+	}
+}
+
+// underReview returns the candidate that is replayed, or else the open ones. A change that nobody reviews takes nothing from them.
+func (a *Applier) underReview(ctx context.Context, view *environment.View) (open []*gitstate.Snapshot, _ error) {
+	if view.Replayed != nil {
+		return []*gitstate.Snapshot{view.Replayed}, nil
+	}
+	if !a.Proposes() {
+		return nil, nil
+	}
+	store := a.svc.Environments.Store
+	all, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range all {
+		if c.Standing != publish.Open {
+			continue
+		}
+		at, err := store.SourceSnapshot(ctx, c.Revision)
+		if err != nil {
+			return nil, err
+		}
+		open = append(open, at)
+	}
+	return open, nil
+}
