@@ -59,10 +59,13 @@ func retryable(err error, patterns []string) bool {
 		return false
 	}
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
-		matched, invalid := regexp.MatchString(pattern, err.Error())
-		return invalid == nil && matched
+		re, invalid := regexp.Compile(pattern)
+		return invalid == nil && (re.MatchString(err.Error()) || re.MatchString(lineBreak.ReplaceAllString(err.Error(), " ")))
 	})
 }
+
+// lineBreak matches the place where a tool wrapped a message, with the indentation and the border that Terraform draws.
+var lineBreak = regexp.MustCompile(`[ \t]*\n[\s│]*`)
 
 type timeoutError struct{ limit time.Duration }
 
