@@ -13,6 +13,8 @@ need jq jq
 need ps procps
 need_terraform
 optional need_tofu
+optional need_terragrunt
+optional need_new_terraform
 optional need_providers
 optional need_attesters
 optional need_sops

@@ -14,6 +14,8 @@ NODE_VERSION=24.16.0
 OPENTOFU_VERSION=1.11.5
 SOPS_VERSION=3.13.1
 SYFT_VERSION=1.44.0
+TERRAFORM_VERSION=1.15.5
+TERRAGRUNT_VERSION=1.0.6
 VERSITYGW_VERSION=v1.8.0
 
 tools_dir=${XDG_CACHE_HOME:-$HOME/.cache}/gitopsctr/tools
@@ -90,6 +92,22 @@ need_tofu() {
 # need_sops: sops, for the tests of encrypted files.
 need_sops() {
     command -v sops >/dev/null || need_conda sops "$SOPS_VERSION" "go-sops=$SOPS_VERSION"
+}
+
+# need_terragrunt: Terragrunt, without the terraform that its package depends on.
+need_terragrunt() {
+    command -v terragrunt >/dev/null || need_conda terragrunt "$TERRAGRUNT_VERSION" --no-deps "terragrunt=$TERRAGRUNT_VERSION"
+}
+
+# need_new_terraform: a recent Terraform for the tests of its own features, in GITOPSCTR_TEST_NEW_TERRAFORM. Nothing is added to PATH.
+need_new_terraform() {
+    (need_conda terraform "$TERRAFORM_VERSION" "terraform=$TERRAFORM_VERSION") || return
+    export GITOPSCTR_TEST_NEW_TERRAFORM=$tools_dir/terraform-$TERRAFORM_VERSION/bin/terraform
+}
+
+# need_newest PACKAGE: the newest release of a package, first on PATH.
+need_newest() {
+    need_conda "$1" "newest-$(date +%F)" --no-deps "$1"
 }
 
 # need_buildkit: buildkitd of the version that go.mod has, built from its module, and buildx of conda-forge.

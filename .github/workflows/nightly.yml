@@ -29,6 +29,20 @@ jobs:
               need_tofu
               need_conda terraform 1.15 terraform=1.15
               go test -timeout 80m ./test/differential -seeds 200 -seed "$(date +%s)"
+          # New releases of the tools, before users meet them. Tests run terraform if PATH has it, and otherwise tofu.
+          - name: newest-terraform
+            run: |
+              . hack/tools.sh
+              need_newest terraform
+              need_newest terragrunt
+              bash hack/test.sh ./internal/driver/terraform/... ./test/scripts
+          - name: newest-tofu
+            run: |
+              . hack/tools.sh
+              sudo rm -f "$(command -v terraform)"
+              need_newest opentofu
+              need_newest terragrunt
+              bash hack/test.sh ./internal/driver/terraform/... ./test/scripts
           - name: estate
             run: bash hack/estate.sh
           - name: fuzz
