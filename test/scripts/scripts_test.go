@@ -13,10 +13,14 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 func TestMain(m *testing.M) {
+	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // testscript would shorten os.Args[0]
+		os.Exit(code)
+	}
 	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker, "sed-in-place": sedInPlace})
 }
 

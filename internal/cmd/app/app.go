@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
 
 // Main runs the program and returns its exit code. As PID 1, it first starts a small init.
@@ -23,6 +24,9 @@ func Main() int {
 func Run() int {
 	if len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
 		return kubernetes.RenderChild(os.Stdin, os.Stdout, os.Stderr)
+	}
+	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok {
+		return code
 	}
 	BoundMemory()
 	ctx, stop := cancelOnSignal(context.Background())

@@ -80,7 +80,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 			Environ: driver.Environment(s.Environ, "GITHUB_TOKEN", "GH_TOKEN", "GITHUB_ENTERPRISE_TOKEN",
 				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),
 		},
-		Drivers: drivers(s, settings, token, temp, masker, policy),
+		Drivers: drivers(s, settings, token, temp, masker, policy, installer),
 		Env:     toolEnvironment(s, settings.DriverEnv),
 		Images: attestation.Images{Policy: policy, Client: registry.New(registry.Options{
 			Env:    toolEnvironment(s, settings.DriverEnv),
@@ -108,7 +108,8 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	return e, func() error { return errors.Join(e.Close(), remove()) }, nil
 }
 
-func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy) driver.Registry {
+func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy,
+	installer *release.Installer) driver.Registry {
 	env := toolEnvironment(s, settings.DriverEnv)
 	return driver.NewRegistry(terraform.New(terraform.Options{
 		Env:              withFasterGC(env, availableMemory(), settings.MaxParallel),
@@ -116,6 +117,7 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		TerraformVersion: settings.TerraformVersion,
 		TofuVersion:      settings.OpenTofuVersion,
 		Installer:        install.Releases{Dir: filepath.Join(temp, "tools")},
+		Releases:         installer,
 		SkipRefresh:      settings.SkipRefresh,
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},

@@ -27,6 +27,9 @@ type analyzer struct {
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a := &analyzer{driver: d, subject: s, spec: document.As[spec](s.Spec)}
 	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads}
+	if a.spec.Terraform.Terragrunt != nil {
+		return a.analyzeTerragrunt()
+	}
 	if a.dir = path.Clean(a.spec.Source.Path); s.Tree == nil || !fs.ValidPath(a.dir) {
 		return out
 	}

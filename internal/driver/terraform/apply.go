@@ -57,9 +57,12 @@ func (p *plan) operation() string {
 	return "apply"
 }
 
-// changesUnrecordedOutputs reports whether applying p may change an output that is not observed.
+// changesUnrecordedOutputs reports whether applying p may change an output that is not observed. Terragrunt reads the outputs of a
+// dependency from its state, so for its consumers none is recorded.
 func (s *session) changesUnrecordedOutputs(p *plan) bool {
-	unrecorded := func(name string) bool { return !slices.Contains(s.spec.Terraform.Observe, name) }
+	unrecorded := func(name string) bool {
+		return s.spec.Terraform.Terragrunt != nil || !slices.Contains(s.spec.Terraform.Observe, name)
+	}
 	if slices.ContainsFunc(p.changes.OutputNames, unrecorded) {
 		return true
 	}

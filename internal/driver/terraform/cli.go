@@ -21,9 +21,11 @@ type cli struct {
 	unit    driver.Unit
 	spec    spec
 	tool    tool
-	dir     string
-	env     []string
-	module  *config.Module
+	// sourceDir is source.path in the checkout, and dir the root module. They differ only with Terragrunt.
+	sourceDir, dir string
+	env            []string
+	module         *config.Module
+	extra          extraArguments
 	// varFiles are in order of increasing precedence.
 	varFiles []string
 	// earlyVariables reports that the tool evaluates variables in every command, as OpenTofu does since 1.8.
@@ -100,7 +102,7 @@ func (c *cli) note(text string) { _, _ = fmt.Fprintln(c.unit.Log, text) }
 
 // lockFlags sets the lock timeout of the commands that lock the state.
 func (c *cli) lockFlags() []string {
-	if wait := c.options.Timeouts.Lock; wait > 0 {
+	if wait := c.options.Timeouts.Lock; wait > 0 && !c.extra.lockTimeout {
 		return []string{"-lock-timeout=" + wait.Round(time.Second).String()}
 	}
 	return nil

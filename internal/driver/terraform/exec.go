@@ -18,20 +18,31 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	if len(in.Args) == 0 || in.Args[0] == "" || strings.HasPrefix(in.Args[0], "-") {
 		return 0, &driver.Error{Op: "exec", Detail: "the arguments must start with a subcommand", Fix: `for example "state list"`}
 	}
-	command, args := in.Args[0], in.Args[1:]
+	command := in.Args[0]
 	if command == "apply" || command == "destroy" {
 		return 0, &driver.Error{Op: "exec", Detail: command + " would change the infrastructure without a record on the observed branch",
 			Fix: "use gitopsctr reconcile --reapply, reconcile --replace or delete"}
 	}
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return 0, err
+	// The tool's failure is passed on as an error, so that Terragrunt skips its after hooks.
+	ended, err := operate(ctx, d, u, operation{[]string{command}, inspecting}, func(s *session, ctx context.Context) (toolEnd, error) {
+		err := s.runTool(ctx, in)
+		return toolEnd{err}, err
+	})
+	if code, exited := driver.ExitCode(ended.err); exited && driver.LeftoverOf(ended.err) == nil {
+		return code, nil
 	}
-	defer s.close()
+	return 0, err
+}
+
+// A toolEnd holds the error of the operator's command, as opposed to that of a step around it.
+type toolEnd struct{ err error }
+
+func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
+	command, args := in.Args[0], in.Args[1:]
 	if s.state.backend == "local" && filepath.IsLocal(s.state.workspace) {
 		// State commands write their backup here whatever workspace_dir says, and fail if the directory is missing.
 		if err := os.MkdirAll(filepath.Join(s.cli.dir, "terraform.tfstate.d", s.state.workspace), privateDir); err != nil {
-			return 0, &driver.Error{Op: "exec", Err: err}
+			return &driver.Error{Op: "exec", Err: err}
 		}
 	}
 	// Flags go after a nested subcommand and before positional arguments.
@@ -44,13 +55,9 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	if !in.RawStdout && !in.Terminal && command != "force-unlock" {
 		s.cli.maskStateSecrets(ctx)
 	}
-	st := step{name: command, args: slices.Concat(args[:nested], s.cli.variableFlags(command), args[nested:]), effects: true}
+	st := step{name: command, args: slices.Concat(args[:nested], s.cli.extra.other, s.cli.variableFlags(command, args[:nested]...), args[nested:]), effects: true}
 	before := recoveryFiles(s.cli.dir)
-	err = s.cli.saveRecoveryFiles(st, before, s.cli.command(st).Invoke(ctx, in))
-	if code, exited := driver.ExitCode(err); exited && driver.LeftoverOf(err) == nil {
-		return code, nil
-	}
-	return 0, err
+	return s.cli.saveRecoveryFiles(st, before, s.cli.command(st).Invoke(ctx, in))
 }
 
 // execCommand returns the command line that runs the Unit's tool with the given arguments.

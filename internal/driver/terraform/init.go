@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// init initializes the working directory and checks that the state is durable and belongs to this Unit.
-func (s *session) init(ctx context.Context) error {
-	output, err := s.cli.runInit(ctx, s.driver.providers.of(s.cli.env))
+// init initializes the working directory. extra holds Terragrunt's arguments.
+func (s *session) init(ctx context.Context, extra ...string) error {
+	output, err := s.cli.runInit(ctx, s.driver.providers.of(s.cli.env), extra)
 	if err != nil {
 		return err
 	}
@@ -27,15 +27,12 @@ func (s *session) init(ctx context.Context) error {
 		s.cli.tool.product = OpenTofu // it may be installed under any name
 	}
 	s.cli.readModule() // the product is now certain, and a wrapper may have generated files
-	if err := s.cli.detectEarlyVariables(ctx, s.driver.tools); err != nil {
-		return err
-	}
-	return s.claimState()
+	return s.cli.detectEarlyVariables(ctx, s.driver.tools)
 }
 
 // runInit runs init with the shared provider cache, and again without it if the lock file rejects a cached package.
-func (c *cli) runInit(ctx context.Context, cache *providerCache) (string, error) {
-	args := []string{"-input=false", "-no-color"}
+func (c *cli) runInit(ctx context.Context, cache *providerCache, extra []string) (string, error) {
+	args := slices.Concat(extra, []string{"-input=false", "-no-color"})
 	for _, entry := range c.spec.Terraform.backendConfig() {
 		args = append(args, "-backend-config="+entry)
 	}

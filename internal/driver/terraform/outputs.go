@@ -43,7 +43,7 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 	}
 	var names []string
 	for _, e := range entries {
-		if !e.Type().IsRegular() || !config.IsNativeFile(e.Name()) {
+		if !e.Type().IsRegular() || !config.IsNativeFile(e.Name()) && e.Name() != "terragrunt.hcl" {
 			continue
 		}
 		data, err := fs.ReadFile(source, path.Join(dir, e.Name()))
@@ -62,9 +62,13 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 
 // checkObservable refuses, from the plan alone, to observe an output that does not exist, will be null, or is sensitive.
 func (ob *observer) checkObservable(p *plan) error {
-	allowed, err := optedIn(os.DirFS(ob.cli.dir), ".")
+	allowed, err := optedIn(os.DirFS(ob.cli.sourceDir), ".")
 	if err != nil {
 		return &driver.Error{Op: "read the Terraform source", Err: err}
+	}
+	optInFile := "a .tf file"
+	if ob.cli.spec.Terraform.Terragrunt != nil {
+		optInFile = "terragrunt.hcl"
 	}
 	for i, name := range ob.names {
 		if _, ok := p.declared[name]; !ok {
@@ -77,8 +81,8 @@ func (ob *observer) checkObservable(p *plan) error {
 		}
 		if p.sensitive(name) && !slices.Contains(allowed, name) {
 			return refuseOutput(i, name, "is sensitive, and observing it would commit its value in clear text",
-				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in a .tf file of %s; nothing was applied",
-					"# gitopsctr:observe-sensitive "+name, ob.sourcePath))
+				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in %s of %s; nothing was applied",
+					"# gitopsctr:observe-sensitive "+name, optInFile, ob.sourcePath))
 		}
 	}
 	return nil
@@ -200,7 +204,7 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plan) *document.Node 
 
 // selectObserved picks the observed outputs, and refuses those that are missing or must not be recorded.
 func (ob *observer) selectObserved(found observed) (observed, error) {
-	allowed, err := optedIn(os.DirFS(ob.cli.dir), ".")
+	allowed, err := optedIn(os.DirFS(ob.cli.sourceDir), ".")
 	if err != nil {
 		return nil, &driver.Error{Op: "read the Terraform source", Err: err}
 	}

@@ -14,13 +14,17 @@ import (
 )
 
 // plannedState carries a producer's planned outputs to the plans that read its state.
-type plannedState struct{ state config.PlannedState }
+type plannedState struct {
+	state config.PlannedState
+	// terragruntDir is the source.path of a Terragrunt unit, by which dependency blocks name it, or "".
+	terragruntDir string
+}
 
 // String implements driver.PlannedState.
 func (plannedState) String() string { return "planned Terraform outputs" }
 
 // plannedState returns the changes to the outputs of a state, or nil if there are none.
-func (p *plan) plannedState(st state) driver.PlannedState {
+func (p *plan) plannedState(st state, unit spec) driver.PlannedState {
 	if p.origin != fromJSON || p.changes.Outputs == 0 {
 		return nil
 	}
@@ -32,7 +36,10 @@ func (p *plan) plannedState(st state) driver.PlannedState {
 				After: withPlaceholders(p.values[name], change.AfterUnknown), Sensitive: p.sensitive(name) || anyTrue(change.BeforeSensitive)})
 		}
 	}
-	return plannedState{planned}
+	if unit.Terraform.Terragrunt != nil {
+		return plannedState{planned, unit.Source.Path}
+	}
+	return plannedState{state: planned}
 }
 
 // withPlaceholders combines the fields after and after_unknown of a change.

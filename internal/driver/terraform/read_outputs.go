@@ -18,13 +18,12 @@ func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node
 		return nil, err
 	}
 	defer decrypted.remove()
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return nil, err
-	}
-	defer s.close()
+	return operate(ctx, d, u, operation{[]string{"output"}, inspecting}, (*session).readOutputs)
+}
+
+func (s *session) readOutputs(ctx context.Context) (*document.Node, error) {
 	outputs := document.NewMap()
-	err = s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonReader) error {
+	err := s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonReader) error {
 		return a.object("the outputs", func(name string) error {
 			return a.object("the output "+name, func(key string) error {
 				if key != "value" {

@@ -115,7 +115,11 @@ func (c *cli) pushCommand(path string) string {
 	if workspace, _ := driver.Lookup(c.env, "TF_WORKSPACE"); workspace != "" {
 		b.WriteString("export TF_WORKSPACE=" + shellWord(workspace) + " && ")
 	}
-	fmt.Fprintf(&b, "git checkout %s && cd %s && %s init", c.spec.Source.Revision, shellWord(c.spec.Source.Path), c.tool.Name)
+	fmt.Fprintf(&b, "git checkout %s && cd %s && ", c.spec.Source.Revision, shellWord(c.spec.Source.Path))
+	if c.spec.Terraform.Terragrunt != nil {
+		return b.String() + "TG_TF_PATH=" + c.tool.Name + " terragrunt state push " + shellWord(path)
+	}
+	b.WriteString(c.tool.Name + " init")
 	for _, entry := range c.spec.Terraform.backendConfig() {
 		b.WriteString(" " + shellWord("-backend-config="+entry))
 	}

@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -88,13 +89,22 @@ func (c *cli) maskVariables() {
 		}
 	}
 	var hidden secrets
-	for _, file := range c.spec.Terraform.VarFiles {
-		dir, base := filepath.Split(filepath.Join(c.dir, file))
+	for _, file := range slices.Concat(c.extra.varFiles(), c.spec.Terraform.VarFiles) {
+		from := c.dir
+		if slices.Contains(c.spec.Terraform.VarFiles, file) {
+			from = c.sourceDir
+		}
+		dir, base := filepath.Split(absolute(from, file))
 		values, _ := config.ReadSettings(os.DirFS(dir), base) // the tool reports an unreadable file
 		for key, value := range values {
 			if name, _, _ := strings.Cut(key, "."); sensitive[name] {
 				hidden.add(value)
 			}
+		}
+	}
+	for _, flag := range c.extra.variables {
+		if name, value, _ := strings.Cut(strings.TrimPrefix(flag, "-var="), "="); sensitive[name] {
+			hidden.add(value)
 		}
 	}
 	for name, secret := range sensitive {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
 const (
@@ -26,44 +27,39 @@ type session struct {
 	cli      *cli
 	planner  *planner
 	observer *observer
-	release  func()
-	// decrypted is removed by close.
-	decrypted plaintexts
+
+	// toolChosen reports that the Unit, the run or a version file selects the tool.
+	toolChosen bool
+	// resolution describes the outputs of Terragrunt dependencies that are not real.
+	resolution terragrunt.Resolution
 }
 
-// open validates the Unit and initializes its working directory. The caller closes the session.
-func (d *Driver) open(ctx context.Context, u driver.Unit) (_ *session, err error) {
-	spec, err := parseSpec(u.Spec)
-	if err != nil {
-		return nil, err
-	}
-	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env)))}
-	s := &session{driver: d, unit: u, spec: spec, cli: c, release: func() {}}
-	if s.decrypted, err = decryptFiles(ctx, u, spec, false); err != nil {
-		return nil, err
-	}
-	defer func() {
-		if err != nil {
-			s.decrypted.remove()
-		}
-	}()
-	if err := s.prepare(ctx); err != nil {
-		return nil, err
-	}
+// directly initializes the root module in source.path, and runs work.
+func (s *session) directly(ctx context.Context, work func() error) error {
+	c := s.cli
+	s.warned.add(c.tool.lockFileWarning(c.dir))
 	if dir, _ := driver.Lookup(c.env, "TF_DATA_DIR"); filepath.IsAbs(dir) {
-		if err := d.dataDir.Acquire(ctx, 1); err != nil {
-			return nil, &driver.Error{Op: c.tool.Name, Detail: "cancelled while waiting for the shared TF_DATA_DIR", Err: err}
+		if err := s.driver.dataDir.Acquire(ctx, 1); err != nil {
+			return &driver.Error{Op: c.tool.Name, Detail: "cancelled while waiting for the shared TF_DATA_DIR", Err: err}
 		}
-		s.release = func() { d.dataDir.Release(1) }
+		defer s.driver.dataDir.Release(1)
 	}
 	if err := s.init(ctx); err != nil {
-		s.release()
-		return nil, err
+		return err
 	}
-	s.planner = &planner{cli: c, options: &d.options, unit: u, settings: spec.Terraform, warned: &s.warned,
-		backend: s.state.backend, planFile: filepath.Join(u.TempDir, planName)}
-	s.observer = &observer{cli: c, options: &d.options, names: spec.Terraform.Observe, sourcePath: spec.Source.Path, warned: &s.warned}
-	return s, nil
+	return work()
+}
+
+// begin checks that the state of the initialized module is durable and belongs to this Unit, and readies the session.
+func (s *session) begin() error {
+	if err := s.claimState(); err != nil {
+		return err
+	}
+	c := s.cli
+	s.planner = &planner{cli: c, options: c.options, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
+		backend: s.state.backend, planFile: filepath.Join(s.unit.TempDir, planName)}
+	s.observer = &observer{cli: c, options: c.options, names: s.spec.Terraform.Observe, sourcePath: s.spec.Source.Path, warned: &s.warned}
+	return nil
 }
 
 // prepare chooses the tool, reads the module and writes the session's files.
@@ -71,6 +67,7 @@ func (s *session) prepare(ctx context.Context) error {
 	tree := os.DirFS(s.unit.SourceDir)
 	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
 	s.cli.dir = filepath.Join(s.unit.SourceDir, dir)
+	s.cli.sourceDir = s.cli.dir
 	if info, statErr := os.Stat(s.cli.dir); err != nil || statErr != nil || !info.IsDir() {
 		return specError("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),
 			"correct the path, or add the directory")
@@ -85,7 +82,8 @@ func (s *session) prepare(ctx context.Context) error {
 	if s.cli.tool, err = s.driver.tools.find(ctx, s.cli.env, s.cli.dir, wanted); err != nil {
 		return err
 	}
-	s.warned.add(wanted.warning, s.cli.tool.lockFileWarning(s.cli.dir))
+	s.toolChosen = wanted.product != ""
+	s.warned.add(wanted.warning)
 	s.cli.readModule()
 	s.cli.maskVariables()
 	if err := errors.Join(s.cli.writeVariables(), clearReport(s.unit)); err != nil {
@@ -106,10 +104,4 @@ func realModulePath(checkout, sourcePath string) (string, error) {
 	}
 	relative, err := filepath.Rel(root, module)
 	return filepath.ToSlash(relative), err
-}
-
-func (s *session) close() {
-	s.planner.held.release()
-	s.decrypted.remove()
-	s.release()
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
 // spec is the spec of a Terraform Unit (docs/spec/g-drivers.md, section 2.1).
@@ -149,6 +150,15 @@ func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Erro
 			continue
 		}
 		checkFile(pointer, name)
+	}
+	if s.Terragrunt != nil {
+		if complete && !terragrunt.IsUnit(tree, dir) {
+			add("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
+		}
+		if len(s.Backend)+len(s.BackendFiles) > 0 {
+			add("/terraform/backend", "has settings or files, but Terragrunt configures the backend",
+				"move them to remote_state, where the unit's dependents find them too, and write backend: {}")
+		}
 	}
 	if s.Version != "" && s.Tool == "" {
 		add("/terraform/version", "needs terraform.tool", `add "tool: terraform" or "tool: opentofu"`)

@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -191,6 +192,19 @@ func (st state) lost() string {
 	return fmt.Sprintf("backend \"local\" has the relative %s %q, which is below the working directory", setting, value)
 }
 
+// inside returns a reason if a local state has an absolute path in the checkout, as Terragrunt's functions return, or "".
+func (st state) inside(checkout string) string {
+	setting := "path"
+	if st.workspace != "" {
+		setting = "workspace_dir"
+	}
+	below, err := filepath.Rel(realPath(checkout), realPath(st.settings[setting]))
+	if st.backend != "local" || err != nil || !filepath.IsLocal(below) {
+		return ""
+	}
+	return fmt.Sprintf("backend \"local\" has the %s %s in the checkout of the repository", setting, filepath.ToSlash(below))
+}
+
 // lostState refuses a state that does not outlive the run.
 func lostState(why string) *driver.Error {
 	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
@@ -205,7 +219,7 @@ func (s *session) claimState() error {
 		return err
 	}
 	s.state = st
-	if why := st.lost(); why != "" {
+	if why := cmp.Or(st.lost(), st.inside(s.unit.SourceDir)); why != "" {
 		return lostState(why)
 	}
 	if s.unit.Claim == nil {

@@ -70,14 +70,11 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 	err := u.WithPrevious(ctx, func(previous driver.Unit) error {
 		previous.Log = io.Discard
 		previous.Env = append(previous.Env, "TF_DATA_DIR=.terraform") // the caller may be using a shared one
-		s, err := d.open(ctx, previous)
-		if err != nil {
-			return err
-		}
-		defer s.close()
-		args, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_plan")
-		s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
-		p, err := s.planner.preview(ctx, planMode{})
+		p, err := operate(ctx, d, previous, operation{[]string{"plan"}, deploying}, func(s *session, ctx context.Context) (*plan, error) {
+			args, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_plan")
+			s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
+			return s.planner.preview(ctx, planMode{})
+		})
 		empty = err == nil && !p.found && p.changes.Create == 0 && p.partial == ""
 		return err
 	})

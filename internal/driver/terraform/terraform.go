@@ -3,9 +3,12 @@
 // Each operation is a session in a private checkout: init, plan, inspect the plan, and then report or execute it. Starting
 // providers dominates the run time, so commands that cannot add information are skipped. Values that the tool marks as
 // sensitive stay inside the session. The package knows nothing about Git or how results are published.
+//
+// For a Terragrunt unit, the same session runs where Terragrunt would start terraform; see package terragrunt.
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -15,8 +18,10 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
 // Options configure the driver.
@@ -29,6 +34,8 @@ type Options struct {
 	TerraformVersion, TofuVersion string
 	// Installer fetches an exact version that is not in PATH; nil means that nothing is fetched.
 	Installer Installer
+	// Releases does the same for Terragrunt.
+	Releases *release.Installer
 	// PluginCacheDir is the absolute directory in which all Units share providers, unless Env sets TF_PLUGIN_CACHE_DIR.
 	// "" is no cache.
 	PluginCacheDir string
@@ -45,10 +52,11 @@ type Options struct {
 
 // A Driver reconciles Terraform Units. It is safe for concurrent use with different Units.
 type Driver struct {
-	options   Options
-	tools     *tools
-	modules   config.Reader
-	providers *providerCaches
+	options    Options
+	tools      *tools
+	terragrunt terragrunt.Finder
+	modules    config.Reader
+	providers  *providerCaches
 	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted
 }
@@ -69,7 +77,7 @@ func New(o Options) *Driver {
 		o.Sleep = pause.For
 	}
 	return &Driver{
-		options: o, tools: newTools(o), dataDir: semaphore.NewWeighted(1),
+		options: o, tools: newTools(o), terragrunt: terragrunt.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),
 		providers: &providerCaches{fallback: o.PluginCacheDir, byDir: map[string]*providerCache{}},
 	}
 }
@@ -84,12 +92,11 @@ func (*Driver) Capabilities() driver.Capabilities {
 
 // Plan previews Reconcile without locking or writing the state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return driver.Plan{}, err
-	}
-	defer s.close()
-	p, err := s.planner.previewUnknown(ctx)
+	return operate(ctx, d, u, operation{[]string{"plan"}, previewing}, (*session).plan)
+}
+
+func (s *session) plan(ctx context.Context) (driver.Plan, error) {
+	p, err := s.planner.previewUnknown(ctx, s.unknownInputs())
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -101,16 +108,15 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	known := s.observer.plannedOutputs(ctx, p)
 	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned, Outputs: known,
-		State: p.plannedState(s.state), Inexact: p.inexactness()}, s.planner.review(ctx, p)
+		State: p.plannedState(s.state, s.spec), Inexact: cmp.Or(p.inexactness(), s.substitutesInexactness())}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return driver.Plan{}, err
-	}
-	defer s.close()
+	return operate(ctx, d, u, operation{[]string{"plan", "-destroy"}, inspecting}, (*session).planTeardown)
+}
+
+func (s *session) planTeardown(ctx context.Context) (driver.Plan, error) {
 	if _, set := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy"); set {
 		s.cli.useDestroyArguments()
 	}
@@ -131,41 +137,52 @@ func (s *session) checkPlan(ctx context.Context, p *plan) error {
 
 // Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	s, err := d.open(ctx, u)
+	done, err := operate(ctx, d, u, operation{[]string{"apply"}, deploying}, (*session).reconcile)
+	if err == nil {
+		err = done.check() // after Terragrunt's hooks, which may finish the deployment
+	}
 	if err != nil {
 		return driver.Result{}, err
 	}
-	defer s.close()
+	return done.result, nil
+}
+
+// A deployment is an applied Unit whose checks are still to run.
+type deployment struct {
+	result driver.Result
+	check  func() error
+}
+
+func (s *session) reconcile(ctx context.Context) (deployment, error) {
 	p, err := s.planner.plan(ctx, planMode{})
 	if err != nil {
-		return driver.Result{}, err
+		return deployment{}, err
 	}
 	if err := s.checkPlan(ctx, p); err != nil {
-		return driver.Result{}, err
+		return deployment{}, err
 	}
 	if err := s.execute(ctx, p); err != nil {
-		return driver.Result{}, err
+		return deployment{}, err
 	}
 	outputs, err := s.observer.currentOutputs(ctx, p)
 	if err != nil {
-		return driver.Result{}, err
+		return deployment{}, err
 	}
-	checks := &checker{options: &d.options, log: s.cli.note}
-	if err := checks.runChecks(ctx, s.spec.Terraform.Checks, outputs); err != nil {
-		return driver.Result{}, err
-	}
+	checks := &checker{options: s.cli.options, log: s.cli.note}
 	recorded := result{Applied: appliedSource{s.spec.Source.Revision, s.spec.Source.Path}, Outputs: outputs.values(s.spec.Terraform.Observe)}
-	return driver.Result{Result: document.From(recorded), State: p.stateAfter(u.PreviousState), Deferred: p.deferred(u.Clean),
-		Changes: p.changes, Text: p.actions(), Warnings: s.warned}, nil
+	return deployment{
+		result: driver.Result{Result: document.From(recorded), State: p.stateAfter(s.unit.PreviousState), Deferred: p.deferred(s.unit.Clean),
+			Changes: p.changes, Text: p.actions(), Warnings: s.warned},
+		check: func() error { return checks.runChecks(ctx, s.spec.Terraform.Checks, outputs) },
+	}, nil
 }
 
 // Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return driver.Drift{}, err
-	}
-	defer s.close()
+	return operate(ctx, d, u, operation{[]string{"plan"}, deploying}, (*session).verify)
+}
+
+func (s *session) verify(ctx context.Context) (driver.Drift, error) {
 	p, err := s.planner.plan(ctx, planMode{speculative: true})
 	if err != nil {
 		return driver.Drift{}, err
@@ -187,11 +204,10 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 
 // Destroy plans and applies the destruction of everything in the Unit's state.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	s, err := d.open(ctx, u)
-	if err != nil {
-		return nil, err
-	}
-	defer s.close()
+	return operate(ctx, d, u, operation{[]string{"destroy"}, inspecting}, (*session).destroy)
+}
+
+func (s *session) destroy(ctx context.Context) (*document.Node, error) {
 	s.cli.useDestroyArguments()
 	p, err := s.planner.plan(ctx, planMode{destroy: true})
 	if err != nil {
@@ -201,7 +217,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 		return nil, err
 	}
 	return document.NewMap(
-		document.NewField("resourceUid", document.NewString(u.UID)),
-		document.NewField("deletionGeneration", document.NewInt(u.DeletionGeneration)),
+		document.NewField("resourceUid", document.NewString(s.unit.UID)),
+		document.NewField("deletionGeneration", document.NewInt(s.unit.DeletionGeneration)),
 	), nil
 }

@@ -22,9 +22,10 @@ const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "l
 
 // previewUnknown plans with the inputs that the Unit will have after its producers' applies, so that the plan shows every
 // resource that they can change. If the tool cannot plan with them, it plans with last or fallback values.
-func (pl *planner) previewUnknown(ctx context.Context) (*plan, error) {
+func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable) (*plan, error) {
 	secrets := pl.unknownSecrets()
-	in := config.PlannedInputs{Variables: append(pl.unknownVariables(), secrets...), EmptyState: filepath.Join(pl.unit.TempDir, "empty.tfstate"),
+	in := config.PlannedInputs{Variables: slices.Concat(pl.unknownVariables(), secrets, fromTerragrunt),
+		EmptyState:  filepath.Join(pl.unit.TempDir, "empty.tfstate"),
 		ShowUnknown: len(pl.unit.Unknown)+len(secrets) > 0 || pl.unit.Upstream.ShowUnknown}
 	for _, s := range pl.unit.Upstream.States {
 		if planned, ok := s.(plannedState); ok {

@@ -22,21 +22,27 @@ func (c *cli) writeVariables() error {
 	return os.WriteFile(file, document.CanonicalJSON(c.spec.Terraform.Variables), privateFile)
 }
 
-// variableFlags returns the -var-file flags for a subcommand, or nil if it does not need or accept them.
-func (c *cli) variableFlags(command string) []string {
+// variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.
+func (c *cli) variableFlags(command string, nested ...string) []string {
 	var needed bool
 	switch command {
 	case "init", "plan", "import", "console", "refresh", "test":
 		needed = true
 	case "apply": // of a saved plan, for which older versions reject variables
 		needed = c.module.Ephemeral || c.module.Encryption && c.earlyVariables
-	case "show", "output", "state", "force-unlock", "taint", "untaint", "graph", "providers", "validate", "get":
+	case "output", "force-unlock", "untaint":
 		needed = c.earlyVariables
+	case "show", "taint", "graph", "providers", "validate", "get", "modules": // Terraform 1.15 needs constant variables in these
+		needed = c.earlyVariables || c.module.Constants
+	case "state":
+		needed = c.earlyVariables || c.module.Constants && !slices.ContainsFunc(nested, func(name string) bool {
+			return name == "list" || name == "show" || name == "identities"
+		})
 	}
 	if !needed {
 		return nil
 	}
-	var flags []string
+	flags := slices.Clone(c.extra.variables)
 	for _, file := range c.varFiles {
 		flags = append(flags, "-var-file="+file)
 	}
@@ -45,7 +51,7 @@ func (c *cli) variableFlags(command string) []string {
 
 // detectEarlyVariables finds out whether the tool accepts variables for backends, module sources and encryption.
 func (c *cli) detectEarlyVariables(ctx context.Context, tools *tools) error {
-	if c.tool.product != OpenTofu || len(c.varFiles) == 0 {
+	if c.tool.product != OpenTofu || len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil {
 		return nil
 	}
 	version, err := tools.version(ctx, c.tool, c.dir, "")
@@ -62,10 +68,7 @@ func (c *cli) uploadVariables() error {
 	}
 	defer func() { _ = root.Close() }()
 	for i, file := range c.varFiles {
-		if !filepath.IsAbs(file) {
-			file = filepath.Join(c.dir, file)
-		}
-		data, err := os.ReadFile(file)
+		data, err := os.ReadFile(absolute(c.dir, file))
 		if err != nil {
 			return err
 		}

@@ -74,8 +74,8 @@ func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 		if err != nil {
 			return problems, fmt.Errorf("read the note of a killed run: %w", err)
 		}
-		state := filepath.Join(note.Source, note.Path, unsavedState)
-		if info, err := os.Lstat(state); errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
+		state := note.findState()
+		if state == "" {
 			continue
 		}
 		problem, err := note.rescue(state, now)
@@ -85,6 +85,24 @@ func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 		problems = append(problems, problem)
 	}
 	return problems, nil
+}
+
+// findState returns the path of an unsaved state, or "". Terragrunt runs the tool in a cache below the Unit's directory.
+func (n effectNote) findState() string {
+	dir := filepath.Join(n.Source, n.Path)
+	state := filepath.Join(dir, unsavedState)
+	if info, err := os.Lstat(state); !errors.Is(err, fs.ErrNotExist) && (err != nil || info.Mode().IsRegular()) {
+		return state
+	}
+	found := ""
+	_ = filepath.WalkDir(filepath.Join(dir, ".terragrunt-cache"), func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Name() == unsavedState && entry.Type().IsRegular() {
+			found = path
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
 }
 
 func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) {

@@ -27,6 +27,8 @@ type Module struct {
 	AsksWorkspace bool
 	// Ephemeral reports a variable whose value is not stored in a plan, and Encryption an OpenTofu encryption block.
 	Ephemeral, Encryption bool
+	// Constants reports a variable with const, which Terraform needs to load the module.
+	Constants bool
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
 	// Paths are the files and directories above the module that its strings name.

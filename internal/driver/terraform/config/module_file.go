@@ -71,10 +71,11 @@ func (m *Module) readBlocks(body hcl.Body) {
 	})
 	for _, block := range top.Blocks {
 		content, _, _ := block.Body.PartialContent(&hcl.BodySchema{
-			Attributes: []hcl.AttributeSchema{{Name: "ephemeral"}},
+			Attributes: []hcl.AttributeSchema{{Name: "ephemeral"}, {Name: "const"}},
 			Blocks:     []hcl.BlockHeaderSchema{{Type: "encryption"}},
 		})
-		m.Ephemeral = m.Ephemeral || len(content.Attributes) > 0
+		m.Ephemeral = m.Ephemeral || content.Attributes["ephemeral"] != nil
+		m.Constants = m.Constants || content.Attributes["const"] != nil
 		m.Encryption = m.Encryption || len(content.Blocks) > 0
 		if block.Type == "terraform" {
 			m.readBackend(block.Body)

@@ -1,0 +1,57 @@
+package terraform
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// An operation is a driver call, named by the command that a user would give Terragrunt for it.
+type operation struct {
+	command []string
+	purpose purpose
+}
+
+// A purpose decides how an operation treats outputs of Terragrunt dependencies that are not real.
+type purpose int
+
+const (
+	// inspecting and tearing down must work whatever the state of the dependencies.
+	inspecting purpose = iota
+	previewing
+	// deploying, and comparing with the deployment, need real outputs.
+	deploying
+)
+
+// operate runs work in a session whose working directory is initialized.
+func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation, work func(*session, context.Context) (R, error)) (R, error) {
+	var result R
+	spec, err := parseSpec(u.Spec)
+	if err != nil {
+		return result, err
+	}
+	decrypted, err := decryptFiles(ctx, u, spec, false)
+	if err != nil {
+		return result, err
+	}
+	defer decrypted.remove()
+	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env)))}
+	s := &session{driver: d, unit: u, spec: spec, cli: c}
+	if err := s.prepare(ctx); err != nil {
+		return result, err
+	}
+	run := func() (err error) {
+		if err := s.begin(); err != nil {
+			return err
+		}
+		defer func() { s.planner.held.release() }()
+		result, err = work(s, ctx)
+		return err
+	}
+	if s.spec.Terraform.Terragrunt != nil {
+		err = s.throughTerragrunt(ctx, op, run)
+	} else {
+		err = s.directly(ctx, run)
+	}
+	return result, err
+}

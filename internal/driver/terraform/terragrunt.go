@@ -1,0 +1,195 @@
+package terraform
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+)
+
+// throughTerragrunt starts Terragrunt, and initializes the session and runs work where Terragrunt would run terraform.
+func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) (err error) {
+	c := s.cli
+	unit, err := s.openTerragrunt(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unit.Close()) }()
+	rendered, err := unit.Render(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.followTerragrunt(rendered.Binary()); err != nil {
+		return err
+	}
+	s.warned.add(c.tool.lockFileWarning(c.sourceDir))
+	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
+		return err
+	}
+	for i, file := range c.varFiles {
+		c.varFiles[i] = absolute(c.sourceDir, file)
+	}
+	warned := slices.Clip(s.warned)
+	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
+		Init: func(call relay.Call) error {
+			c.enter(call)
+			return s.init(ctx, call.Args...)
+		},
+		Work: func(call relay.Call) error {
+			c.enter(call)
+			s.warned = warned // without those of an attempt that Terragrunt repeats
+			planFile := c.useExtraArguments(op.command[0], call.Args)
+			c.maskVariables()
+			if err := work(); err != nil {
+				return err
+			}
+			return s.planner.copyPlan(planFile)
+		},
+	})
+}
+
+func (s *session) openTerragrunt(ctx context.Context) (*terragrunt.Unit, error) {
+	c, tree := s.cli, os.DirFS(s.unit.SourceDir)
+	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.followTerragrunt(""); err != nil {
+		return nil, err
+	}
+	pin := terragrunt.Pin{Version: s.spec.Terraform.Terragrunt.Version, From: "spec.terraform.terragrunt.version"}
+	if pin.Version == "" {
+		pin = terragrunt.FindPin(tree, dir)
+	}
+	program, err := s.driver.terragrunt.Find(ctx, c.env, c.sourceDir, pin)
+	if err != nil {
+		return nil, err
+	}
+	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: dir,
+		Revision: s.spec.Source.Revision, Repository: s.unit.Repository, TempDir: s.unit.TempDir,
+		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
+}
+
+// followTerragrunt selects the tool that Terragrunt would, unless the Unit, the run or a version file has chosen one. binary is
+// terraform_binary, or "".
+func (s *session) followTerragrunt(binary string) error {
+	if s.toolChosen {
+		return nil
+	}
+	current, _ := driver.Lookup(s.cli.env, "TG_TF_PATH")
+	former, _ := driver.Lookup(s.cli.env, "TERRAGRUNT_TFPATH")
+	name := cmp.Or(current, former, binary)
+	path, err := driver.LookPath(s.cli.env, cmp.Or(name, string(OpenTofu)))
+	switch {
+	case err == nil:
+		s.cli.tool = toolAt(s.cli.env, absolute(s.cli.sourceDir, path))
+	case name != "":
+		return specError("/terraform/tool", "Terragrunt is configured to run "+name+", which was not found in PATH",
+			"install it, or set terraform.tool and terraform.version to download a tool")
+	}
+	return nil
+}
+
+func absolute(dir, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(dir, path)
+}
+
+// enter moves the session to the directory and environment of a call.
+func (c *cli) enter(call relay.Call) {
+	c.dir, c.env, c.extra = call.Dir, call.Env, extraArguments{}
+	c.readModule()
+	c.maskVariables()
+}
+
+// extraArguments are those of Terragrunt's extra_arguments that do not travel in TF_CLI_ARGS.
+type extraArguments struct {
+	// variables are the flags -var and -var-file of plan, apply or destroy, and other all arguments of another command.
+	variables, other []string
+	// lockTimeout reports that they set -lock-timeout.
+	lockTimeout bool
+}
+
+func (e extraArguments) varFiles() (files []string) {
+	for _, flag := range e.variables {
+		if file, ok := strings.CutPrefix(flag, "-var-file="); ok {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// useExtraArguments divides the arguments of a command between the steps that stand for it: the variables of apply belong to its
+// plan. It returns the file in which hooks expect the plan, or "".
+func (c *cli) useExtraArguments(command string, args []string) (planFile string) {
+	if !slices.Contains([]string{"plan", "apply", "destroy"}, command) {
+		c.extra.other = args
+		return ""
+	}
+	parsed := terragrunt.ParseArguments(args)
+	c.extra.variables = parsed.Variables
+	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
+	add := func(step string, flags []string) {
+		value, _ := driver.Lookup(c.env, "TF_CLI_ARGS_"+step)
+		for _, flag := range flags {
+			value += " " + shellWord(flag)
+		}
+		if len(flags) > 0 {
+			c.env = append(c.env, "TF_CLI_ARGS_"+step+"="+value)
+		}
+	}
+	if command == "destroy" {
+		add("destroy", slices.Concat(parsed.Plan, parsed.Apply))
+	} else {
+		add("plan", parsed.Plan)
+		add("apply", parsed.Apply)
+	}
+	return parsed.Out
+}
+
+// copyPlan writes the saved plan, if there is one, to the file that a hook reads.
+func (pl *planner) copyPlan(file string) error {
+	if file == "" {
+		return nil
+	}
+	data, err := os.ReadFile(pl.planFile)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err == nil {
+		err = os.WriteFile(absolute(pl.cli.dir, file), data, privateFile)
+	}
+	if err != nil {
+		return &driver.Error{Op: "write the plan for -out in extra_arguments", Err: err}
+	}
+	return nil
+}
+
+// A relayedTool runs the session's tool for dependencies and hooks.
+type relayedTool struct{ s *session }
+
+func (t relayedTool) Path() string { return t.s.cli.tool.Path }
+
+// Init uses the shared provider cache, which the tool does not guard against concurrent writes.
+func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) {
+	temp, err := os.MkdirTemp(t.s.unit.TempDir, "dependency-")
+	if err != nil {
+		return err.Error(), err
+	}
+	c := &cli{options: t.s.cli.options, unit: driver.Unit{TempDir: temp, Log: io.Discard}, tool: t.s.cli.tool, dir: call.Dir, env: call.Env,
+		module: &config.Module{}}
+	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
+	c.spec.Source.Revision, c.spec.Source.Path = t.s.spec.Source.Revision, strings.TrimPrefix(parent, t.s.unit.SourceDir)
+	return c.runInit(ctx, t.s.driver.providers.of(call.Env), call.Args[1:])
+}

@@ -1,0 +1,59 @@
+package terragrunt
+
+import (
+	"slices"
+	"strings"
+)
+
+// Arguments are those that extra_arguments added to plan, apply or destroy, sorted by the step that needs them. Each flag is
+// one word, "-name" or "-name=value".
+type Arguments struct {
+	// Variables holds -var and -var-file, in order.
+	Variables []string
+	// Plan holds the flags for planning, and Apply those that the apply of a saved plan accepts.
+	Plan, Apply []string
+	// Out is the value of -out: the file in which a hook expects the plan.
+	Out string
+}
+
+var (
+	valueFlags = []string{"var", "var-file", "target", "target-file", "exclude", "exclude-file", "replace", "out", "state", "state-out",
+		"backup", "parallelism", "lock-timeout", "generate-config-out"}
+	// The driver decides about these.
+	ignoredFlags = []string{"auto-approve", "input", "no-color", "json", "detailed-exitcode"}
+	applyFlags   = []string{"backup", "state-out"}
+	commonFlags  = []string{"parallelism", "lock", "lock-timeout", "compact-warnings"}
+)
+
+// ParseArguments sorts the arguments of a command. It drops a positional one, which names a plan file that the driver replaces
+// with its own.
+func ParseArguments(args []string) (a Arguments) {
+	for i := 0; i < len(args); i++ {
+		if !strings.HasPrefix(args[i], "-") {
+			continue
+		}
+		name, value, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
+		if !joined && slices.Contains(valueFlags, name) && i+1 < len(args) {
+			i++
+			value, joined = args[i], true
+		}
+		flag := "-" + name
+		if joined {
+			flag += "=" + value
+		}
+		switch {
+		case slices.Contains(ignoredFlags, name):
+		case name == "out":
+			a.Out = value
+		case name == "var" || name == "var-file":
+			a.Variables = append(a.Variables, flag)
+		case slices.Contains(applyFlags, name):
+			a.Apply = append(a.Apply, flag)
+		case slices.Contains(commonFlags, name):
+			a.Plan, a.Apply = append(a.Plan, flag), append(a.Apply, flag)
+		default:
+			a.Plan = append(a.Plan, flag)
+		}
+	}
+	return a
+}

@@ -1,0 +1,125 @@
+package terragrunt
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// probeValue replaces a substitute to find out what depends on it.
+const probeValue = "gitopsctr-probe"
+
+// An expectation builds the outputs that a command gets from one dependency, and remembers which parts are substitutes.
+type expectation struct {
+	owner, path, command string
+	// blocks is empty for a dependency of a file that the unit reads with read_terragrunt_config, or of another dependency.
+	blocks  []dependency
+	outputs outputs
+	parts   []part
+}
+
+// A part is a substituted part of an output.
+type part struct {
+	kind            SubstituteKind
+	output, pointer string
+}
+
+// applyChanges applies the planned changes of the dependency. An unknown part gets its old value, or else a mock value.
+func (e *expectation) applyChanges(changes []config.OutputChange) {
+	for _, change := range changes {
+		value, unknown := change.After, expression.Placeholders(change.After)
+		for _, pointer := range unknown {
+			kind, substitute := e.substitute(change.Name, pointer)
+			value, e.parts = value.WithAt(pointer, substitute), append(e.parts, part{kind, change.Name, pointer})
+		}
+		var valueType *document.Node
+		if len(unknown) == 0 && len(change.Type) > 0 {
+			wrapped, _ := document.DecodeLenient("type.json", []byte(`{"type":`+string(change.Type)+`}`)) // inferred if it is invalid
+			valueType = wrapped.Get("type")
+		}
+		e.outputs = e.outputs.with(change.Name, value, valueType)
+	}
+}
+
+func (e *expectation) substitute(output, pointer string) (SubstituteKind, *document.Node) {
+	if old := partOf(e.outputs.value(output), pointer); old != nil {
+		return Old, old
+	}
+	for _, d := range e.blocks {
+		if mock := partOf(d.mocks(e.command).Get(output), pointer); mock != nil {
+			return Mock, mock
+		}
+	}
+	return Placeholder, placeholder()
+}
+
+func partOf(value *document.Node, pointer string) *document.Node {
+	if value.IsNull() {
+		return nil
+	}
+	if found, err := value.At(pointer); err == nil && !found.IsNull() {
+		return found
+	}
+	return nil
+}
+
+// addMocks adds the mock outputs that Terragrunt would use: all if there are no outputs, and otherwise those that its merge
+// strategy adds.
+func (e *expectation) addMocks() {
+	deployed := !e.outputs.empty()
+	for _, d := range e.blocks {
+		if deployed && d.strategy() == noMerge {
+			continue
+		}
+		for _, mock := range d.mocks(e.command).Fields() {
+			if value := e.outputs.value(mock.Key); value == nil || d.strategy() == deepMerge {
+				if merged := e.merge(mock.Key, "", value, mock.Value); !document.Equal(merged, value) {
+					e.outputs = e.outputs.with(mock.Key, merged, nil)
+				}
+			}
+		}
+	}
+}
+
+// merge completes a value, which may be missing, and its nested mappings.
+func (e *expectation) merge(output, pointer string, value, mock *document.Node) *document.Node {
+	switch {
+	case mock.IsNull():
+	case value == nil:
+		e.parts = append(e.parts, part{Mock, output, pointer})
+		return mock
+	case value.Kind == document.Map:
+		for _, f := range mock.Fields() {
+			if merged := e.merge(output, pointer+"/"+document.PointerToken(f.Key), value.Get(f.Key), f.Value); merged != nil {
+				value = value.With(f.Key, merged)
+			}
+		}
+	}
+	return value
+}
+
+// probes returns one probe for each kind of substitute.
+func (e *expectation) probes() (probes []probe) {
+	other := document.NewString(probeValue)
+	if len(e.blocks) == 0 && e.outputs.empty() { // any output keeps Terragrunt from using mock outputs that we cannot see
+		return []probe{{Substitute{Dependency: e.path}, e.owner, e.outputs.with(probeValue, other, nil)}}
+	}
+	for _, kind := range []SubstituteKind{Mock, Old, Placeholder} {
+		p := probe{Substitute{Dependency: e.path, Kind: kind}, e.owner, e.outputs}
+		for _, part := range e.parts {
+			if part.kind != kind {
+				continue
+			}
+			p.outputs = p.outputs.with(part.output, p.outputs.value(part.output).WithAt(part.pointer, other), nil)
+			if !slices.Contains(p.Outputs, part.output) {
+				p.Outputs = append(p.Outputs, part.output)
+			}
+		}
+		if len(p.Outputs) > 0 {
+			probes = append(probes, p)
+		}
+	}
+	return probes
+}

@@ -1,0 +1,146 @@
+// Package relay lets a process answer the calls that another program makes to a tool.
+//
+// The program is given a link to our own executable in place of the tool. Started through that link, the executable sends its
+// directory, arguments and environment over a loopback connection, prints the reply and exits with its code. A shell script
+// cannot do this: it drops variables with names such as TF_VAR_my-name.
+package relay
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// variable holds the server's address, its token and the path of the link, separated by spaces.
+const variable = "GITOPSCTR_RELAY"
+
+// tokenTimeout is how long a connection may take to authenticate.
+const tokenTimeout = time.Minute
+
+// A Call is one start of the tool.
+type Call struct {
+	Dir       string
+	Args, Env []string
+}
+
+// A Reply is the output and exit code of a Call.
+type Reply struct {
+	Stdout, Stderr []byte
+	Code           int
+}
+
+// A Relay is a stand-in for a tool.
+type Relay struct {
+	// Program is the path to start in place of the tool.
+	Program string
+}
+
+// New creates the stand-in in dir. The executable must call Forward when it starts.
+func New(dir string) (Relay, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return Relay{}, err
+	}
+	r := Relay{Program: filepath.Join(dir, "gitopsctr"+platform.ProgramSuffix)}
+	if err := os.Symlink(self, r.Program); err != nil && os.Link(self, r.Program) != nil { // Windows may forbid symbolic links
+		return Relay{}, err
+	}
+	return r, nil
+}
+
+// Serve answers calls, concurrently, while run works. run must add setting ("NAME=value") to the environment of its program.
+// Serve returns when run and all answers have finished.
+func (r Relay) Serve(ctx context.Context, answer func(Call) Reply, run func(setting string) error) error {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return fmt.Errorf("listen on the loopback interface: %w", err)
+	}
+	token := rand.Text()
+	serving, stop := context.WithCancel(context.Background())
+	var handlers sync.WaitGroup
+	handlers.Go(func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				_ = listener.Close() // further calls fail instead of waiting
+				return
+			}
+			context.AfterFunc(serving, func() { _ = conn.Close() })
+			handlers.Go(func() { handle(conn, token, answer) })
+		}
+	})
+	defer func() {
+		_ = listener.Close()
+		stop()
+		handlers.Wait()
+	}()
+	return run(fmt.Sprintf("%s=%s %s %s", variable, listener.Addr(), token, r.Program))
+}
+
+// handle answers one connection. The client reports a broken one.
+func handle(conn net.Conn, token string, answer func(Call) Reply) {
+	defer func() { _ = conn.Close() }()
+	_ = conn.SetReadDeadline(time.Now().Add(tokenTimeout))
+	given := make([]byte, len(token))
+	if _, err := io.ReadFull(conn, given); err != nil || subtle.ConstantTimeCompare(given, []byte(token)) != 1 {
+		return
+	}
+	var call Call
+	if gob.NewDecoder(conn).Decode(&call) != nil {
+		return
+	}
+	call.Env = slices.DeleteFunc(call.Env, func(entry string) bool { return strings.HasPrefix(entry, variable+"=") })
+	_ = gob.NewEncoder(conn).Encode(answer(call))
+}
+
+// Forward acts as the tool if the process was started as a Relay's Program, and then returns its exit code.
+func Forward(args, env []string, stdout, stderr io.Writer) (code int, forwarded bool) {
+	setting, _ := driver.Lookup(env, variable)
+	words := strings.SplitN(setting, " ", 3)
+	if len(words) != 3 || len(args) == 0 || args[0] != words[2] {
+		return 0, false
+	}
+	reply, err := send(words[0], words[1], Call{Args: args[1:], Env: env})
+	if err != nil {
+		_, _ = fmt.Fprintln(stderr, "gitopsctr: the run that started this command did not answer:", err)
+		return 1, true
+	}
+	_, outErr := stdout.Write(reply.Stdout)
+	if _, err := stderr.Write(reply.Stderr); errors.Join(outErr, err) != nil {
+		return 1, true
+	}
+	return reply.Code, true
+}
+
+func send(address, token string, call Call) (reply Reply, err error) {
+	if call.Dir, err = os.Getwd(); err != nil {
+		return reply, err
+	}
+	conn, err := net.Dial("tcp", address)
+	if err != nil {
+		return reply, err
+	}
+	defer func() { _ = conn.Close() }()
+	if _, err := io.WriteString(conn, token); err != nil {
+		return reply, err
+	}
+	if err := gob.NewEncoder(conn).Encode(call); err != nil {
+		return reply, err
+	}
+	err = gob.NewDecoder(conn).Decode(&reply)
+	return reply, err
+}

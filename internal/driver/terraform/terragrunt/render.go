@@ -1,0 +1,130 @@
+package terragrunt
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+)
+
+// A Config is a unit's configuration as Terragrunt evaluates it. It may hold secrets.
+type Config struct {
+	unit *Unit
+	root *document.Node
+}
+
+// Render evaluates the configuration, which reads the outputs of the dependencies. It runs no hook of the unit.
+func (u *Unit) Render(ctx context.Context) (Config, error) { return u.render(ctx, nil) }
+
+func (u *Unit) render(ctx context.Context, replaced answers) (Config, error) {
+	file := filepath.Join(u.scratch, "rendered.json") // run_cmd shares standard output
+	command := driver.Command{Name: "terragrunt render", Args: u.options.Program.render(file), ReadOnly: true}
+	if err := u.invoke(ctx, command, func(call relay.Call) relay.Reply { return u.answerOther(ctx, call, replaced) }); err != nil {
+		return Config{}, err
+	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return Config{}, &driver.Error{Op: command.Name, Detail: u.options.Program.Path + " wrote no configuration", Err: err}
+	}
+	root, err := document.DecodeLenient("rendered.json", data)
+	if err != nil { // not wrapped: it may quote a secret
+		return Config{}, &driver.Error{Op: command.Name, Detail: "the rendered configuration is not valid JSON"}
+	}
+	return Config{unit: u, root: root}, os.Remove(file)
+}
+
+// Binary returns terraform_binary, or "".
+func (c Config) Binary() string { return c.root.Get("terraform_binary").Str() }
+
+// Dependencies returns the directories of the units that must be applied first, as sorted paths in the repository.
+func (c Config) Dependencies() []string {
+	var paths []string
+	for _, d := range c.dependencies() {
+		paths = append(paths, c.unit.relative(d.dir))
+	}
+	for _, path := range c.root.Path("dependencies", "paths").Strs() {
+		if dir := c.unitAt(path); !c.isDisabled(dir) {
+			paths = append(paths, c.unit.relative(dir))
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// Excluded reports whether an exclude block keeps terragrunt run --all from applying the unit.
+func (c Config) Excluded() bool {
+	return isTrue(c.root.Path("exclude", "if")) && slices.ContainsFunc(c.root.Path("exclude", "actions").Strs(), func(action string) bool {
+		return action == "all" || action == "all_except_output" || action == "apply"
+	})
+}
+
+// A dependency is an enabled dependency block.
+type dependency struct {
+	dir   string
+	block *document.Node
+}
+
+func (c Config) dependencies() (enabled []dependency) {
+	for _, f := range c.root.Get("dependency").Fields() {
+		if !isFalse(f.Value.Get("enabled")) {
+			enabled = append(enabled, dependency{c.unitAt(f.Value.Get("config_path").Str()), f.Value})
+		}
+	}
+	return enabled
+}
+
+func (c Config) isDisabled(dir string) bool {
+	return slices.ContainsFunc(c.root.Get("dependency").Fields(), func(f document.Field) bool {
+		return isFalse(f.Value.Get("enabled")) && c.unitAt(f.Value.Get("config_path").Str()) == dir
+	})
+}
+
+// unitAt returns the directory of a config_path, which may name a file.
+func (c Config) unitAt(path string) string {
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(c.unit.dir, path)
+	}
+	if info, err := os.Stat(path); err == nil && !info.IsDir() {
+		path = filepath.Dir(path)
+	}
+	return realPath(path)
+}
+
+// effective returns the parts of the configuration that reach terraform or a hook.
+func (c Config) effective() *document.Node { return c.root.Without("dependency").Without("locals") }
+
+// mocks returns the mock outputs that a command may use, or nil.
+func (d dependency) mocks(command string) *document.Node {
+	if allowed := d.block.Get("mock_outputs_allowed_terraform_commands").Strs(); len(allowed) > 0 && !slices.Contains(allowed, command) {
+		return nil
+	}
+	return d.block.Get("mock_outputs")
+}
+
+// A mergeStrategy says how mock outputs complete the outputs of a deployed dependency.
+type mergeStrategy string
+
+const (
+	noMerge      mergeStrategy = "no_merge"
+	shallowMerge mergeStrategy = "shallow"
+	deepMerge    mergeStrategy = "deep_map_only"
+)
+
+func (d dependency) strategy() mergeStrategy {
+	if name := d.block.Get("mock_outputs_merge_strategy_with_state").Str(); name != "" {
+		return mergeStrategy(name)
+	}
+	if isTrue(d.block.Get("mock_outputs_merge_with_state")) {
+		return shallowMerge
+	}
+	return noMerge
+}
+
+func (d dependency) skipsOutputs() bool { return isTrue(d.block.Get("skip")) }
+
+func isTrue(n *document.Node) bool  { return n != nil && n.Kind == document.Bool && n.Bool }
+func isFalse(n *document.Node) bool { return n != nil && n.Kind == document.Bool && !n.Bool }

@@ -1,0 +1,120 @@
+package terragrunt
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+)
+
+// marker identifies the operation's own call. Terraform rejects it, so nothing is applied if Terragrunt bypasses the relay.
+const marker = "-relayed-by-gitopsctr"
+
+// An Operation does the work of the unit's own calls. Terragrunt's retry rules can repeat each of them.
+type Operation struct {
+	// Args is the terraform command that Terragrunt is asked for, such as "apply". It selects hooks and extra_arguments.
+	Args []string
+	// Init replaces Terragrunt's automatic init, and Work the command. The calls hold only the arguments that Terragrunt added.
+	Init, Work func(relay.Call) error
+}
+
+// Run runs an operation inside Terragrunt. An error of the operation is returned even if Terragrunt is configured to ignore it.
+func (u *Unit) Run(ctx context.Context, op Operation) error {
+	r := &run{unit: u, op: op, log: &echoFilter{to: u.options.Log, relay: u.relay.Program}}
+	command := driver.Command{Name: "terragrunt " + op.Args[0], Args: u.options.Program.run(append(slices.Clone(op.Args), marker)),
+		Log: r.log, ReadOnly: true} // the tool's own process decides whether an effect is unknown
+	err := u.invoke(ctx, command, func(call relay.Call) relay.Reply { return r.answer(ctx, call) })
+	switch {
+	case r.failure != nil:
+		return r.failure
+	case err == nil && !r.worked:
+		return &driver.Error{Op: command.Name, Detail: "Terragrunt skipped " + u.options.Path + " without running the command",
+			Fix: "remove its exclude block or skip setting, or remove the Unit"}
+	}
+	return err
+}
+
+// A run is one Run in progress.
+type run struct {
+	unit *Unit
+	op   Operation
+	log  *echoFilter
+
+	mu      sync.Mutex // held during the unit's own calls
+	failure error
+	worked  bool
+}
+
+func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
+	isInit := len(call.Args) > 0 && call.Args[0] == "init"
+	isWork := slices.Contains(call.Args, marker)
+	if fromHook(call) || !isWork && (!isInit || !belongsTo(r.unit.owner(call.Dir), r.unit.dir)) {
+		return r.unit.answerOther(ctx, call, r.unit.answers)
+	}
+	call.Args = slices.DeleteFunc(call.Args[1:], func(arg string) bool { return arg == marker || slices.Contains(r.op.Args[1:], arg) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.failure != nil && !repeatable(r.failure) {
+		return relay.Reply{Code: 1}
+	}
+	r.failure = nil
+	if isInit {
+		r.failure = r.op.Init(call)
+	}
+	if isWork && r.failure == nil {
+		r.failure, r.worked = r.op.Work(call), true
+	}
+	if r.failure == nil {
+		return relay.Reply{}
+	}
+	// Terragrunt matches its retry rules and error hooks against the text.
+	text := r.unit.options.Mask.String(r.failure.Error()) + "\n"
+	r.log.expect(text)
+	return relay.Reply{Stderr: []byte(text), Code: 1}
+}
+
+// repeatable reports whether the tool itself failed, and left nothing that makes another attempt unsafe.
+func repeatable(err error) bool {
+	failure, fromDriver := errors.AsType[*driver.Error](err)
+	_, exited := driver.ExitCode(err)
+	return fromDriver && exited && !failure.EffectUnknown && driver.LeftoverOf(err) == nil
+}
+
+func fromHook(call relay.Call) bool {
+	_, set := driver.Lookup(call.Env, "TG_CTX_HOOK_NAME")
+	return set
+}
+
+// An echoFilter drops the lines in which Terragrunt repeats a failure that the driver reports itself.
+type echoFilter struct {
+	to    io.Writer
+	relay string
+
+	mu     sync.Mutex
+	echoes []string
+}
+
+func (f *echoFilter) expect(text string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for line := range strings.Lines(text) {
+		f.echoes = append(f.echoes, strings.TrimSpace(line))
+	}
+	f.echoes = append(f.echoes, "", "exit status 1")
+}
+
+// Write takes one whole line.
+func (f *echoFilter) Write(line []byte) (int, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	text := strings.TrimSpace(string(line))
+	if f.echoes != nil && (slices.Contains(f.echoes, text) || strings.Contains(text, f.relay) || strings.HasSuffix(text, "error occurred:")) {
+		return len(line), nil
+	}
+	return f.to.Write(line)
+}

@@ -1,0 +1,87 @@
+package terraform
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+)
+
+// resolveDependencies gives a plan the planned outputs of the Terragrunt dependencies, refuses to deploy mock outputs, and warns
+// about everything else in which the Unit and its configuration disagree.
+func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
+	planned := map[string][]config.OutputChange{}
+	for _, upstream := range s.unit.Upstream.States {
+		if p, ok := upstream.(plannedState); ok && p.terragruntDir != "" {
+			planned[p.terragruntDir] = p.state.Changes
+		}
+	}
+	resolution, err := unit.Resolve(ctx, rendered, op.command[0], planned)
+	if err != nil {
+		return err
+	}
+	s.resolution = resolution
+	if op.purpose != inspecting {
+		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), rendered.Dependencies())...)
+		if rendered.Excluded() {
+			s.warned.add("An exclude block leaves this directory out of terragrunt run --all, but gitopsctr deploys it because it has a Unit.")
+		}
+	}
+	for _, substitute := range resolution.Substitutes {
+		switch used := substitute.String(); {
+		case op.purpose == deploying:
+			return &driver.Error{Op: "terragrunt " + op.command[0], Detail: strings.TrimSpace("it would use " + used + ", and mock outputs are never applied\n" + substitute.Cause),
+				Fix: "deploy " + substitute.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
+		case op.purpose == inspecting:
+			s.cli.note("Terragrunt uses " + used + ".")
+		case substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown():
+			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
+		}
+	}
+	return nil
+}
+
+// showsSubstitutesAsUnknown reports whether the plan can treat everything that substitutes affect as unknown.
+func (s *session) showsSubstitutesAsUnknown() bool {
+	return (s.unit.Upstream.ShowUnknown || len(s.unit.Unknown) > 0) && !s.resolution.BeyondInputs
+}
+
+// substitutesInexactness returns the reason why substitutes make a plan inexact, or "".
+func (s *session) substitutesInexactness() string {
+	if len(s.resolution.Substitutes) == 0 || s.showsSubstitutesAsUnknown() {
+		return ""
+	}
+	return "it uses " + s.resolution.Substitutes[0].String()
+}
+
+// unknownInputs returns the declared variables whose Terragrunt inputs have unknown parts, unless the Unit overrides them.
+func (s *session) unknownInputs() (variables []config.PlannedVariable) {
+	for _, input := range s.resolution.Inputs {
+		_, fromJob := driver.Lookup(s.unit.Env.Apply(s.driver.options.Env), "TF_VAR_"+input.Name)
+		if v, declared := s.cli.module.Variable(input.Name); declared && !fromJob && !s.spec.Terraform.Variables.Has(input.Name) {
+			variables = append(variables, config.PlannedVariable{Variable: v, Value: input.Value, Given: input.Given})
+		}
+	}
+	return variables
+}
+
+// missingLinks warns about each dependency whose directory is not a value of spec.inputs, where a reference to /applied/path
+// puts it.
+func missingLinks(inputs *document.Node, dependencies []string) (warnings []string) {
+	for _, dir := range dependencies {
+		if slices.ContainsFunc(inputs.Fields(), func(f document.Field) bool { return f.Value.Str() != "" && path.Clean(f.Value.Str()) == dir }) {
+			continue
+		}
+		warnings = append(warnings, fmt.Sprintf("The Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs:\n"+
+			"Add to spec.inputs, with the name of that directory's Unit: %s: {fromReceipt: {unit: NAME, pointer: /applied/path, dryFallback: %[1]s}}",
+			dir, cmp.Or(strings.Trim(path.Base(dir), "./"), "root")))
+	}
+	return warnings
+}
