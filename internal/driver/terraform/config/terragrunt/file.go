@@ -1,0 +1,259 @@
+package terragrunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
+	"github.com/zclconf/go-cty/cty/function"
+)
+
+// An evaluation is one reading of a unit. It records everything that the configuration uses.
+type evaluation struct {
+	*Reader
+	unit string
+	env  map[string]string
+	// ignoreDefaults makes the variables that env lacks unknown.
+	ignoreDefaults bool
+
+	variables                         map[string]string
+	files, data, external, unresolved map[string]bool
+	// configurations are the results of read_terragrunt_config, by file.
+	configurations map[string]cty.Value
+}
+
+func (r *Reader) newEvaluation(unit string, env map[string]string) *evaluation {
+	return &evaluation{Reader: r, unit: unit, env: env, variables: map[string]string{}, files: map[string]bool{},
+		data: map[string]bool{}, external: map[string]bool{}, unresolved: map[string]bool{}, configurations: map[string]cty.Value{}}
+}
+
+// A file is a configuration file during an evaluation.
+type file struct {
+	*evaluation
+	path string
+	// dir is the result of get_terragrunt_dir. For an included file, it is the directory of the file that includes it.
+	dir string
+	// name and strategy are the label and merge_strategy of the block that includes the file.
+	name, strategy string
+	includer       *file
+	includes       []*file
+
+	body      *hclsyntax.Body
+	functions map[string]function.Function
+	locals    hclsyntax.Attributes
+	evaluated map[string]cty.Value // locals
+	value     cty.Value
+}
+
+type parsed struct {
+	body *hclsyntax.Body
+	// calls are the names of the functions that the file calls.
+	calls []string
+	err   error
+}
+
+func (r *Reader) parse(name string) parsed {
+	if p, ok := r.syntax[name]; ok {
+		return p
+	}
+	var p parsed
+	if data, err := r.tree.ReadFile(name); err != nil {
+		p.err = fmt.Errorf("%s: no such file in the repository", name)
+	} else if syntax, diagnostics := hclsyntax.ParseConfig(data, name, hcl.InitialPos); diagnostics.HasErrors() {
+		p.err = fmt.Errorf("%s line %d: %s", name, diagnostics[0].Subject.Start.Line, diagnostics[0].Summary)
+	} else {
+		p.body, _ = syntax.Body.(*hclsyntax.Body)
+		_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics {
+			if call, ok := n.(*hclsyntax.FunctionCallExpr); ok {
+				p.calls = append(p.calls, call.Name)
+			}
+			return nil
+		})
+	}
+	r.syntax[name] = p
+	return p
+}
+
+func (e *evaluation) open(name, dir string) (*file, error) {
+	p := e.parse(name)
+	if p.err != nil {
+		return nil, p.err
+	}
+	e.files[name] = true
+	f := &file{evaluation: e, path: name, dir: dir, body: p.body, locals: hclsyntax.Attributes{}, evaluated: map[string]cty.Value{},
+		functions: map[string]function.Function{}}
+	for _, call := range p.calls {
+		if _, defined := f.functions[call]; !defined {
+			f.functions[call] = f.function(call)
+		}
+	}
+	for _, block := range f.blocks("locals") {
+		maps.Copy(f.locals, block.Body.Attributes)
+	}
+	return f, nil
+}
+
+// load evaluates a file and the files that it includes. Terragrunt allows one level of includes.
+func (e *evaluation) load(name string) (*file, error) {
+	f, err := e.open(name, path.Dir(name))
+	if err != nil {
+		return nil, err
+	}
+	for _, block := range f.blocks("include") {
+		settings := f.bodyValue(block.Body)
+		matches := e.read("include", text(field(settings, "path")), f.dir)
+		if len(matches) != 1 {
+			return nil, fmt.Errorf("%s line %d: the included file is not in the repository", name, block.TypeRange.Start.Line)
+		}
+		included, err := e.open(matches[0], f.dir)
+		if err != nil {
+			return nil, err
+		}
+		included.includer, included.name, included.strategy = f, strings.Join(block.Labels, ""), text(field(settings, "merge_strategy"))
+		f.includes = append(f.includes, included)
+	}
+	for _, each := range append(slices.Clone(f.includes), f) {
+		each.value = each.bodyValue(each.body)
+	}
+	return f, nil
+}
+
+func (f *file) blocks(kind string) []*hclsyntax.Block {
+	return slices.DeleteFunc(slices.Clone(f.body.Blocks), func(b *hclsyntax.Block) bool { return b.Type != kind })
+}
+
+// bodyValue evaluates a body to an object. A block becomes a field, and labelled blocks become an object by label, so the block
+// and attribute forms of a setting look alike.
+func (f *file) bodyValue(body *hclsyntax.Body) cty.Value {
+	values := map[string]cty.Value{}
+	for name, attribute := range body.Attributes {
+		values[name] = f.evaluate(attribute.Expr)
+	}
+	for _, block := range body.Blocks {
+		value := f.bodyValue(block.Body)
+		if block.Type == "dependency" {
+			value = overlay(value, cty.ObjectVal(map[string]cty.Value{"outputs": cty.DynamicVal, "inputs": cty.DynamicVal}), 1)
+		}
+		for _, label := range slices.Backward(block.Labels) {
+			value = cty.ObjectVal(map[string]cty.Value{label: value})
+		}
+		if earlier, ok := values[block.Type]; ok {
+			value = overlay(earlier, value, 1)
+		}
+		values[block.Type] = value
+	}
+	return cty.ObjectVal(values)
+}
+
+func (f *file) evaluate(expression hcl.Expression) cty.Value {
+	names, locals := map[string]cty.Value{}, map[string]cty.Value{}
+	for _, traversal := range expression.Variables() {
+		root := traversal.RootName()
+		if _, known := names[root]; !known {
+			names[root] = f.variable(root)
+		}
+		if root == "local" && len(traversal) > 1 {
+			if step, ok := traversal[1].(hcl.TraverseAttr); ok {
+				locals[step.Name] = f.local(step.Name)
+			}
+		}
+	}
+	names["local"] = cty.ObjectVal(locals)
+	value, diagnostics := expression.Value(&hcl.EvalContext{Variables: names, Functions: f.functions})
+	if diagnostics.HasErrors() && value.IsKnown() && value.Type() == cty.String { // a template omits some parts that fail
+		return cty.DynamicVal
+	}
+	return value
+}
+
+func (f *file) local(name string) cty.Value {
+	if _, ok := f.evaluated[name]; !ok {
+		f.evaluated[name] = cty.DynamicVal // ends a cycle
+		if attribute := f.locals[name]; attribute != nil {
+			f.evaluated[name] = f.evaluate(attribute.Expr)
+		}
+	}
+	return f.evaluated[name]
+}
+
+func (f *file) variable(name string) cty.Value {
+	values := map[string]cty.Value{}
+	switch name {
+	case "include":
+		for _, included := range f.includes {
+			if included.name == "" {
+				return included.value
+			}
+			values[included.name] = included.value
+		}
+	case "feature":
+		return f.features()
+	case "values":
+		if at := path.Join(f.unit, valuesFile); f.exists(at) {
+			return f.readConfig(at)
+		}
+		f.unresolved[valuesFile] = true
+		return cty.DynamicVal
+	default:
+		return cty.DynamicVal
+	}
+	return cty.ObjectVal(values)
+}
+
+// features returns the defaults of the feature flags. Those of the including file win.
+func (f *file) features() cty.Value {
+	values, root := map[string]cty.Value{}, cmp.Or(f.includer, f)
+	for _, each := range append(slices.Clone(root.includes), root) {
+		for _, block := range each.blocks("feature") {
+			value := cty.DynamicVal
+			if attribute := block.Body.Attributes["default"]; attribute != nil && len(attribute.Expr.Variables()) == 0 {
+				value = each.evaluate(attribute.Expr)
+			}
+			values[strings.Join(block.Labels, "")] = cty.ObjectVal(map[string]cty.Value{"value": value})
+		}
+	}
+	return cty.ObjectVal(values)
+}
+
+// readConfig is read_terragrunt_config for an existing file.
+func (e *evaluation) readConfig(name string) cty.Value {
+	if _, ok := e.configurations[name]; !ok {
+		e.configurations[name] = cty.DynamicVal // ends a cycle
+		if f, err := e.load(name); err == nil {
+			e.configurations[name] = f.merged()
+		}
+	}
+	return e.configurations[name]
+}
+
+// merged returns the configuration with its includes merged in.
+func (f *file) merged() cty.Value {
+	result := f.value
+	for _, included := range slices.Backward(f.includes) {
+		if included.strategy == "no_merge" {
+			continue
+		}
+		values := fields(result)
+		for name, inherited := range fields(without(included.value, "locals")) {
+			switch own, ok := values[name]; {
+			case !ok:
+				values[name] = inherited
+			case name == "dependencies":
+				paths := append(items(field(inherited, "paths")), items(field(own, "paths"))...)
+				values[name] = cty.ObjectVal(map[string]cty.Value{"paths": cty.TupleVal(paths)})
+			case name == "terraform", name == "dependency", name == "inputs" && included.strategy == "deep":
+				values[name] = overlay(inherited, own, 2)
+			case name == "inputs", name == "generate":
+				values[name] = overlay(inherited, own, 1)
+			}
+		}
+		result = cty.ObjectVal(values)
+	}
+	return result
+}

@@ -1,0 +1,189 @@
+// Package terragrunt finds the Terragrunt units of a repository, and the modules, files and other units that they use. It runs
+// nothing.
+//
+// It evaluates a configuration as far as the repository determines it. The results of commands, cloud APIs and dependencies are
+// unknown, and a path with an unknown part becomes a pattern. The results describe a unit; only Terragrunt deploys it.
+package terragrunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/zclconf/go-cty/cty"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// The files that Terragrunt looks for.
+const (
+	ConfigFile = "terragrunt.hcl"
+	StackFile  = "terragrunt.stack.hcl"
+	valuesFile = "terragrunt.values.hcl"
+)
+
+// A Unit is the configuration of one directory, merged with its includes. Paths are relative to the top of the repository.
+type Unit struct {
+	Dir string
+	// Module is the directory of the root module. It is Dir without terraform.source, and "" for a remote or computed source.
+	Module string
+	// Includes are the files that include blocks merge in.
+	Includes []string
+	// Files are the files, directories and patterns outside Dir that a run may read, including modules. Each matches something.
+	Files []string
+	// Data are the files and patterns whose contents the configuration reads with functions such as file.
+	Data []string
+	// Dependencies are the sorted directories of the units that are applied first.
+	Dependencies []string
+	// Variables are the environment variables that the configuration reads, with their defaults.
+	Variables map[string]string
+	// External are the functions that it calls to read from outside the repository, such as run_cmd.
+	External []string
+	// Unresolved names the paths that could not be computed, such as `dependency "vpc"`.
+	Unresolved []string
+	// Backend is nil if neither the configuration nor a local module has one.
+	Backend *config.Backend
+	// LocalState reports that the state is a file in the working directory or the repository.
+	LocalState bool
+	// Inputs are the values of the module's variables. They are nil if even their names are unknown.
+	Inputs config.Values
+	// Binary is terraform_binary.
+	Binary string
+	// Excluded reports that terragrunt run --all apply leaves the unit out.
+	Excluded bool
+	// MayExclude reports a skip attribute or an exclude block, whatever its value.
+	MayExclude bool
+
+	generates bool
+}
+
+// A Reader reads the units of one tree, and parses each file once. It is not safe for concurrent use.
+type Reader struct {
+	tree    config.Tree
+	modules *config.Reader
+	syntax  map[string]parsed
+}
+
+// NewReader returns a Reader that shares a cache of modules with its caller.
+func NewReader(tree config.Tree, modules *config.Reader) *Reader {
+	return &Reader{tree: tree, modules: modules, syntax: map[string]parsed{}}
+}
+
+// Read evaluates the unit in dir. Environment variables that env lacks have their defaults, but Files covers any value of them.
+// It fails if the unit's file or one of its includes is missing or malformed.
+func (r *Reader) Read(dir string, env map[string]string) (u *Unit, err error) {
+	defer func() {
+		if cause := recover(); cause != nil { // cty panics on a value of an unexpected type
+			u, err = nil, fmt.Errorf("%s: cannot be evaluated", path.Join(dir, ConfigFile))
+		}
+	}()
+	e := r.newEvaluation(dir, env)
+	root, err := e.load(path.Join(dir, ConfigFile))
+	if err != nil {
+		return nil, err
+	}
+	u = e.describe(root)
+	if slices.ContainsFunc(keys(e.variables), func(name string) bool { return env[name] == "" }) {
+		open := r.newEvaluation(dir, env)
+		open.ignoreDefaults = true
+		if root, err := open.load(path.Join(dir, ConfigFile)); err == nil { // otherwise a variable selects an include
+			open.describe(root)
+		}
+		maps.Copy(e.files, open.files)
+	}
+	u.Files = e.outsideFiles()
+	return u, nil
+}
+
+// describe interprets the merged configuration, and records the files that its settings name.
+func (e *evaluation) describe(root *file) *Unit {
+	merged := root.merged()
+	u := &Unit{Dir: e.unit, Module: e.module(field(merged, "terraform", "source")), Variables: e.variables, External: keys(e.external),
+		Inputs: fields(field(merged, "inputs")), Binary: text(field(merged, "terraform_binary")), Excluded: excluded(merged),
+		Data: keys(e.data), MayExclude: !field(merged, "skip").IsNull() || !field(merged, "exclude").IsNull(),
+		generates: len(fields(field(merged, "generate"))) > 0}
+	if field(merged, "inputs").IsNull() {
+		u.Inputs = config.Values{}
+	}
+	for _, included := range root.includes {
+		if included.strategy != "no_merge" {
+			u.Includes = append(u.Includes, included.path)
+		}
+	}
+	for _, name := range []string{"terraform", "inputs", "generate"} {
+		e.mentionAll(without(field(merged, name), "source"), e.unit, cmp.Or(u.Module, e.unit))
+	}
+	e.useModule(e.unit)
+	if u.Module != "" {
+		e.useModule(u.Module)
+	}
+	u.Dependencies = e.dependencies(merged)
+	u.Backend = e.backend(merged, u.Module)
+	u.LocalState = isLocal(u.Backend)
+	u.Unresolved = keys(e.unresolved)
+	return u
+}
+
+// module resolves terraform.source, which may have the form DIRECTORY//MODULE?QUERY.
+func (e *evaluation) module(source cty.Value) string {
+	if source.IsNull() {
+		return e.unit
+	}
+	name, _, _ := strings.Cut(strings.TrimPrefix(text(source), "file://"), "?")
+	if strings.Contains(name, "::") || strings.Contains(name, "://") || strings.HasPrefix(name, "git@") {
+		return ""
+	}
+	dir, inside := resolve(e.unit, name)
+	switch {
+	case inside && e.exists(dir):
+		return dir
+	case inside && strings.Contains(dir, config.Unknown) && !strings.HasPrefix(name, config.Unknown):
+		e.read("terraform.source", name, e.unit)
+	case strings.HasPrefix(name, ".") || strings.HasPrefix(name, "/") || strings.HasPrefix(name, config.Unknown):
+		e.unresolved["terraform.source"] = true
+	}
+	return ""
+}
+
+// dependencies includes the dependency blocks of files that were read with read_terragrunt_config, whose outputs the unit may use.
+func (e *evaluation) dependencies(merged cty.Value) []string {
+	found := map[string]bool{}
+	add := func(what, base string, target cty.Value) {
+		dir, inside := resolve(base, text(target))
+		if path.Ext(dir) == ".hcl" {
+			dir = path.Dir(dir)
+		}
+		if !inside || strings.Contains(dir, config.Unknown) {
+			e.unresolved[what] = true
+		} else if dir != e.unit {
+			found[dir] = true
+		}
+	}
+	addBlocks := func(base string, configuration cty.Value) {
+		for name, block := range fields(field(configuration, "dependency")) {
+			if text(field(block, "enabled")) != "false" {
+				add(fmt.Sprintf("dependency %q", name), base, field(block, "config_path"))
+			}
+		}
+	}
+	addBlocks(e.unit, merged)
+	for name, configuration := range e.configurations {
+		if path.Base(name) != ConfigFile {
+			addBlocks(path.Dir(name), configuration)
+		}
+	}
+	for _, target := range items(field(merged, "dependencies", "paths")) {
+		add("dependencies", e.unit, target)
+	}
+	return keys(found)
+}
+
+func excluded(merged cty.Value) bool {
+	return text(field(merged, "skip")) == "true" || text(field(merged, "exclude", "if")) == "true" &&
+		slices.ContainsFunc(items(field(merged, "exclude", "actions")), func(action cty.Value) bool {
+			return slices.Contains([]string{"apply", "all", "all_except_output"}, text(action))
+		})
+}
