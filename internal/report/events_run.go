@@ -12,6 +12,14 @@ func (e UnitsRestamped) note() Note {
 	return notef("SAME", "%s re-stamped, as the values are the same: %s", wording.Count(len(e.Units), "Unit"), wording.List(e.Units))
 }
 
+// PlansSkipped reports Units that need no plan, because a converge will record their last result for the new document.
+type PlansSkipped struct{ Units []string }
+
+func (PlansSkipped) event() {}
+func (e PlansSkipped) note() Note {
+	return notef("SAME", "%s will be re-stamped, as the values are the same: %s", wording.Count(len(e.Units), "Unit"), wording.List(e.Units))
+}
+
 // CleanupFailed reports a failure after the work of a run was done. It does not fail the run.
 type CleanupFailed struct {
 	Task  CleanupTask

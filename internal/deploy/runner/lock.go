@@ -84,7 +84,7 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 	}
 	h = &Lock{}
 	var attempt *gitstate.Extra
-	if t.journal != nil && !t.mayRestamp() {
+	if t.journal != nil && !t.MayRestamp() {
 		h.journal, attempt = t.journal, t.journal.StartEarly()
 	}
 	l, err := e.acquireLease(ctx, s, t, destroy, attempt)

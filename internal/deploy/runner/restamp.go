@@ -21,14 +21,14 @@ const (
 	CarryEqual EqualInputs = "carry" // the last result is recorded for the new document
 )
 
-// mayRestamp reports whether the task's last result may stand for its new document.
-func (t Task) mayRestamp() bool {
+// MayRestamp reports whether the task's last result may stand for its new document.
+func (t Task) MayRestamp() bool {
 	return (t.Equal == PlanEqual || t.Equal == CarryEqual) && t.Receipt != nil && !t.resumes()
 }
 
 // restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
 func (w *Session) restamp(ctx context.Context, t Task, held *Lock) (result report.UnitResult, ok bool) {
-	if !t.mayRestamp() {
+	if !t.MayRestamp() {
 		return result, false
 	}
 	t.journal = w.newJournal(t, "")

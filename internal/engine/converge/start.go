@@ -122,10 +122,7 @@ func (l *loop) startApply(ctx context.Context, name, reason string) error {
 		return err
 	}
 	t.Contended, t.Images = l.ledger.contended, observed.ArtifactsOf(l.view.State).ImagePins(name)
-	t.Equal = equalInputs(ctx, l.svc.Environments.Store, l.request.EqualInputs, t.Unit, t.Receipt)
-	if attempt, err := l.view.State.Attempt(name); err != nil || attempt != nil {
-		t.Equal = runner.RunEqual // the Receipt no longer describes the live infrastructure
-	}
+	t.Equal = l.session.EqualInputs(ctx, l.request.EqualInputs, l.view.State, t)
 	if l.request.RepairDrift {
 		l.ledger.repairs.prepare(&t)
 	}

@@ -114,6 +114,8 @@ type planning struct {
 	work     *runner.Session
 	// recorded is set if the drivers' plans are recorded for a review.
 	recorded bool
+	// equalInputs is the environment's policy.
+	equalInputs runner.EqualInputs
 
 	candidate *desired.Candidate
 	next      *observed.State // the candidate with the current Receipts
@@ -192,6 +194,11 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 	if p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
 		return err
 	}
+	policy, err := p.svc.Environments.Policy(ctx, p.scope)
+	if err != nil {
+		return err
+	}
+	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
 	p.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
 	if !p.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
@@ -318,6 +325,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	if run.Units, err = p.results(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
+	p.reportCarried(run.Units)
 	p.reportApproximate(run.Units)
 	svc.Inspect.ReportUnauthored(run.Units)
 	svc.Inspect.ReportInvalid(run.Units)
@@ -329,7 +337,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		case u.Outcome == report.Failed:
 			run.Result = report.RunFailed
 		case run.Result == report.RunFailed:
-		case u.Outcome == report.Planned, u.Teardown():
+		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
 			run.Result = report.RunPlanned
 		case u.Outcome == report.Waiting && run.Result == report.RunClean:
 			run.Result = report.RunWaiting

@@ -106,6 +106,10 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
 	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, u.Producers()...)
+	if p.carries(ctx, t) {
+		p.carry(t)
+		return nil
+	}
 	p.plans[name] = &unitPlan{running: true}
 	p.ran = append(p.ran, name)
 	p.running++
@@ -114,6 +118,9 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		d := planned{unit: name, result: result}
 		if result.Outcome == report.Planned {
 			d.predicted, d.state, d.inexact = predict(u.Unit, plan, receipt), plan.State, plan.Inexact
+			if p.equalInputs == runner.CarryEqual {
+				d.predicted = withAppliedPath(d.predicted, u.Unit, plan)
+			}
 		}
 		p.done <- d
 	}()

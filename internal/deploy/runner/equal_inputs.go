@@ -1,26 +1,29 @@
-package converge
+package runner
 
 import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// equalInputs returns the policy if a Unit differs from its deployed document only in the fingerprints of its producers' Receipts.
-// Units with artifacts always run, because an artifact names its document.
-func equalInputs(ctx context.Context, store *gitstate.Store, policy runner.EqualInputs, u *observed.Unit, receipt *observed.Receipt) runner.EqualInputs {
+// EqualInputs returns the policy if a task's Unit differs from its deployed document only in the fingerprints of its producers'
+// Receipts, and otherwise RunEqual. Units with artifacts always run, because an artifact names its document.
+func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, state *observed.State, t Task) EqualInputs {
+	u := t.Unit
 	kind, known := resource.UnitKindOf(u.Kind)
-	if policy == "" || policy == runner.RunEqual || receipt == nil || !known || len(kind.Artifacts) > 0 {
-		return runner.RunEqual
+	if policy == "" || policy == RunEqual || t.Receipt == nil || !known || len(kind.Artifacts) > 0 {
+		return RunEqual
 	}
-	before := documentOf(ctx, store, u.Name, receipt)
+	if attempt, err := state.Attempt(u.Name); err != nil || attempt != nil {
+		return RunEqual // the Receipt no longer describes the live infrastructure
+	}
+	before := documentOf(ctx, w.executor.store, u.Name, t.Receipt)
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
 		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
-		return runner.RunEqual
+		return RunEqual
 	}
 	return policy
 }

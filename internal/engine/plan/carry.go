@@ -1,0 +1,90 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Under equalInputs: carry, a converge does not run a consumer whose values stay the same, so its plan is skipped too. Any doubt
+// means a plan: a Unit that runs without one would be blocked by reviewedPlan: require.
+
+// carries reports whether a converge will record a Unit's last result for its new document.
+func (p *planning) carries(ctx context.Context, t runner.Task) bool {
+	name := t.Unit.Name
+	if p.equalInputs != runner.CarryEqual || p.replaces(name) || p.approximates(name) || len(t.Unknown) > 0 || p.rereadReason(name) != "" {
+		return false
+	}
+	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
+		if p.mayChangeUnrecordedOutputs(read.Key) {
+			return false
+		}
+	}
+	t.Equal = p.work.EqualInputs(ctx, p.equalInputs, p.next, t)
+	return t.MayRestamp()
+}
+
+// mayChangeUnrecordedOutputs reports whether a producer may start a new output generation, which reruns its consumers.
+func (p *planning) mayChangeUnrecordedOutputs(producer string) bool {
+	plan := p.plans[producer]
+	if e, changed := p.external[producer]; changed && (!e.planned || e.inexact) {
+		return true
+	} else if plan == nil {
+		return false
+	}
+	owner, unit := p.view.State.Locate(producer)
+	if owner == nil || plan.result.Outcome != report.Planned || plan.inexact != "" {
+		return true
+	}
+	if attempt, err := owner.Attempt(unit); err != nil || attempt != nil && attempt.UnrecordedOutputs {
+		return true
+	}
+	receipt, _ := owner.Receipt(unit) // the producer's own status reports an invalid one
+	changes, planned := plan.result.Changes, assumption{p}.result(producer).Get("outputs")
+	return receipt == nil || changes.Outputs > len(changes.OutputNames) ||
+		slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !planned.Has(name) })
+}
+
+// carry finishes a Unit without a driver run. Its consumers read its last result.
+func (p *planning) carry(t runner.Task) {
+	name := t.Unit.Name
+	p.plans[name] = &unitPlan{running: true}
+	p.running++
+	p.settle(planned{unit: name, predicted: t.Receipt.Result,
+		result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}})
+}
+
+// withAppliedPath adds the source path to the predicted result of a plan that changes resources but no output. Units that read
+// the producer's state may refer to nothing else, and could not be carried while it is unknown.
+func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Plan) *document.Node {
+	path := u.Spec.Path("source", "path")
+	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" || path.IsNull() ||
+		resource.CheckResultPointer(u.Kind, nil, "/applied/path") != nil {
+		return predicted
+	}
+	if predicted == nil {
+		predicted = document.NewMap()
+	}
+	return predicted.With("applied", document.NewMap(
+		document.NewField("sourceRevision", document.NewString(expression.Placeholder)), document.NewField("path", path)))
+}
+
+// reportCarried gives the carried Units the outcome that they will have in the converge, and logs them.
+func (p *planning) reportCarried(results []report.UnitResult) {
+	var names []string
+	for i := range results {
+		if r := &results[i]; r.Restamped {
+			r.Outcome, r.Reason = report.Unchanged, "same values as before; its result will be carried"
+			names = append(names, r.Unit)
+		}
+	}
+	if len(names) > 0 {
+		p.svc.Report.Emit(report.PlansSkipped{Units: names})
+	}
+}
