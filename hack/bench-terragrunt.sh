@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs terraform and micromamba.
-# Arguments go to go test.
+# It runs four independent modules, then a graph of seven. Arguments go to go test: -bench 'Terragrunt$' or -bench Graph selects one.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/tools.sh

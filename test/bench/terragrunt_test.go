@@ -18,38 +18,50 @@ import (
 // BenchmarkTerragrunt compares gitopsctr with `terragrunt run --all` on four root modules, two at a time, with the AWS
 // provider against moto. Each metric is our wall time divided by Terragrunt's. hack/bench-terragrunt.sh installs the tools.
 //
-// GITOPSCTR_BENCH_BINARY names a prebuilt program. -short checks the benchmark itself, with one module and no provider.
+// GITOPSCTR_BENCH_BINARY names a prebuilt program. -short checks the benchmark itself, with no provider.
 func BenchmarkTerragrunt(b *testing.B) {
-	program, terragrunt := benchedProgram(b), hosttest.Tool(b, "terragrunt")
-	ours, theirs := map[string]time.Duration{}, map[string]time.Duration{}
-	record := func(row string, our, their time.Duration) {
-		b.Logf("%s: gitopsctr %.1f s, terragrunt %.1f s", row, our.Seconds(), their.Seconds())
-		ours[row] += our
-		theirs[row] += their
+	c, modules := newComparison(b), 4
+	if testing.Short() {
+		modules = 1
 	}
 	for b.Loop() {
-		e := newEstate(b)
-		gitopsctr := func(args ...string) time.Duration {
-			return e.run(e.clone, program, append(args, "--environment", "dev", "--max-parallel", "2")...)
-		}
-		runAll := func(dir string, args ...string) time.Duration {
-			return e.run(dir, terragrunt, append([]string{"run", "--all", "--parallelism", "2"}, args...)...)
-		}
-		e.edit(e.modules, "v1", "")
-		record("plan-all-change", gitopsctr("plan"), runAll(e.checkout("plain"), "--", "plan"))
-		apply := gitopsctr("converge", "--yes")
-		record("apply-all-change", apply, runAll(e.checkout("plain"), "--", "apply"))
+		e := newEstate(b, modules, nil)
+		e.edit("v1", "", e.all()...)
+		c.record("plan-all-change", e.gitopsctr("plan"), e.runAll(e.checkout("plain"), "--", "plan"))
+		apply := e.gitopsctr("converge", "--yes")
+		c.record("apply-all-change", apply, e.runAll(e.checkout("plain"), "--", "apply"))
 		dir, plans := e.checkout("saved"), b.TempDir()
-		record("apply-saved-plan", apply,
-			runAll(dir, "--out-dir", plans, "--json-out-dir", plans, "--", "plan")+runAll(dir, "--out-dir", plans, "--", "apply"))
-		e.edit(e.modules, "v1", "a comment")
-		record("plan-no-diff", gitopsctr("plan"), runAll(e.checkout("plain"), "--", "plan"))
-		record("apply-no-diff", gitopsctr("converge", "--yes"), runAll(e.checkout("plain"), "--", "apply"))
-		e.edit(1, "v2", "a comment")
-		record("apply-one-changes", gitopsctr("converge", "--yes"), runAll(e.checkout("plain"), "--", "apply"))
+		c.record("apply-saved-plan", apply,
+			e.runAll(dir, "--out-dir", plans, "--json-out-dir", plans, "--", "plan")+e.runAll(dir, "--out-dir", plans, "--", "apply"))
+		e.edit("v1", "a comment", e.all()...)
+		c.record("plan-no-diff", e.gitopsctr("plan"), e.runAll(e.checkout("plain"), "--", "plan"))
+		c.record("apply-no-diff", e.gitopsctr("converge", "--yes"), e.runAll(e.checkout("plain"), "--", "apply"))
+		e.edit("v2", "a comment", 0)
+		c.record("apply-one-changes", e.gitopsctr("converge", "--yes"), e.runAll(e.checkout("plain"), "--", "apply"))
 	}
-	for row := range ours {
-		b.ReportMetric(float64(ours[row])/float64(theirs[row]), "x/"+row)
+	c.report()
+}
+
+// A comparison sums the wall times of both contenders by scenario.
+type comparison struct {
+	b            *testing.B
+	ours, theirs map[string]time.Duration
+}
+
+func newComparison(b *testing.B) comparison {
+	b.Helper()
+	return comparison{b, map[string]time.Duration{}, map[string]time.Duration{}}
+}
+
+func (c comparison) record(row string, our, their time.Duration) {
+	c.b.Logf("%s: gitopsctr %.1f s, terragrunt %.1f s", row, our.Seconds(), their.Seconds())
+	c.ours[row] += our
+	c.theirs[row] += their
+}
+
+func (c comparison) report() {
+	for row := range c.ours {
+		c.b.ReportMetric(float64(c.ours[row])/float64(c.theirs[row]), "x/"+row)
 	}
 }
 
@@ -88,29 +100,36 @@ type estate struct {
 	environment
 	b         *testing.B
 	env       []string
+	program   string
 	modules   int
+	producers map[int]int // by consumer
 	resources string
 	lock      string
 }
 
-func newEstate(b *testing.B) *estate {
+func newEstate(b *testing.B, modules int, producers map[int]int) *estate {
 	b.Helper()
 	tool := hosttest.Tool(b, "terraform")
-	e := &estate{environment: newEnvironment(b, 0, independent), b: b, modules: 1, resources: builtinResources, env: []string{
+	e := &estate{environment: newEnvironment(b, 0, independent), b: b, program: benchedProgram(b), resources: builtinResources}
+	e.modules, e.producers, e.env = modules, producers, []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + b.TempDir(), "CHECKPOINT_DISABLE=1", "AWS_EC2_METADATA_DISABLED=true",
 		"TG_TF_PATH=" + tool, "TG_NON_INTERACTIVE=true", "GITOPSCTR_TERRAFORM=" + tool,
-	}}
+	}
 	if !testing.Short() {
 		e.useAWS(tool)
 	}
 	for i := range e.modules {
+		variables := "{}"
+		if producer, ok := producers[i]; ok {
+			variables = fmt.Sprintf("{upstream: {fromReceipt: {unit: m%d, pointer: /outputs/id}}}", producer)
+		}
 		e.write(b, fmt.Sprintf("deployment/environments/dev/units/m%d.yaml", i), fmt.Sprintf(`apiVersion: unit.gitopsctr.io/v1
 kind: Terraform
 metadata: {name: m%[1]d}
 spec:
   source: {path: ours/m%[1]d}
-  terraform: {backend: {}, variables: {}, observeOutputs: [id]}
-`, i))
+  terraform: {backend: {}, variables: %[2]s, observeOutputs: [id]}
+`, i, variables))
 	}
 	return e
 }
@@ -131,7 +150,7 @@ func (e *estate) useAWS(tool string) {
 	if err != nil {
 		e.b.Fatal(err)
 	}
-	e.modules, e.resources, e.lock = 4, awsResources, string(lock)
+	e.resources, e.lock = awsResources, string(lock)
 }
 
 func (e *estate) startMoto() (address string) {
@@ -159,15 +178,27 @@ func (e *estate) startMoto() (address string) {
 	return ""
 }
 
-// edit rewrites the first n modules of every copy and pushes them.
-func (e *estate) edit(n int, value, comment string) {
+func (e *estate) all() (modules []int) {
+	for i := range e.modules {
+		modules = append(modules, i)
+	}
+	return modules
+}
+
+// edit rewrites modules in every copy and pushes them.
+func (e *estate) edit(value, comment string, modules ...int) {
 	for _, owner := range []string{"ours", "plain", "saved"} {
-		for i := range n {
+		for _, i := range modules {
 			name := fmt.Sprintf("%s/m%d", owner, i)
 			head := fmt.Sprintf("# %s\nterraform {\n  backend \"local\" { path = %q }\n}\n", comment, filepath.Join(e.dir, name+".tfstate"))
+			config := ""
+			if producer, ok := e.producers[i]; ok {
+				head += "variable \"upstream\" { type = string }\n"
+				config = fmt.Sprintf("dependency \"p\" { config_path = \"../m%d\" }\ninputs = { upstream = dependency.p.outputs.id }\n", producer)
+			}
 			e.write(e.b, name+"/main.tf", head+strings.NewReplacer("NAME", name, "VALUE", value).Replace(e.resources))
 			e.write(e.b, name+"/.terraform.lock.hcl", e.lock)
-			e.write(e.b, name+"/terragrunt.hcl", "")
+			e.write(e.b, name+"/terragrunt.hcl", config)
 		}
 	}
 	gittest.Commit(e.b, e.clone, "Edit the modules")
@@ -181,6 +212,14 @@ func (e *estate) checkout(owner string) string {
 		e.b.Fatal(err)
 	}
 	return dir
+}
+
+func (e *estate) gitopsctr(args ...string) time.Duration {
+	return e.run(e.clone, e.program, append(args, "--environment", "dev", "--max-parallel", "2")...)
+}
+
+func (e *estate) runAll(dir string, args ...string) time.Duration {
+	return e.run(dir, hosttest.Tool(e.b, "terragrunt"), append([]string{"run", "--all", "--parallelism", "2"}, args...)...)
 }
 
 func (e *estate) run(dir, program string, args ...string) time.Duration {
