@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -49,6 +50,12 @@ func (c *checker) portable(s *shape, n *document.Node) {
 	if s.reference != nil && hasReferenceKey(n) {
 		s = s.reference
 	}
+	if s.original != nil {
+		if hasParameter(n) || c.fitsOriginal(s, n) {
+			c.portable(widened(nil, s), n) // its references may have added fields
+		}
+		return
+	}
 	switch s.kind {
 	case bindingsShape, templateShape:
 		if n.Kind == document.List {
@@ -81,4 +88,19 @@ func (c *checker) portable(s *shape, n *document.Node) {
 			c.out()
 		}
 	}
+}
+
+// fitsOriginal reports the parts of a value that only a widened shape accepts.
+func (c *checker) fitsOriginal(s *shape, n *document.Node) bool {
+	before := len(c.errs)
+	c.check(s.original, n)
+	for _, e := range c.errs[before:] {
+		e.Message, e.Fix = "not portable: for the Python implementation, "+e.Message, "change it, or validate without --portable"
+	}
+	return len(c.errs) == before
+}
+
+func hasParameter(n *document.Node) bool {
+	return n.Has("fromParameter") || slices.ContainsFunc(n.Items(), hasParameter) ||
+		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return hasParameter(f.Value) })
 }

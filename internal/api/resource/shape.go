@@ -34,6 +34,8 @@ type shape struct {
 	variants []variant
 	// reference is the shape of a reference expression, for templates and typed references.
 	reference *shape
+	// original is the narrower shape that the Python implementation has in this place, or nil. See widened.
+	original *shape
 }
 
 type shapeKind uint8
@@ -137,6 +139,14 @@ func orNull(s *shape) *shape {
 func open(s *shape) *shape {
 	c := *s
 	c.open = true
+	return &c
+}
+
+// widened returns a copy of a shape that replaces a narrower one. Values that fit the original keep its normal form, and so their
+// digests. Other values are not portable.
+func widened(original, s *shape) *shape {
+	c := *s
+	c.original = original
 	return &c
 }
 

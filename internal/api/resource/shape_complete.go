@@ -26,6 +26,9 @@ func (c completion) node(s *shape, n *document.Node) (*document.Node, error) {
 		}
 		return n, nil
 	}
+	if s.original != nil && checkShape("", "", s.original, n) == nil {
+		s = s.original
+	}
 	switch s.kind {
 	case objectShape, tableShape, listShape:
 		n = n.Unshared() // typed parts are copied when they are written

@@ -1,7 +1,6 @@
 package vitebundle
 
 import (
-	"fmt"
 	"io/fs"
 	"path"
 	"strings"
@@ -10,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Analyze checks the spec and looks for npm's lock file.
+// Analyze checks the spec, and finds the files of the Unit's workspace.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
 	analysis := driver.Analysis{Invalid: spec.check(), Files: func() driver.FileUsage { return driver.FileUsage{Needs: needs} }}
@@ -18,8 +17,11 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return analysis
 	}
-	if info, err := fs.Stat(s.Tree, path.Join(dir, "package-lock.json")); err != nil || info.IsDir() {
-		analysis.Broken = noLockFile(dir)
+	w := workspaceOf(s.Tree, dir)
+	analysis.ExternalInputs = w.externalInputs
+	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: needs, Incidental: w.manifests()} }
+	if spec.Build.Commands == nil {
+		analysis.Broken = w.checkNpm()
 	}
 	return analysis
 }
@@ -30,9 +32,4 @@ func needs(file driver.LocalFile) driver.Need {
 		return driver.Optional
 	}
 	return driver.Unneeded
-}
-
-func noLockFile(dir string) *driver.Error {
-	return &driver.Error{Op: "spec/source/path", Pointer: "/source/path",
-		Detail: fmt.Sprintf("%q has no package-lock.json, which npm ci needs", dir), Fix: "run npm install there and commit the file"}
 }

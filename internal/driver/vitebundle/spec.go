@@ -1,9 +1,12 @@
 package vitebundle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"path/filepath"
+	"regexp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -11,14 +14,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// nodeMajor is the only supported version of Node.js.
-const nodeMajor = "24"
+var nodeVersion = regexp.MustCompile(`^[0-9]+(\.[0-9]+){0,2}$`)
 
 // A spec is the spec of a ViteOciBundle Unit (docs/spec/g-drivers.md, section 3.2).
 type spec struct {
 	Source resource.Source `json:"source"`
-	Build  *struct {
-		NodeVersion string `json:"nodeVersion"`
+	Build  struct {
+		NodeVersion *string `json:"nodeVersion"`
+		// Commands is nil for the default commands, and empty for a site that needs no build.
+		Commands []string `json:"commands"`
+		Output   string   `json:"output"`
 	} `json:"build"`
 	Publish *struct {
 		Repository  string                      `json:"repository"`
@@ -47,22 +52,36 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	case !filepath.IsLocal(s.Source.Path):
 		return s, driver.Invalid("/source/path", fmt.Sprintf("%q is outside the repository", s.Source.Path),
 			"give the directory of package.json, relative to the root of the repository")
-	case s.Build == nil:
-		return s, driver.Invalid("/build", "is missing", `add build with nodeVersion: "24"`)
-	case s.Publish == nil:
-		return s, driver.Invalid("/publish", "is missing", "add publish with a repository")
 	}
 	err = s.check()
 	return s, err
 }
 
-// check validates the parts of the spec that are present.
-func (s *spec) check() (err error) {
-	if s.Build != nil && s.Build.NodeVersion != nodeMajor {
-		return driver.Invalid("/build/nodeVersion", fmt.Sprintf("%q is not a supported Node.js version", s.Build.NodeVersion), `write "24", in quotes`)
+func (s *spec) nodeVersion() string { return *cmp.Or(s.Build.NodeVersion, new("")) }
+func (s *spec) output() string      { return cmp.Or(s.Build.Output, "dist") }
+
+// describeBuild says what is built, and how.
+func (s *spec) describeBuild() string {
+	text := s.Source.Path + " with npm"
+	if s.Build.Commands != nil {
+		text = s.Source.Path + " with its commands"
 	}
-	if s.Publish == nil {
-		return nil
+	if version := s.nodeVersion(); version != "" {
+		text += " and Node.js " + version
+	}
+	return text
+}
+
+// check validates an authored or desired spec.
+func (s *spec) check() (err error) {
+	switch {
+	case s.Build.NodeVersion != nil && !nodeVersion.MatchString(s.nodeVersion()):
+		return driver.Invalid("/build/nodeVersion", fmt.Sprintf("%q is not a Node.js version", s.nodeVersion()),
+			`write one such as "24" or "22.11", in quotes, or remove it`)
+	case path.IsAbs(s.output()) || !filepath.IsLocal(path.Join(s.Source.Path, s.output())):
+		return driver.Invalid("/build/output", fmt.Sprintf("%q is outside the repository", s.output()), "write a path relative to source.path")
+	case s.Publish == nil:
+		return driver.Invalid("/publish", "is missing", "add publish with a repository")
 	}
 	if s.Repository, err = registry.ParseRepository(s.Publish.Repository); err != nil {
 		return driver.Invalid("/publish/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")

@@ -1,4 +1,4 @@
-// Package vitebundle is the driver of ViteOciBundle Units. It builds a Vite frontend with npm and pushes it to a registry
+// Package vitebundle is the driver of ViteOciBundle Units. It builds a static site with its own tools and pushes it to a registry
 // (docs/spec/g-drivers.md, section 3.2).
 //
 // The tag is derived from the input hash and acts as a cache key. One bundle serves every environment, so the build does not inherit
@@ -74,7 +74,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if digest != "" && err == nil {
 		return driver.Plan{Text: s.transcribe(fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest))}, nil
 	}
-	text := fmt.Sprintf("Would build %s with npm and Node.js %s:\n  push %s", spec.Source.Path, nodeMajor, name)
+	text := fmt.Sprintf("Would build %s:\n  push %s", spec.describeBuild(), name)
 	if err != nil {
 		text += fmt.Sprintf(", unless it exists: it could not be looked up (%s)", err)
 	}

@@ -223,9 +223,9 @@ func TestFaultsOfASpec(t *testing.T) {
 		"{build: {nodeVersion: '24'}}":                                                                                                                           "/source",
 		"{source: {path: web, inputHash: x}, build: {nodeVersion: '24'}}":                                                                                        "/source/inputHash",
 		"{source: {path: ../web, inputHash: 'sha256:" + hex + "'}}":                                                                                              "/source/path",
-		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: null}":                                                                                    "/build",
+		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {output: ../../x}}":                                                                       "/build/output",
 		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {nodeVersion: '24'}}":                                                                     "/publish",
-		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {nodeVersion: '22'}, publish: {repository: r.io/x}}":                                      "/build/nodeVersion",
+		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {nodeVersion: 'lts'}, publish: {repository: r.io/x}}":                                     "/build/nodeVersion",
 		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {nodeVersion: '24'}, publish: {repository: r.io/x:1}}":                                    "/publish/repository",
 		"{source: {path: web, inputHash: 'sha256:" + hex + "'}, build: {nodeVersion: '24'}, publish: {repository: r.io/x, credentialProvider: {type: aws-ecr}}}": "/publish/repository",
 	} {

@@ -1,0 +1,162 @@
+package vitebundle
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+const npmLockFile = "package-lock.json"
+
+// managers are the package managers, with their lock files and the commands that errors suggest.
+var managers = []struct{ lockFile, commands string }{
+	{npmLockFile, "[npm ci, npm run build]"},
+	{"pnpm-lock.yaml", "[pnpm install --frozen-lockfile, pnpm run build]"},
+	{"yarn.lock", "[yarn install --frozen-lockfile, yarn run build]"},
+	{"bun.lock", "[bun install --frozen-lockfile, bun run build]"},
+	{"bun.lockb", "[bun install --frozen-lockfile, bun run build]"},
+}
+
+// rootSettings are the files in a workspace's root, apart from lock files, that affect the builds of all packages.
+var rootSettings = []string{"package.json", "pnpm-workspace.yaml", ".npmrc", ".pnpmfile.cjs", ".yarnrc", ".yarnrc.yml", ".yarn",
+	"bunfig.toml", "patches", "tsconfig.json", "tsconfig.base.json"}
+
+// A workspace is the set of packages that share a lock file. A package with its own lock file is the root of its own.
+type workspace struct {
+	tree fs.FS
+	// root and dir are the directories of the lock file and of the Unit's package.
+	root, dir string
+	// members are the directories of the other packages, sorted.
+	members []string
+}
+
+// workspaceOf finds the workspace of the package in dir. Without one, dir is the root.
+func workspaceOf(tree fs.FS, dir string) workspace {
+	own := workspace{tree: tree, root: dir, dir: dir}
+	for w := own; fs.ValidPath(dir); w.root = path.Dir(w.root) {
+		locked := w.suggestedCommands() != ""
+		if locked && w.root == dir {
+			break
+		}
+		if members := w.packages(); locked && slices.Contains(members, dir) {
+			w.members = slices.DeleteFunc(members, func(member string) bool { return member == dir })
+			return w
+		}
+		if w.root == "." {
+			break
+		}
+	}
+	return own
+}
+
+func (w workspace) has(name string) bool {
+	_, err := fs.Stat(w.tree, path.Join(w.root, name))
+	return err == nil
+}
+
+// suggestedCommands returns the usual build commands for the workspace's lock file, or "" without one.
+func (w workspace) suggestedCommands() string {
+	for _, m := range managers {
+		if w.has(m.lockFile) {
+			return m.commands
+		}
+	}
+	return ""
+}
+
+// read returns a JSON or YAML file, or nil. The package manager reports invalid ones.
+func (w workspace) read(dir, name string) *document.Node {
+	data, err := fs.ReadFile(w.tree, path.Join(dir, name))
+	if err != nil {
+		return nil
+	}
+	n, _ := document.DecodeLenient(name, data)
+	return n
+}
+
+// packages returns the directories that the root declares as its packages, sorted.
+func (w workspace) packages() []string {
+	declared := w.read(w.root, "package.json").Get("workspaces")
+	found := map[string]bool{}
+	for _, pattern := range slices.Concat(declared.Strs(), declared.Get("packages").Strs(), w.read(w.root, "pnpm-workspace.yaml").Get("packages").Strs()) {
+		pattern, excluded := strings.CutPrefix(pattern, "!")
+		manifests, _ := doublestar.Glob(w.tree, path.Join(w.root, pattern, "package.json"), doublestar.WithNoFollow()) // an invalid one matches nothing
+		for _, manifest := range manifests {
+			if found[path.Dir(manifest)] = true; excluded {
+				delete(found, path.Dir(manifest))
+			}
+		}
+	}
+	delete(found, w.root)
+	return slices.Sorted(maps.Keys(found))
+}
+
+// manifests returns the package.json files of the other packages, which an installation reads.
+func (w workspace) manifests() (files []string) {
+	for _, member := range w.members {
+		files = append(files, path.Join(member, "package.json"))
+	}
+	return files
+}
+
+// externalInputs returns the root's lock file and settings, and the packages that the Unit's package depends on.
+func (w workspace) externalInputs() (parts []driver.Part) {
+	if w.root == w.dir {
+		return nil
+	}
+	names := slices.Clone(rootSettings)
+	for _, m := range managers {
+		names = append(names, m.lockFile)
+	}
+	for _, name := range names {
+		if file := path.Join(w.root, name); w.has(name) {
+			parts = append(parts, driver.Part{Path: file, Name: "file " + file})
+		}
+	}
+	for _, dir := range w.dependencies() {
+		parts = append(parts, driver.Part{Path: dir, Name: "directory " + dir})
+	}
+	return parts
+}
+
+// dependencies returns the directories of the direct and indirect dependencies inside the workspace, sorted.
+func (w workspace) dependencies() []string {
+	unvisited := map[string]string{} // directories by package name
+	for _, member := range w.members {
+		unvisited[w.read(member, "package.json").Get("name").Str()] = member
+	}
+	dirs := []string{w.dir}
+	for i := 0; i < len(dirs); i++ {
+		manifest := w.read(dirs[i], "package.json")
+		for _, group := range []string{"dependencies", "devDependencies", "optionalDependencies", "peerDependencies"} {
+			for _, dependency := range manifest.Get(group).Fields() {
+				if dir, inside := unvisited[dependency.Key]; inside {
+					dirs = append(dirs, dir)
+					delete(unvisited, dependency.Key)
+				}
+			}
+		}
+	}
+	return slices.Sorted(slices.Values(dirs[1:]))
+}
+
+// checkNpm returns the reason why the default commands cannot build the package, or nil.
+func (w workspace) checkNpm() *driver.Error {
+	if w.has(npmLockFile) {
+		return nil
+	}
+	problem := &driver.Error{Op: "spec/source/path", Pointer: "/source/path",
+		Detail: strconv.Quote(w.dir) + " has no package-lock.json, which npm ci needs", Fix: "run npm install there and commit the file"}
+	if commands := w.suggestedCommands(); commands != "" {
+		problem.Fix = "for its own package manager, set in spec.build: commands: " + commands
+	}
+	return problem
+}
