@@ -177,7 +177,7 @@ func TestFromSourceToBrowser(t *testing.T) {
 
 	// A change reaches dev at once, and production when it is promoted.
 	s.setTitle("Shop", "Store")
-	s.says(s.converge("dev"), `SYNC    s3://acme-frontend-dev: 1 to add, 1 to change, 3 the same, 1 to remove$`)
+	s.says(s.converge("dev"), `SYNC    s3://acme-frontend-dev: 1 to add, 1 to change, 3 the same, 0 to remove$`, `KEEP    1 asset of earlier releases`)
 	second := s.published("dev")
 	if second == first {
 		t.Errorf("another source gave the same bundle %s", first)
@@ -186,8 +186,8 @@ func TestFromSourceToBrowser(t *testing.T) {
 	s.promote()
 	s.shows(map[string]string{"dev": "Store", "production": "Store"})
 	objects := s.objects("acme-frontend-production")
-	if len(objects) != 5 || objects["index.html"] != "text/html no-cache" || objects["runtime-config.json"] != "application/json no-store" || objects["icon.svg"] != "image/svg+xml" {
-		t.Errorf("want two assets, the icon, the index and the configuration, got %v", objects)
+	if len(objects) != 7 || objects["index.html"] != "text/html no-cache" || objects["runtime-config.json"] != "application/json no-store" || objects["icon.svg"] != "image/svg+xml" {
+		t.Errorf("want two assets, a retained one and its list, the icon, the index and the configuration, got %v", objects)
 	}
 
 	// The change is taken back, from the registry alone; the same source again makes the same bundle.

@@ -4,12 +4,14 @@ package resource
 var frontendS3Cloudfront = UnitKind{
 	Kind: "FrontendS3Cloudfront", Driver: "frontend-s3-cloudfront", DriverVersion: 1,
 	shapes: unitShapes{
-		authored: unitSpec("A frontend bundle that is published to S3 behind CloudFront.",
+		authored: unitSpec("A frontend bundle that is published to S3, optionally behind CloudFront.",
 			specSchemaField,
 			optionalField("source", authoredSource, "Optional files whose changes redeploy the Unit."),
 			optionalField("inputs", authoredFrontendInputs, "The bundle to publish and its destination. A Unit without inputs waits."),
 			optionalField("pull", frontendPull, "How the bundle is pulled."),
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
+			frontendHeaders,
+			frontendKeepAssets,
 		),
 		desired: unitSpec("A frontend on S3 and CloudFront.",
 			specSchemaField,
@@ -17,14 +19,16 @@ var frontendS3Cloudfront = UnitKind{
 			requiredField("inputs", desiredFrontendInputs, "The bundle to publish and its destination."),
 			optionalField("pull", frontendPull, "How the bundle is pulled."),
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
+			frontendHeaders,
+			frontendKeepAssets,
 			resolvedInputsField(),
 		),
 		result: object("The published site.",
 			requiredField("published", object("",
 				requiredField("bundle", anyText, "The bundle, by digest."),
 				requiredField("artifactDigest", anyText, "Digest of the bundle."),
-				requiredField("runtimeConfigHash", anyText, "Hash of the runtime configuration."),
-				requiredField("url", anyText, "Where it is served.")), "The published site."),
+				requiredField("runtimeConfigHash", anyText, "Hash of the runtime configuration; empty without one."),
+				requiredField("url", anyText, "Where it is served, or s3://BUCKET without a url.")), "The published site."),
 		),
 	},
 	templates: []templatePlace{{path: []string{"inputs"}, typed: authoredFrontendInputs}},
@@ -33,46 +37,63 @@ var frontendS3Cloudfront = UnitKind{
     bundle:
       fromArtifact: {unit: BUNDLE, name: frontend, apiVersion: artifact.gitopsctr.io/v1, kind: FrontendBundle, pointer: /bundle/uri}
     bucket: my-bucket
+    # The other inputs are optional.
     distributionId: E0000000000000
     # Where the frontend is served; it is checked after publication.
     url: https://NAME.example.com
-    # Content of runtime-config.json.
+    # Content of runtime-config.json: any mapping.
     runtimeConfig:
-      schema: 1
       apiBase: https://api.example.com
-      auth: {mode: cognito, issuer: "https://issuer.example.com", clientId: client}
 `},
 }
 
 var (
 	referenceOrText        = either(anyText, unitReference)
-	authoredFrontendInputs = object("The bundle to publish and its destination.",
+	authoredFrontendInputs = widened(originalFrontendInputs, object("The bundle to publish and its destination.",
 		optionalField("bundle", referenceOrText, "The bundle: REPOSITORY@sha256:DIGEST, usually a fromArtifact reference."),
 		optionalField("bucket", referenceOrText, "Name of the S3 bucket."),
-		optionalField("distributionId", referenceOrText, "Id of the CloudFront distribution."),
-		optionalField("url", referenceOrText, "URL at which the frontend is served; it is checked after publication."),
-		optionalField("runtimeConfig", either(object("The content of runtime-config.json.",
-			requiredField("schema", either(anyInteger, unitReference), "Version of the configuration, 1."),
-			requiredField("apiBase", referenceOrText, "Base URL of the API."),
-			requiredField("auth", either(object("How users log in.",
-				requiredField("mode", referenceOrText, "cognito"),
-				requiredField("issuer", referenceOrText, "URL of the token issuer."),
-				requiredField("clientId", referenceOrText, "Id of the client.")), unitReference), "How users log in."),
-		), unitReference), "The content of runtime-config.json."),
-	)
+		optionalField("distributionId", referenceOrText, "ID of the CloudFront distribution to invalidate, if there is one."),
+		optionalField("url", referenceOrText, "URL at which the frontend is served. If it is set, it is checked after publication."),
+		optionalField("runtimeConfig", either(widened(authoredCognitoConfig, unitBindings), unitReference),
+			"The content of runtime-config.json: any mapping, with references at any depth. Default: no such file is written."),
+	))
 	desiredFrontendInputs = object("The bundle to publish and its destination.",
 		requiredField("bundle", anyText, "The bundle, by digest."),
 		requiredField("bucket", anyText, "Name of the S3 bucket."),
-		requiredField("distributionId", anyText, "Id of the CloudFront distribution."),
-		requiredField("url", anyText, "URL at which the frontend is served."),
-		requiredField("runtimeConfig", object("The content of runtime-config.json.",
-			requiredField("schema", integer(1, 0), "Version of the configuration."),
-			requiredField("apiBase", anyText, "Base URL of the API."),
-			requiredField("auth", object("How users log in.",
-				requiredField("mode", oneOf("cognito"), "Authentication mode."),
-				requiredField("issuer", anyText, "URL of the token issuer."),
-				requiredField("clientId", anyText, "Id of the client.")), "How users log in."),
-		), "The content of runtime-config.json."),
+		optionalField("distributionId", anyText, "ID of the CloudFront distribution."),
+		optionalField("url", anyText, "URL at which the frontend is served."),
+		optionalField("runtimeConfig", widened(desiredCognitoConfig, materializedObject), "The content of runtime-config.json."),
 	)
-	frontendPull = object("How the bundle is pulled.", providerField())
+	frontendPull    = object("How the bundle is pulled.", providerField())
+	frontendHeaders = addedField("headers", list(object("A rule for the HTTP headers of files.",
+		requiredField("path", text(nonEmpty), "Glob of files in the bundle, such as fonts/** or **/*.json."),
+		omittedField("cacheControl", anyText, "The Cache-Control header. An empty string sets none."),
+		omittedField("contentType", text(nonEmpty), "The Content-Type header."),
+	)), "Rules that override the default headers. For each header, the first matching rule that sets it wins.")
+	frontendKeepAssets = addedField("keepAssets", text(durationRule),
+		"How long the assets of earlier releases stay in the bucket, at least. 0s removes them at once. Default: 168h.")
+)
+
+// The Python implementation requires all inputs, and has one form of runtime configuration.
+var (
+	originalFrontendInputs = object("",
+		optionalField("bundle", referenceOrText, ""),
+		optionalField("bucket", referenceOrText, ""),
+		requiredField("distributionId", referenceOrText, ""),
+		requiredField("url", referenceOrText, ""),
+		requiredField("runtimeConfig", either(authoredCognitoConfig, unitReference), ""))
+	authoredCognitoConfig = object("",
+		requiredField("schema", either(anyInteger, unitReference), ""),
+		requiredField("apiBase", referenceOrText, ""),
+		requiredField("auth", either(object("",
+			requiredField("mode", referenceOrText, ""),
+			requiredField("issuer", referenceOrText, ""),
+			requiredField("clientId", referenceOrText, "")), unitReference), ""))
+	desiredCognitoConfig = object("",
+		requiredField("schema", integer(1, 0), ""),
+		requiredField("apiBase", anyText, ""),
+		requiredField("auth", object("",
+			requiredField("mode", oneOf("cognito"), ""),
+			requiredField("issuer", anyText, ""),
+			requiredField("clientId", anyText, "")), ""))
 )

@@ -1,10 +1,8 @@
 package s3frontend
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -22,6 +20,8 @@ import (
 const (
 	// hashKey is the metadata that holds the SHA-256 of an object's content, in hexadecimal digits.
 	hashKey = "gitopsctr-sha256"
+	// rulesKey is the metadata of the index that identifies the header rules that the files were uploaded with.
+	rulesKey = "gitopsctr-headers"
 	// parallel is how many requests to the bucket are under way at the same time.
 	parallel = 16
 	// multipartSize is the size in bytes from which a file is uploaded in parts. The transfer manager takes a buffer of a whole part for
@@ -43,17 +43,11 @@ type listed struct {
 	etag string
 }
 
-// A difference lists the changes of a publication, sorted by key.
-type difference struct {
-	added, changed, same []file
-	removed              []object
-}
-
 // list lists the bucket. The ETag is the MD5 of most objects.
 func (s *session) list(ctx context.Context) (all []listed, err error) {
-	pages := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Inputs.Bucket})
-	for pages.HasMorePages() {
-		page, err := pages.NextPage(ctx)
+	listing := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Inputs.Bucket})
+	for listing.HasMorePages() {
+		page, err := listing.NextPage(ctx)
 		if err != nil {
 			return nil, s.awsError("list the bucket "+s.spec.Inputs.Bucket, err)
 		}
@@ -62,66 +56,6 @@ func (s *session) list(ctx context.Context) (all []listed, err error) {
 		}
 	}
 	return all, nil
-}
-
-// differ compares the site with the bucket. It requests an object only if the listing lacks its MD5, as for multipart uploads and KMS.
-func (s *session) differ(ctx context.Context, site []file, objects []listed) (d difference, err error) {
-	wanted := make(map[string]file, len(site))
-	for _, f := range site {
-		wanted[f.Key] = f
-	}
-	var unsure []file
-	for _, o := range objects {
-		f, ok := wanted[o.Key]
-		delete(wanted, o.Key)
-		switch {
-		case !ok:
-			d.removed = append(d.removed, o.object)
-		case o.Size != f.Size:
-			d.changed = append(d.changed, f)
-		case f.stage() < index && o.etag == f.MD5:
-			d.same = append(d.same, f)
-		default: // of the index and the runtime configuration the headers matter too
-			unsure = append(unsure, f)
-		}
-	}
-	for _, f := range wanted {
-		d.added = append(d.added, f)
-	}
-	if err := s.headObjects(ctx, unsure, &d); err != nil {
-		return d, err
-	}
-	for _, list := range [][]file{d.added, d.changed, d.same} {
-		slices.SortFunc(list, func(a, b file) int { return cmp.Compare(a.Key, b.Key) })
-	}
-	slices.SortFunc(d.removed, func(a, b object) int { return cmp.Compare(a.Key, b.Key) })
-	return d, nil
-}
-
-// headObjects compares the files for which the listing is not enough.
-func (s *session) headObjects(ctx context.Context, unsure []file, d *difference) error {
-	var mu sync.Mutex
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for _, f := range unsure {
-		group.Go(func() error {
-			o, err := s.s3.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.spec.Inputs.Bucket, Key: &f.Key})
-			if err != nil && !hasCode(err, "NotFound", "NoSuchKey") {
-				return s.awsError("look at "+f.Key, err)
-			}
-			same := err == nil && (o.Metadata[hashKey] == f.SHA256 || strings.Trim(aws.ToString(o.ETag), `"`) == f.MD5) &&
-				(f.stage() < index || aws.ToString(o.CacheControl) == f.cacheControl() && aws.ToString(o.ContentType) == f.contentType())
-			mu.Lock()
-			defer mu.Unlock()
-			if same {
-				d.same = append(d.same, f)
-			} else {
-				d.changed = append(d.changed, f)
-			}
-			return nil
-		})
-	}
-	return group.Wait()
 }
 
 // upload uploads new and changed files, assets before the pages that refer to them.
@@ -161,10 +95,14 @@ func (s *session) put(ctx context.Context, client *transfermanager.Client, f fil
 		return &driver.Error{Op: "upload " + f.Key, Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = content.Close() }()
-	kind, metadata := aws.String(f.contentType()), map[string]string{hashKey: f.SHA256}
+	h, metadata := s.spec.Headers.of(f.Key), map[string]string{hashKey: f.SHA256}
+	if f.stage() == index {
+		metadata[rulesKey] = s.spec.Headers.fingerprint()
+	}
+	kind := &h.ContentType
 	var control *string
-	if c := f.cacheControl(); c != "" {
-		control = &c
+	if h.CacheControl != "" {
+		control = &h.CacheControl
 	}
 	if f.Size < multipartSize {
 		_, err = s.s3.PutObject(ctx, &s3.PutObjectInput{
@@ -231,69 +169,4 @@ func (s *session) remove(ctx context.Context, objects []object) error {
 		s.logf("REMOVE  %d objects", len(batch))
 	}
 	return nil
-}
-
-// present returns the site's objects in the bucket: the index, and the rest.
-func (d difference) present() (pages, rest []object) {
-	for _, f := range slices.Concat(d.same, d.changed) {
-		if o := (object{f.Key, f.Size}); f.stage() == index {
-			pages = append(pages, o)
-		} else {
-			rest = append(rest, o)
-		}
-	}
-	return pages, rest
-}
-
-// shown is how many changes of each action a plan lists.
-const shown = 100
-
-func (d difference) changes(bucket string) driver.Changes {
-	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed)}
-	add := func(action, key string) {
-		c.Resources = append(c.Resources, driver.ResourceChange{Address: "s3://" + path.Join(bucket, key), Action: action})
-	}
-	for _, o := range first(d.removed) {
-		add("destroy", o.Key)
-	}
-	for _, f := range first(d.changed) {
-		add("update", f.Key)
-	}
-	for _, f := range first(d.added) {
-		add("create", f.Key)
-	}
-	return c
-}
-
-func first[T any](list []T) []T { return list[:min(len(list), shown)] }
-
-// text describes the changes for a plan.
-func (d difference) text(spec spec) string {
-	if len(d.added)+len(d.changed)+len(d.removed) == 0 {
-		return fmt.Sprintf("s3://%s holds exactly %s and its runtime configuration.\n", spec.Inputs.Bucket, spec.Inputs.Bundle)
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.Inputs.Bundle, spec.Inputs.Bucket)
-	line := func(sign, key string, size int64) { fmt.Fprintf(&b, "  %s %q (%s)\n", sign, key, bytesText(size)) }
-	more := func(all int) {
-		if all > shown {
-			fmt.Fprintf(&b, "    and %d more\n", all-shown)
-		}
-	}
-	for _, part := range []struct {
-		sign  string
-		files []file
-	}{{"+", d.added}, {"~", d.changed}} {
-		for _, f := range first(part.files) {
-			line(part.sign, f.Key, f.Size)
-		}
-		more(len(part.files))
-	}
-	for _, o := range first(d.removed) {
-		line("-", o.Key, o.Size)
-	}
-	more(len(d.removed))
-	fmt.Fprintf(&b, "  %d files stay as they are; the paths /* of CloudFront distribution %s are invalidated\n",
-		len(d.same), spec.Inputs.Distribution)
-	return b.String()
 }

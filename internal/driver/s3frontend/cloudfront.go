@@ -22,6 +22,9 @@ const (
 // invalidate invalidates the whole site and waits. The caller reference is derived from the Unit and the desired revision, so a
 // repeated run reuses the invalidation. If that has completed and this run changed files, the next reference is used.
 func (s *session) invalidate(ctx context.Context, changed bool) error {
+	if s.spec.Inputs.Distribution == "" {
+		return nil
+	}
 	client := cloudfront.NewFromConfig(s.aws)
 	reference := s.unit.UID + "-" + s.unit.DesiredRevision
 	op := "invalidate CloudFront distribution " + s.spec.Inputs.Distribution

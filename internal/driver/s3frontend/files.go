@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"strings"
 )
 
@@ -54,13 +53,15 @@ func describe(root *os.Root, name string) (file, error) {
 	return file{Key: name, Size: size, MD5: hex.EncodeToString(m.Sum(nil)), SHA256: hex.EncodeToString(s.Sum(nil))}, err
 }
 
-// A stage is when a file is uploaded: those of one stage at the same time, after all of the stage before.
+// A stage is a group of files that are uploaded together. No file refers to a missing one of a later stage.
 type stage int
 
 const (
 	assets stage = iota
 	others
+	pages
 	index
+	workers // they cache the index when they are installed
 	runtimeConfig
 	stages
 )
@@ -71,47 +72,14 @@ func (f file) stage() stage {
 		return runtimeConfig
 	case f.Key == indexName:
 		return index
+	case isWorker(f.Key):
+		return workers
+	case isPage(f.Key):
+		return pages
 	case strings.HasPrefix(f.Key, "assets/"):
 		return assets
 	}
 	return others
-}
-
-// cacheControl returns "" for the default caching. A file's name does not prove that it is immutable.
-func (f file) cacheControl() string {
-	switch f.stage() {
-	case runtimeConfig:
-		return "no-store"
-	case index:
-		return "no-cache"
-	}
-	if strings.HasSuffix(f.Key, ".html") {
-		return "no-cache"
-	}
-	return ""
-}
-
-// contentTypes does not depend on the machine, as the table of the standard library does.
-var contentTypes = map[string]string{
-	".avif": "image/avif", ".bmp": "image/bmp", ".css": "text/css; charset=utf-8", ".csv": "text/csv; charset=utf-8",
-	".eot": "application/vnd.ms-fontobject",
-	".gif": "image/gif", ".gz": "application/gzip", ".htm": "text/html", ".html": "text/html", ".ico": "image/x-icon",
-	".jpeg": "image/jpeg", ".jpg": "image/jpeg",
-	".js": "text/javascript; charset=utf-8", ".json": "application/json", ".jsonld": "application/ld+json", ".map": "application/json",
-	".md": "text/markdown; charset=utf-8", ".mjs": "text/javascript; charset=utf-8", ".mp3": "audio/mpeg",
-	".mp4": "video/mp4", ".ogg": "audio/ogg",
-	".otf": "font/otf", ".pdf": "application/pdf", ".png": "image/png", ".svg": "image/svg+xml", ".ttf": "font/ttf",
-	".txt":  "text/plain; charset=utf-8",
-	".wasm": "application/wasm", ".wav": "audio/wav", ".webm": "video/webm",
-	".webmanifest": "application/manifest+json", ".webp": "image/webp",
-	".woff": "font/woff", ".woff2": "font/woff2", ".xml": "application/xml", ".zip": "application/zip",
-}
-
-func (f file) contentType() string {
-	if t, ok := contentTypes[strings.ToLower(path.Ext(f.Key))]; ok {
-		return t
-	}
-	return "application/octet-stream"
 }
 
 func bytesText(n int64) string {

@@ -45,6 +45,7 @@ type fixture struct {
 	site     *httptest.Server
 	cloud    *cloudFront
 	revision string
+	previous *document.Node // the result of the last publication
 	// before answers a request to S3 in place of the server when it returns true.
 	before func(http.ResponseWriter, *http.Request) bool
 	// writing is held while an object is written or removed; indexes counts the writes of the index.
@@ -287,7 +288,8 @@ func (f *fixture) with(spec string) driver.Unit {
 		f.t.Fatal(err)
 	}
 	return driver.Unit{
-		Name: "site", QualifiedName: "site", UID: "d1-5539e497743f83ed06d6ed79aec75e73", DesiredRevision: f.revision, Spec: n, TempDir: f.t.TempDir(), Log: &f.log,
+		Name: "site", QualifiedName: "site", UID: "d1-5539e497743f83ed06d6ed79aec75e73", DesiredRevision: f.revision, Spec: n,
+		Previous: f.previous, TempDir: f.t.TempDir(), Log: &f.log,
 	}
 }
 
@@ -302,6 +304,7 @@ func (f *fixture) published(uri string) driver.Result {
 	if err != nil {
 		f.t.Fatal(err)
 	}
+	f.previous = result.Result
 	return result
 }
 

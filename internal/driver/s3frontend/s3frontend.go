@@ -1,7 +1,7 @@
-// Package s3frontend is the driver of FrontendS3Cloudfront Units. It publishes a frontend bundle and its runtime configuration to an
-// S3 bucket behind CloudFront (docs/spec/g-drivers.md, section 4).
+// Package s3frontend is the driver of FrontendS3Cloudfront Units. It publishes a frontend bundle to an S3 bucket, optionally with a
+// runtime configuration and behind CloudFront (docs/spec/g-drivers.md, section 4).
 //
-// The index never refers to a missing file: assets are uploaded first, and old ones are removed only once the new index is served.
+// The index never refers to a missing file: assets are uploaded first, and old ones outlive the release that replaced them.
 // Only changed files are uploaded, and every step can be repeated after a crash.
 package s3frontend
 
@@ -86,7 +86,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return d.planUnknown(u, spec, s.access.Redact(err.Error())), nil
 	}
 	changes := diff.changes(spec.Inputs.Bucket)
-	if document.As[result](u.Previous).Published.URL == spec.Inputs.URL { // a first release removes files that were not its own
+	if document.As[result](u.Previous).Published.URL == spec.published().URL { // a first release removes files that were not its own
 		changes.Superseded = changes.Destroy
 	}
 	return driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))}, nil
@@ -147,14 +147,13 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.remove(ctx, diff.removed); err != nil {
 		return driver.Result{}, err
 	}
-	return driver.Result{
-		Result: document.From(result{published{Bundle: spec.Inputs.Bundle, ArtifactDigest: spec.Digest,
-			RuntimeConfigHash: resource.ContentHash(spec.Inputs.Runtime.encode()), URL: spec.Inputs.URL}}),
-		Changes: diff.changes(spec.Inputs.Bucket),
-	}, nil
+	if err := s.writeRetained(ctx, diff); err != nil {
+		return driver.Result{}, err
+	}
+	return driver.Result{Result: document.From(result{spec.published()}), Changes: diff.changes(spec.Inputs.Bucket)}, nil
 }
 
-// Destroy removes the files of the published bundle and its runtime configuration from the bucket, and nothing else.
+// Destroy removes the files of the published bundle, its runtime configuration and the retained assets from the bucket, and nothing else.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	spec, err := parseSpec(u.Spec)
 	policy := spec.DeletionPolicy.Or(d.options.EmptyBucket)
@@ -174,6 +173,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 	if err := spec.setBundle(uri); err != nil {
 		return nil, err
 	}
+	spec.KeepAssets = nil // the retained assets are found even if the last document no longer keeps any
 	s, diff, err := d.compare(ctx, u, spec)
 	defer s.close()
 	if err != nil {
@@ -182,13 +182,16 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
 		return nil, err
 	}
-	pages, rest := diff.present()
-	for _, objects := range [][]object{pages, rest} { // the index must not refer to removed files
+	entries, rest := diff.present()
+	for _, objects := range [][]object{entries, rest} { // the index must not refer to removed files
 		if err := s.remove(ctx, objects); err != nil {
 			return nil, err
 		}
 	}
-	n := len(pages) + len(rest)
+	if err := s.writeRetained(ctx, difference{listed: diff.listed}); err != nil {
+		return nil, err
+	}
+	n := len(entries) + len(rest)
 	if err := s.invalidate(ctx, n > 0); err != nil {
 		return nil, err
 	}

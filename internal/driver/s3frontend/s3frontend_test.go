@@ -59,30 +59,21 @@ func TestPublication(t *testing.T) {
 	if got := f.writes(); len(got) != 0 {
 		t.Errorf("a second run wrote %q", got)
 	}
-	// Same size, same name, other content; and what is not needed goes last.
+	// Same size, same name, other content. The old asset is listed as retained.
 	next := release("app-2.js")
 	next["logo.svg"] = "<svG/>"
 	f.revision = strings.Repeat("2", 40)
 	f.published(f.bundle(next))
-	if diff := cmp.Diff([]string{"PUT /assets/app-2.js", "PUT /logo.svg", "PUT /index.html", "POST "}, trim(f.writes())); diff != "" {
+	if diff := cmp.Diff([]string{"PUT /assets/app-2.js", "PUT /logo.svg", "PUT /index.html", "PUT /.gitopsctr-retained.json"}, f.writes()); diff != "" {
 		t.Errorf("order (-want +got):\n%s", diff)
 	}
-	if _, there := f.objects()["assets/app-1.js"]; there {
-		t.Error("the old asset is still there")
+	if _, there := f.objects()["assets/app-1.js"]; !there {
+		t.Error("the old asset is gone")
 	}
 	uid := "d1-5539e497743f83ed06d6ed79aec75e73-"
 	if diff := cmp.Diff([]string{uid + strings.Repeat("1", 40), uid + strings.Repeat("2", 40)}, f.cloud.made); diff != "" {
 		t.Errorf("invalidations (-want +got):\n%s", diff)
 	}
-}
-
-func trim(calls []string) []string {
-	for i, c := range calls {
-		if strings.HasPrefix(c, "POST") {
-			calls[i] = "POST "
-		}
-	}
-	return calls
 }
 
 func TestPlanVerifyAndRepair(t *testing.T) {

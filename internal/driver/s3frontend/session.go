@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
@@ -121,8 +122,10 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 	if err := os.Remove(archive); err != nil {
 		return fail(err)
 	}
-	if err := s.files.WriteFile(runtimeName, s.spec.Inputs.Runtime.encode(), 0o600); err != nil {
-		return fail(err)
+	if config := s.spec.Inputs.Runtime; config != nil {
+		if err := s.files.WriteFile(runtimeName, document.EncodeJSON(config), 0o600); err != nil {
+			return fail(err)
+		}
 	}
 	if info, err := s.files.Stat(indexName); err != nil || !info.Mode().IsRegular() {
 		return fail(fmt.Errorf("it has no %s", indexName))

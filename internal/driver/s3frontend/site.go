@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
@@ -24,12 +25,15 @@ var errUnauthorized = errors.New("it requires authentication")
 
 // checkSite verifies that the site serves the index of the bundle, and that its runtime configuration can be read.
 func (s *session) checkSite(ctx context.Context) error {
+	if s.spec.Inputs.URL == "" {
+		return nil
+	}
 	want, err := s.files.ReadFile(indexName)
 	if err != nil {
 		return &driver.Error{Op: "read " + indexName, Detail: err.Error(), Err: err}
 	}
-	if err = s.checkPage(ctx, s.spec.Inputs.URL, want); err == nil {
-		err = s.checkPage(ctx, s.spec.Inputs.URL+"/"+runtimeName, nil)
+	if err = s.checkPage(ctx, s.spec.Inputs.URL, want); err == nil && s.spec.Inputs.Runtime != nil {
+		err = s.checkPage(ctx, strings.TrimSuffix(s.spec.Inputs.URL, "/")+"/"+runtimeName, nil)
 	}
 	switch {
 	case errors.Is(err, errUnauthorized):
@@ -62,7 +66,7 @@ func (s *session) checkPage(ctx context.Context, address string, want []byte) er
 			Op: "check " + address, Err: err,
 			Detail: s.access.Redact(err.Error()) + "; the new files, including " + indexName + " and " + runtimeName +
 				", are already live in the bucket, and obsolete files were not removed",
-			Fix: "check that the url belongs to the distribution and that its origin is the bucket, or roll back to restore the previous files",
+			Fix: "check that the url serves the bucket, and that distributionId names any CloudFront distribution in front of it, or roll back to restore the previous files",
 		}
 	}
 	return nil

@@ -1,9 +1,11 @@
 package s3frontend
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -16,34 +18,34 @@ type spec struct {
 	Source *resource.Source `json:"source"`
 	Inputs struct {
 		// Bundle is REPOSITORY@DIGEST.
-		Bundle       string       `json:"bundle"`
-		Bucket       string       `json:"bucket"`
-		Distribution string       `json:"distributionId"`
-		URL          string       `json:"url"`
-		Runtime      *runtimeSpec `json:"runtimeConfig"`
+		Bundle       string         `json:"bundle"`
+		Bucket       string         `json:"bucket"`
+		Distribution string         `json:"distributionId"`
+		URL          string         `json:"url"`
+		Runtime      *document.Node `json:"runtimeConfig"`
 	} `json:"inputs"`
 	Pull struct {
 		Credentials registry.CredentialProvider `json:"credentialProvider"`
 	} `json:"pull"`
 	DeletionPolicy resource.DeletionPolicy `json:"deletionPolicy"`
+	Headers        headerRules             `json:"headers"`
+	KeepAssets     *time.Duration          `json:"keepAssets"`
 
 	// Repository and Digest are the parts of Inputs.Bundle. setBundle sets them.
 	Repository registry.Repository
 	Digest     string
 }
 
-// runtimeSpec is the content of runtime-config.json.
-type runtimeSpec struct {
-	Schema  int    `json:"schema"`
-	APIBase string `json:"apiBase"`
-	Auth    struct {
-		Mode     string `json:"mode"`
-		Issuer   string `json:"issuer"`
-		ClientID string `json:"clientId"`
-	} `json:"auth"`
-}
+func (s spec) keepAssets() time.Duration { return *cmp.Or(s.KeepAssets, new(defaultKeepAssets)) }
 
-func (c *runtimeSpec) encode() []byte { return document.EncodeJSON(document.From(c)) }
+// published describes the site for its Receipt.
+func (s spec) published() published {
+	p := published{Bundle: s.Inputs.Bundle, ArtifactDigest: s.Digest, URL: cmp.Or(s.Inputs.URL, "s3://"+s.Inputs.Bucket)}
+	if s.Inputs.Runtime != nil {
+		p.RuntimeConfigHash = resource.ContentHash(document.EncodeJSON(s.Inputs.Runtime))
+	}
+	return p
+}
 
 type result struct {
 	Published published `json:"published"`
@@ -66,6 +68,12 @@ func parseSpec(n *document.Node) (spec, error) {
 		if input.Value != nil && *input.Value == "" {
 			return s, driver.Invalid("/inputs/"+input.Name, "is empty", "give it a value")
 		}
+	}
+	if err := s.Headers.check(); err != nil {
+		return s, err
+	}
+	if strings.ContainsAny(s.Inputs.Bucket, "/ ") && !strings.HasPrefix(s.Inputs.Bucket, "arn:") {
+		return s, driver.Invalid("/inputs/bucket", fmt.Sprintf("%q is not a bucket name", s.Inputs.Bucket), "write the name without s3:// or a path")
 	}
 	if s.Inputs.Bundle != "" {
 		if err := s.setBundle(s.Inputs.Bundle); err != nil {
@@ -107,6 +115,11 @@ func checkURL(text string) error {
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec, err := parseSpec(s.Spec)
+	for _, name := range []string{"bundle", "bucket"} {
+		if inputs := s.Spec.Get("inputs"); err == nil && !inputs.IsNull() && inputs.Get(name).IsNull() {
+			err = driver.Invalid("/inputs", fmt.Sprintf("missing field %q", name), "add it: a string or a reference")
+		}
+	}
 	analysis := driver.Analysis{Invalid: err, ManualTeardown: spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually}
 	if spec.Inputs.Bucket != "" { // two Units with one bucket would remove each other's files
 		analysis.Claim = new(spec.claim())

@@ -32,9 +32,8 @@ spec:
 			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not an integer: the value is /outputs/host of the Receipt of Unit net; change that value, or reference another one`,
 		},
 		{
-			name: "deep inside a value that was read as a whole", bucket: "b", config: "fromReceipt: {unit: net, pointer: /outputs/host}",
-			outputs: `{"host":{"schema":1,"apiBase":false,"auth":{"mode":"cognito","issuer":"i","clientId":"c"}}}`,
-			want:    `site.yaml:10:5: /spec/inputs/runtimeConfig/apiBase: must be a string, not a boolean: the value is /outputs/host/apiBase of the Receipt of Unit net; change that value, or reference another one`,
+			name: "a value that was read as a whole", bucket: "b", config: "fromReceipt: {unit: net, pointer: /outputs/host}", outputs: `{"host":false}`,
+			want: `site.yaml:10:5: /spec/inputs/runtimeConfig: must be a mapping, not a boolean: the value is /outputs/host of the Receipt of Unit net; change that value, or reference another one`,
 		},
 		{
 			name: "null where a value is needed", bucket: "{fromReceipt: {unit: net, pointer: /outputs/gone}}", config: config, outputs: `{"gone":null}`,
@@ -47,10 +46,6 @@ spec:
 		{
 			name: "a dryFallback", bucket: "{fromReceipt: {unit: none, dryFallback: [x]}}", config: config, outputs: `{}`, dry: true,
 			want: `site.yaml:9:5: /spec/inputs/bucket: must be a string, not a list: the value is the dryFallback of fromReceipt none; change that value, or reference another one`,
-		},
-		{
-			name: "an authored value is at one end only", bucket: "b", config: "{schema: 2, apiBase: /api, auth: {mode: cognito, issuer: i, clientId: c}}", outputs: `{}`,
-			want: `site.yaml:11:8: /spec/inputs/runtimeConfig/schema: must be the integer 1`,
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
