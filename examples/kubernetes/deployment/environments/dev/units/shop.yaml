@@ -26,8 +26,4 @@ spec:
     namespace: shop
     prune: true
     deletionPolicy: delete
-    wait:
-      - resource: deployment/shop
-        namespace: shop
-        condition: Current
-        timeoutSeconds: 300
+    waitForWorkloads: true
