@@ -22,6 +22,9 @@ optional need curl curl
 optional need openssl openssl
 optional need ssh-keygen openssh-client
 
+# Most processes of the tests are short Go programs, such as terraform, that spend much of their time collecting garbage.
+export GOGC=${GOGC:-400} GOMEMLIMIT=${GOMEMLIMIT:-2GiB}
+
 if [ "${1:-}" = --quick ]; then
     shift
     [ "$#" -gt 0 ] || set -- ./internal/... ./schemas
@@ -34,5 +37,8 @@ optional need fish fish
 python3 -c 'import yaml' 2>/dev/null || optional install_package python3-yaml
 
 [ "$#" -gt 0 ] || set -- ./...
+# Otherwise every program with the race detector sleeps for a second before it exits.
+export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
+# hack/lint.sh runs vet, which here would analyze all dependencies again for the race build.
 # The script tests alone can exceed Go's default of ten minutes on a small machine.
-exec go test -race -timeout 40m "$@"
+exec go test -race -vet=off -timeout 40m "$@"

@@ -56,7 +56,7 @@ func build(dir string) (string, error) {
 		return "", err
 	}
 	path := filepath.Join(dir, "gitopsctr")
-	cmd := exec.Command("go", "build", "-o", path, ".")
+	cmd := exec.Command("go", "build", "-ldflags=-w", "-o", path, ".")
 	cmd.Dir = moduleRoot
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, out)

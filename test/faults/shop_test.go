@@ -154,7 +154,7 @@ func (s *shop) launch(t *testing.T, started func(*os.Process), args ...string) r
 	c.Env = []string{
 		"PATH=" + s.path + os.Getenv("PATH"), "HOME=" + s.home, "TMPDIR=" + s.home, "GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1",
 		"GITOPSCTR_TERRAFORM=" + s.tool.path, "GITOPSCTR_TOKEN=" + canary, "GITOPSCTR_TOKEN_URL=" + s.remote.url,
-		"DOCKER_BUILDKIT=0",
+		"DOCKER_BUILDKIT=0", "GOGC=400",
 	}
 	var stdout, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &stdout, &stderr

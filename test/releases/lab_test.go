@@ -27,7 +27,7 @@ func newLab(t *testing.T) *lab {
 	l := &lab{t: t, dir: dir, env: []string{
 		"PATH=" + filepath.Join(dir, "bin") + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"LAB=" + dir, "HOME=" + dir, "TMPDIR=" + filepath.Join(dir, "tmp"), "TESTDATA=" + testdata,
-		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0",
+		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", "GOGC=400",
 	}}
 	writeFile(t, l.path(".gitconfig"), "[user]\nname = test\nemail = test@example.test\n[init]\ndefaultBranch = main\n")
 	check(t, os.Mkdir(l.path("clone"), 0o750))
