@@ -83,8 +83,9 @@ type SecretUse struct {
 
 // SecretsOf returns the secret sources of an authored, desired or templated spec, in document order.
 func SecretsOf(kind string, spec *document.Node) (uses []SecretUse) {
-	shapesOf(kind).authored.eachSecret("", spec, func(at string, n *document.Node) {
+	shapesOf(kind).authored.eachSecret(make([]string, 0, 8), spec, func(path []string, n *document.Node) {
 		if source := document.As[SecretSource](n); !source.IsZero() {
+			at := (&checker{path: path}).pointer()
 			uses = append(uses, SecretUse{SecretSource: source, At: at, Node: n})
 		}
 	})
@@ -133,8 +134,9 @@ func LocalizeOutputs(kind string, spec *document.Node, own string) *document.Nod
 	})
 }
 
-// eachSecret tolerates nodes that do not fit the shape, because a template may have a parameter anywhere.
-func (s *shape) eachSecret(at string, n *document.Node, visit func(at string, n *document.Node)) {
+// eachSecret tolerates nodes that do not fit the shape, because a template may have a parameter anywhere. It runs for every
+// Unit of every state, so the path is joined only for a match.
+func (s *shape) eachSecret(at []string, n *document.Node, visit func(at []string, n *document.Node)) {
 	switch {
 	case s == nil || n.IsNull():
 	case s.name == secretSource.name:
@@ -145,7 +147,7 @@ func (s *shape) eachSecret(at string, n *document.Node, visit func(at string, n 
 		s.elem.eachSecret(at, n, visit)
 	case s.kind == listShape:
 		for i, item := range n.Items() {
-			s.elem.eachSecret(at+"/"+strconv.Itoa(i), item, visit)
+			s.elem.eachSecret(append(at, strconv.Itoa(i)), item, visit)
 		}
 	case s.kind == objectShape, s.kind == tableShape:
 		for _, f := range n.Fields() {
@@ -154,7 +156,7 @@ func (s *shape) eachSecret(at string, n *document.Node, visit func(at string, n 
 				below = declared.shape
 			}
 			if below != nil && below.kind != textShape {
-				below.eachSecret(at+"/"+document.PointerToken(f.Key), f.Value, visit)
+				below.eachSecret(append(at, f.Key), f.Value, visit)
 			}
 		}
 	}

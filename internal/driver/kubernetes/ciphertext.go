@@ -49,6 +49,15 @@ func checkCiphertext(objects manifest.Objects, external bool) (warnings []string
 	return warnings, nil
 }
 
+// checkPublished refuses ciphertext that an earlier release rendered, and that a rollback or a repair would deliver.
+func checkPublished(payload map[string][]byte) error {
+	objects, err := manifest.Read(payload)
+	if err == nil {
+		_, err = checkCiphertext(objects, false)
+	}
+	return err
+}
+
 func isBuiltIn(group string) bool {
 	return !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -63,5 +64,13 @@ func TestEncryptedInputsOfRenderersAreRefused(t *testing.T) {
 		if _, err := render(t, files, materialize); err == nil || !strings.Contains(err.Error(), "SOPS") {
 			t.Errorf("%s: want an error about SOPS, got %v", materialize, err)
 		}
+	}
+}
+
+func TestPublishedCiphertextIsNotDelivered(t *testing.T) {
+	t.Parallel()
+	payload := map[string][]byte{"a.yaml": []byte("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {a: '" + sealed + "'}\n")}
+	if _, err := New(Options{}).Reconcile(t.Context(), driver.Unit{Payload: payload}); err == nil || !strings.Contains(err.Error(), "SOPS") {
+		t.Errorf("want an error about SOPS, got %v", err)
 	}
 }

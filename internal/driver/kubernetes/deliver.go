@@ -21,6 +21,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if external(u) {
 		return d.observe(ctx, u)
 	}
+	if err := checkPublished(u.Payload); err != nil {
+		return driver.Result{}, err
+	}
 	return deliver(ctx, d, u, (*delivery.Delivery).Reconcile)
 }
 
