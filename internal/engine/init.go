@@ -51,7 +51,8 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
-		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Existing: adopt.ExistingUnits(co.work, layout)})
+		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
+			Existing: adopt.ExistingUnits(co.work, layout)})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
@@ -62,7 +63,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 	case empty && len(proposal.Notes) > 0:
 		return result, &UsageError{Message: "no root module can be adopted yet; see the LOOK AT lines"}
 	case empty:
-		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or configures a provider; " +
+		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or a terragrunt.hcl, or configures a provider; " +
 			"use gitopsctr create for single documents, or gitopsctr demo for an example"}
 	}
 	if result.Files, err = co.proposedFiles(r, proposal, layout); err != nil {
@@ -86,7 +87,7 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
 	documents := []scaffold.Document{scaffold.Project{Name: r.Project}}
 	for _, name := range proposal.Environments {
-		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != ""})
+		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != "", Carry: true})
 	}
 	for _, u := range proposal.Units {
 		documents = append(documents, u)

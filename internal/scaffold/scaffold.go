@@ -73,6 +73,8 @@ type Environment struct {
 	ChangeGate string
 	// Reviewed adds a policy that compares deployments with the plans of their pull requests.
 	Reviewed bool
+	// Carry adds a policy that skips the consumers whose values did not change.
+	Carry bool
 }
 
 // Stem implements Document.
@@ -90,10 +92,17 @@ func (e Environment) Check(file string, data []byte) error {
 func (e Environment) YAML() string {
 	policy := ""
 	if e.Reviewed {
-		policy = `
-  policy:
+		policy += `
     # warn reports changes that no pull request's plan showed; require blocks them until they are approved.
     reviewedPlan: warn`
+	}
+	if e.Carry {
+		policy += `
+    # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
+    equalInputs: carry`
+	}
+	if policy != "" {
+		policy = "\n  policy:" + policy
 	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.

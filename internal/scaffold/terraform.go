@@ -3,7 +3,9 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -14,7 +16,12 @@ import (
 type TerraformUnit struct {
 	Environment, Name, SourcePath string
 	// Inputs are patterns below SourcePath; nil selects all files.
-	Inputs                   []string
+	Inputs []string
+	// ExtraInputs are patterns from the top of the repository.
+	ExtraInputs []string
+	Env         map[string]string
+	// Terragrunt is nil unless the Unit runs through Terragrunt.
+	Terragrunt               *Terragrunt
 	Tool, Version, Workspace string
 	// VarFiles and BackendFiles are relative to SourcePath.
 	VarFiles, BackendFiles []string
@@ -25,6 +32,18 @@ type TerraformUnit struct {
 	RemoteStates []RemoteState
 	// Outputs are observed. OtherOutputs are listed in a comment.
 	Outputs, OtherOutputs []string
+}
+
+// Terragrunt holds the settings of a Unit that runs through Terragrunt.
+type Terragrunt struct {
+	Version      string
+	Dependencies []TerragruntDependency
+}
+
+// A TerragruntDependency is a Unit that a dependency or dependencies block names.
+type TerragruntDependency struct {
+	// Environment is empty for the consumer's own.
+	Environment, Unit, SourcePath string
 }
 
 // A Variable is an input variable. One without a value becomes a comment with its Type.
@@ -62,15 +81,36 @@ func (u TerraformUnit) YAML() string {
 	if u.Inputs != nil {
 		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + flow(u.Inputs) + "\n")
 	}
+	if len(u.ExtraInputs) > 0 {
+		b.WriteString("    # Other files that trigger a run when they change.\n    extraInputs:\n")
+		for _, pattern := range u.ExtraInputs {
+			b.WriteString("      - " + scalar(pattern) + "\n")
+		}
+	}
+	if len(u.Env) > 0 {
+		b.WriteString("  env:\n")
+		for _, name := range slices.Sorted(maps.Keys(u.Env)) {
+			writeString(&b, "    "+scalar(name), u.Env[name])
+		}
+	}
 	writeList(&b, "  dependsOn", u.DependsOn)
-	u.remoteStates(&b)
+	u.producers(&b)
 	b.WriteString("  terraform:\n")
+	switch {
+	case u.Terragrunt == nil:
+	case u.Terragrunt.Version == "":
+		b.WriteString("    terragrunt: {}\n")
+	default:
+		b.WriteString("    terragrunt: {version: " + scalar(u.Terragrunt.Version) + "}\n")
+	}
 	writeString(&b, "    tool", u.Tool)
 	writeString(&b, "    version", u.Version)
 	writeString(&b, "    workspace", u.Workspace)
 	writeList(&b, "    varFiles", u.VarFiles)
 	writeList(&b, "    backendFiles", u.BackendFiles)
-	b.WriteString("    # Additional backend settings, passed to terraform init with -backend-config.\n")
+	if u.Terragrunt == nil {
+		b.WriteString("    # Additional backend settings, passed to terraform init with -backend-config.\n")
+	}
 	if u.Backend == nil || len(u.Backend.Fields()) == 0 {
 		b.WriteString("    backend: {}\n")
 	} else {
@@ -118,18 +158,37 @@ func (u TerraformUnit) variables(b *strings.Builder) {
 	}
 }
 
+// producers writes the references that order the Unit after those whose states it reads.
+func (u TerraformUnit) producers(b *strings.Builder) {
+	switch {
+	case u.Terragrunt != nil && len(u.Terragrunt.Dependencies) > 0:
+		b.WriteString("  # The Unit runs after these Units and whenever their outputs change, and is destroyed first.\n  inputs:\n")
+		for _, d := range u.Terragrunt.Dependencies {
+			key, producer := producerOf(d.Environment, d.Unit)
+			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: /applied/path, dryFallback: %s}}\n", scalar(key), producer, flowItem(d.SourcePath))
+		}
+	case len(u.RemoteStates) > 0:
+		b.WriteString("  # The module reads the state of these Units. It runs whenever they have changed, and is destroyed first.\n  inputs:\n")
+	}
+	u.remoteStates(b)
+}
+
+// producerOf returns the key of a producer in spec.inputs, and the fields that name it in a reference.
+func producerOf(environment, unit string) (key, fields string) {
+	if environment == "" {
+		return unit, "unit: " + scalar(unit)
+	}
+	return environment + "/" + unit, "environment: " + scalar(environment) + ", unit: " + scalar(unit)
+}
+
 // remoteStates refers to each producer's Receipt. The revision creates the dependency even if all outputs are sensitive. It also
 // makes the consumer's plan approximate while the producer has pending changes, which the data source cannot see yet.
 func (u TerraformUnit) remoteStates(b *strings.Builder) {
-	if len(u.RemoteStates) == 0 {
-		return
-	}
-	b.WriteString("  # The module reads the state of these Units. It runs whenever they have run, and is destroyed first.\n  inputs:\n")
 	for _, s := range u.RemoteStates {
-		key, producer, fallback := s.Unit, "unit: "+scalar(s.Unit), ""
+		key, producer := producerOf(s.Environment, s.Unit)
+		fallback := ""
 		if s.Environment != "" {
-			// The module reads the state itself, so it can be planned before the other environment is adopted.
-			key, producer, fallback = s.Environment+"/"+key, "environment: "+scalar(s.Environment)+", "+producer, ", dryFallback: null"
+			fallback = ", dryFallback: null" // the module reads the state itself, so it can be planned before the other environment is adopted
 		}
 		write := func(key, pointer string) {
 			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: %s%s}}\n", scalar(key), producer, pointer, fallback)

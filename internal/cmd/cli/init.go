@@ -20,22 +20,27 @@ func newInit(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Adopt an existing Terraform repository",
-		Long: `Init finds the Terraform and OpenTofu root modules in the repository. It writes
-gitopsctr.yaml, the Environments, one Unit per state, and a workflow if the
-forge is known. It overwrites nothing, runs nothing and commits nothing.
+		Long: `Init finds the Terraform and OpenTofu root modules and the Terragrunt units in
+the repository. It writes gitopsctr.yaml, the Environments, one Unit per state,
+and a workflow if the forge is known. It overwrites nothing, runs nothing and
+commits nothing.
 
 Environments come from directories, var files, backend files, workspaces,
-atlantis.yaml and rendered Terragrunt units. A root that reads another root's
-state with terraform_remote_state depends on it.
+atlantis.yaml and the variable with which Terragrunt selects a state. A root
+that reads another root's state with terraform_remote_state depends on it.
+
+A Terragrunt unit keeps running through Terragrunt. If it has a
+terragrunt.rendered.json, it is converted to plain Terraform instead.
 
 If the repository does not determine a root's state or var files, init skips
 the root and prints a LOOK AT line. Answer with a flag and run init again.
 --verbose lists every affected root.
 
 The answer flags can be repeated. Prefix a value with ROOT: or
-ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. Values may
-contain {environment}, {path} (the root's path), {dir} (its last element) and
-{1}, {2}, ... (its elements). Files are relative to the root.`,
+ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. The narrower
+answer wins. Values may contain {environment}, {path} (the root's path), {dir}
+(its last element) and {1}, {2}, ... (its elements). Files are relative to the
+root.`,
 		Example: `  gitopsctr init --dry-run
   gitopsctr init
   gitopsctr validate`,
@@ -45,6 +50,9 @@ contain {environment}, {path} (the root's path), {dir} (its last element) and
 			return o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 				if r.Project == "" {
 					r.Project = projectName(e.Checkout.Root())
+				}
+				if c.Flags().Changed("environment") {
+					r.Answers.Environment = r.Environment
 				}
 				if !noWorkflow {
 					r.Workflow = e.Checkout.WorkflowsOf()

@@ -1,8 +1,9 @@
 // Package adopt proposes the documents for an existing Terraform repository. It reads files and runs nothing.
 //
-// A root is a directory in which Terraform runs. An instance is one way to run it: an environment, a workspace, var files and
-// backend settings. Each instance becomes a Unit. If the repository does not determine an instance's state or var files, the
-// instance is skipped, because a wrong guess duplicates or destroys resources. A note then names the flag that answers the question.
+// A root is a directory in which Terraform or Terragrunt runs. An instance is one way to run it: an environment, a workspace,
+// var files and backend settings. Each instance becomes a Unit. If the repository does not determine an instance's state or var
+// files, the instance is skipped, because a wrong guess duplicates or destroys resources. A note then names the flag that answers
+// the question.
 package adopt
 
 import (
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -22,6 +24,8 @@ type Options struct {
 	// Environment is the environment of roots for which nothing else names one.
 	Environment string
 	Answers     Answers
+	// Workflow reports that the Action will run the Units.
+	Workflow bool
 	// Existing are the Terraform Units that already have a document.
 	Existing []ExistingUnit
 }
@@ -30,6 +34,7 @@ type Options struct {
 type ExistingUnit struct {
 	Environment, Name, SourcePath string
 	Outputs                       []string
+	Spec                          *document.Node
 }
 
 // A Proposal describes a repository as documents.
@@ -52,6 +57,7 @@ type adoption struct {
 	notes     notes
 	roots     []*root
 	instances []*instance
+	tools     toolEvidence
 }
 
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *AnswerError. A problem with a single
@@ -63,7 +69,9 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	}
 	a.assignFiles()
 	a.readAtlantis()
+	a.tools = a.readToolEvidence()
 	a.placeRoots()
+	a.aimGeneralAnswers()
 	for _, r := range a.roots {
 		a.instances = append(a.instances, a.instancesOf(r)...)
 	}
@@ -71,6 +79,8 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 		return Proposal{}, err
 	}
 	a.nameInstances()
+	a.spellSelections()
+	a.readTerragrunt()
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
 			return Proposal{}, err
@@ -78,6 +88,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	}
 	a.skipSharedStates()
 	a.linkInstances()
+	a.reportIgnoredAnswers()
 	return a.proposal(), nil
 }
 
@@ -118,6 +129,9 @@ func Unit(tree config.Tree, dir, environment, name string) (scaffold.TerraformUn
 		return scaffold.TerraformUnit{}, false
 	}
 	in := &instance{root: r, environment: environment, name: name}
+	if r.tofuDirs[r.dir] {
+		in.tool = openTofuProgram
+	}
 	in.completeVariables()
 	return in.unit(), true
 }

@@ -3,6 +3,7 @@ package adopt
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -60,6 +61,19 @@ func describe(u scaffold.TerraformUnit) string {
 		}
 	}
 	add(u.Tool, u.Version)
+	if u.Tool != "" && u.Version == "" {
+		parts = append(parts, u.Tool)
+	}
+	if u.Terragrunt != nil {
+		parts = append(parts, "terragrunt"+u.Terragrunt.Version)
+		for _, d := range u.Terragrunt.Dependencies {
+			add("needs", resource.ExternalName(d.Environment, d.Unit))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.Env)) {
+		add(name, u.Env[name])
+	}
+	add("extra", u.ExtraInputs...)
 	add("workspace", u.Workspace)
 	add("backend", u.BackendFiles...)
 	for _, f := range u.Backend.Fields() {

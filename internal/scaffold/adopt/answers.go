@@ -1,14 +1,13 @@
 package adopt
 
 import (
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // Answers supply facts that the repository does not hold. Each has the form [ROOT[@ENVIRONMENT]:]VALUE, where ROOT is a directory
@@ -16,6 +15,8 @@ import (
 type Answers struct {
 	Environments, Workspaces, VarFiles, BackendConfig, Variables, RemoteStates []string
 	Exclude                                                                    []string
+	// Environment repeats Options.Environment if the user chose it.
+	Environment string
 }
 
 // An AnswerError reports an answer that cannot be used.
@@ -54,12 +55,46 @@ func matches(pattern, dir string) bool {
 
 var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
-// answers returns the values that apply to the instance, in order, with placeholders expanded.
-func (in *instance) answers(texts []string) (values []string) {
-	for _, text := range texts {
-		if an := parseAnswer(text); an.covers(in) {
-			values = append(values, placeholder.ReplaceAllStringFunc(an.value, in.expand))
+// compare orders answers from broad to narrow: by the depth of the root, then by its wildcards, then by the environment.
+func (an answer) compare(other answer) int {
+	rank := func(an answer) []int {
+		if an.root == "" {
+			return []int{0, 0, min(len(an.environment), 1)}
 		}
+		root := path.Clean(an.root)
+		return []int{1 + strings.Count(root, "/"), -strings.Count(root, "*") - strings.Count(root, "?"), min(len(an.environment), 1)}
+	}
+	return slices.Compare(rank(an), rank(other))
+}
+
+// broadestFirst parses answers and sorts them, so that the last one wins. Equally narrow ones keep their order.
+func broadestFirst(texts []string) (answers []answer) {
+	for _, text := range texts {
+		answers = append(answers, parseAnswer(text))
+	}
+	slices.SortStableFunc(answers, answer.compare)
+	return answers
+}
+
+// covering returns the answers that apply to the instance, broadest first, with placeholders expanded. An empty answer cancels
+// the broader ones.
+func (in *instance) covering(texts []string) (answers []answer) {
+	for _, an := range broadestFirst(texts) {
+		if !an.covers(in) {
+			continue
+		}
+		if an.value = placeholder.ReplaceAllStringFunc(an.value, in.expand); an.value == "" {
+			answers = filter(answers, func(other answer) bool { return other.compare(an) == 0 })
+		}
+		answers = append(answers, an)
+	}
+	return answers
+}
+
+// answers returns the values of covering.
+func (in *instance) answers(texts []string) (values []string) {
+	for _, an := range in.covering(texts) {
+		values = append(values, an.value)
 	}
 	return values
 }
@@ -92,10 +127,10 @@ func (as Answers) declaredEnvironments() (names []string) {
 	return names
 }
 
-// environmentsOf returns the names that were given for this root. The last answer wins.
+// environmentsOf returns the names that were given for this root. The narrowest answer wins.
 func (as Answers) environmentsOf(r *root) []string {
-	for _, text := range slices.Backward(as.Environments) {
-		if an := parseAnswer(text); an.root != "" && an.coversRoot(r) {
+	for _, an := range slices.Backward(broadestFirst(as.Environments)) {
+		if an.root != "" && an.coversRoot(r) {
 			return strings.Split(an.value, ",")
 		}
 	}
@@ -106,99 +141,54 @@ func (as Answers) environmentsOf(r *root) []string {
 func (as Answers) statePerEnvironment(r *root) bool {
 	varies := func(an answer) bool { return an.environment != "" || strings.Contains(an.value, "{environment}") }
 	var workspace answer
-	for _, text := range as.Workspaces {
-		if an := parseAnswer(text); an.coversRoot(r) && (an.root != "" || r.mayUseWorkspaces()) {
+	for _, an := range broadestFirst(as.Workspaces) {
+		if an.coversRoot(r) && (an.root != "" || r.takesWorkspace) {
 			workspace = an
 		}
 	}
-	return varies(workspace) || slices.ContainsFunc(as.BackendConfig, func(text string) bool {
-		an := parseAnswer(text)
-		return an.coversRoot(r) && varies(an) && (an.root != "" || r.hasPartialBackend())
+	return varies(workspace) || !r.inPlace() && slices.ContainsFunc(broadestFirst(as.BackendConfig), func(an answer) bool {
+		return an.coversRoot(r) && varies(an) && (an.root != "" || r.takesBackend)
 	})
 }
 
-// scopedUnless drops the answers without a root, unless the question is open. A general answer must not move the state of a root
-// whose source already determines it.
-func scopedUnless(open bool, texts []string) []string {
-	return filter(texts, func(text string) bool { return open || parseAnswer(text).root != "" })
-}
-
-// checkAnswers rejects answers that contain a likely typo. Its messages never repeat the value of a variable or setting.
-func (a *adoption) checkAnswers() error {
-	for _, f := range []struct {
-		flag  string
-		texts []string
-		check func(answer) string
-	}{
-		{"environments", a.Answers.Environments, checkEnvironments},
-		{"workspace", a.Answers.Workspaces, a.checkPlaceholders},
-		{"var-file", a.Answers.VarFiles, a.checkPlaceholders},
-		{"backend-config", a.Answers.BackendConfig, a.checkPlaceholders},
-		{"var", a.Answers.Variables, a.checkVariable},
-		{"remote-state", a.Answers.RemoteStates, a.checkProducer},
-	} {
-		for _, text := range f.texts {
-			an := parseAnswer(text)
-			if an.root+an.environment != "" && !slices.ContainsFunc(a.instances, an.covers) {
-				scope, _, _ := strings.Cut(text, ":")
-				return &AnswerError{f.flag, noSuchRoot(scope)}
-			}
-			if problem := f.check(an); problem != "" {
-				return &AnswerError{f.flag, problem}
+// aimGeneralAnswers finds the roots to which a workspace or backend setting without ROOT applies. Such an answer moves a state,
+// so it goes to the roots that most likely need it: those of the first test that any root passes.
+func (a *adoption) aimGeneralAnswers() {
+	first := func(tests ...func(*root) bool) []*root {
+		for _, test := range tests {
+			if roots := filter(a.roots, test); len(roots) > 0 {
+				return roots
 			}
 		}
+		return a.roots
 	}
-	if err := resource.CheckUID(a.Environment); err != nil {
-		return &AnswerError{"environment", err.Error()}
+	for _, r := range first((*root).mayUseWorkspaces, (*root).hasVariants) {
+		r.takesWorkspace = true
 	}
-	return nil
+	for _, r := range first((*root).hasPartialBackend) {
+		r.takesBackend = true
+	}
 }
 
-func noSuchRoot(pattern string) string {
-	return fmt.Sprintf("%q matches no root module; use a directory relative to the top of the repository", pattern)
+func (a *adoption) workspaceAnswers(in *instance) []answer {
+	return filter(in.covering(a.Answers.Workspaces), func(an answer) bool { return an.root != "" || in.takesWorkspace })
 }
 
-func checkEnvironments(an answer) string {
-	for name := range strings.SplitSeq(an.value, ",") {
-		if err := resource.CheckUID(name); err != nil {
-			return err.Error()
-		}
-	}
-	return ""
+func (a *adoption) backendAnswers(in *instance) []answer {
+	return filter(in.covering(a.Answers.BackendConfig), func(an answer) bool { return !in.inPlace() && (an.root != "" || in.takesBackend) })
 }
 
-func (a *adoption) checkPlaceholders(an answer) string {
-	for _, in := range filter(a.instances, an.covers) {
-		for _, name := range placeholder.FindAllString(an.value, -1) {
-			if in.expand(name) == name {
-				return fmt.Sprintf("%s has no value for %s; use {environment}, {path}, {dir} or the number of a path element", name, in.home)
-			}
-		}
-	}
-	return ""
+// accepts reports whether an answer may set a variable. The variables of a remote module are unknown, so it must be named.
+func (in *instance) accepts(an answer, variable string) bool {
+	return in.declares(variable) || in.inPlace() && in.terragrunt.Module == "" && an.root != ""
 }
 
-func (a *adoption) checkVariable(an answer) string {
-	name, _, ok := strings.Cut(an.value, "=")
-	if !ok {
-		return "use the form [ROOT:]NAME=VALUE"
-	}
-	if !slices.ContainsFunc(a.instances, func(in *instance) bool { return an.covers(in) && in.declares(name) }) {
-		return fmt.Sprintf("no selected root module declares the variable %q", name)
-	}
-	return ""
-}
-
-func (a *adoption) checkProducer(an answer) string {
-	if an.root == "" {
-		return "use the form ROOT:PRODUCER"
-	}
-	for _, in := range a.instances {
-		for _, dir := range in.answers(a.Answers.RemoteStates) {
-			if dir != "" && len(a.instancesAt(dir)) == 0 {
-				return noSuchRoot(dir)
-			}
-		}
-	}
-	return ""
+// overridden reports whether a file of a narrower answer sets the NAME of a NAME=VALUE answer. Terraform would prefer the latter.
+func (in *instance) overridden(an answer, files []answer) bool {
+	name, _, _ := strings.Cut(an.value, "=")
+	return slices.ContainsFunc(files, func(file answer) bool {
+		at := path.Join(in.dir, file.value)
+		data, _ := in.tree.ReadFile(at) // a missing file is reported later
+		return an.compare(file) < 0 && slices.Contains(config.VariableNames(at, data), name)
+	})
 }

@@ -11,17 +11,18 @@ import (
 // A dependency is an edge from a consumer to a producer.
 type dependency struct {
 	producer *instance
-	// readsState is true if the consumer reads the producer's state; outputs are the recordable outputs that it reads there.
+	// readsState is true if the consumer reads the producer's state.
 	readsState bool
-	outputs    []string
 	// referenced is true if a variable already refers to the producer's Receipt.
 	referenced bool
+	// byTerragrunt is true if the consumer runs in place, and its configuration names the producer.
+	byTerragrunt bool
 }
 
 // mayMatchLater reports whether the address could match an instance once the question about its state is answered.
 func (s stateAddress) mayMatchLater(in *instance) bool {
 	b := in.module.Backend
-	if b == nil || !in.skipped() || in.state.backend != "" || isUnknown(s.parts()[0]) {
+	if b == nil || in.inPlace() || !in.skipped() || in.state.backend != "" || isUnknown(s.parts()[0]) {
 		return false
 	}
 	return newStateAddress(b.Type, b.Settings, "").backend == s.backend &&
@@ -32,11 +33,17 @@ func (s stateAddress) mayMatchLater(in *instance) bool {
 // linkInstances completes the variables of all instances and finds the dependencies between them.
 func (a *adoption) linkInstances() {
 	for _, in := range a.instances {
-		if in.terragrunt != nil {
-			a.readTerragruntInputs(in)
-			a.linkTerragrunt(in)
+		switch {
+		case in.inPlace():
+			a.linkInPlace(in)
+		case in.rendered != nil:
+			a.readRenderedInputs(in)
+			a.linkRendered(in)
+			in.reportLosses()
+			fallthrough
+		default:
+			in.completeVariables()
 		}
-		in.completeVariables()
 		a.linkAtlantis(in)
 		if !in.skipped() {
 			a.linkRemoteStates(in)
@@ -48,7 +55,7 @@ func (a *adoption) linkInstances() {
 // dropExternalOrder removes the edges to other environments that carry no value, because dependsOn cannot express them.
 func (in *instance) dropExternalOrder() {
 	in.dependencies = filter(in.dependencies, func(d *dependency) bool {
-		keep := d.readsState || d.referenced || in.environmentOf(d.producer) == ""
+		keep := d.readsState || d.referenced || d.byTerragrunt || in.environmentOf(d.producer) == ""
 		if !keep {
 			in.remarks.add(noteOtherEnvironment, in.place(d.producer.environment+"/"+d.producer.name))
 		}
@@ -71,7 +78,10 @@ func (a *adoption) linkRemoteStates(in *instance) {
 			in.readState(in.closest(a.instancesAt(dir))[0], nil)
 		}
 	}
-	for _, read := range a.evaluator.StateReads(in.dir, cmp.Or(in.workspace, defaultWorkspace), in.values()) {
+	if in.moduleDir() == "" {
+		return
+	}
+	for _, read := range a.evaluator.StateReads(in.moduleDir(), cmp.Or(in.workspace, defaultWorkspace), in.values()) {
 		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
 		producers := in.closest(filter(a.instances, func(other *instance) bool { return other.state.mayBe(address) }))
 		switch {
@@ -103,7 +113,7 @@ func (in *instance) readState(producer *instance, outputs []string) {
 	for _, name := range outputs {
 		// The dependency works without the value, so an output with a name like "password" stays out of Git even if it is unmarked.
 		if producer.canObserve(name) && !looksSecret(name, document.NewString("placeholder")) {
-			d.outputs, producer.observed = appendNew(d.outputs, name), appendNew(producer.observed, name)
+			producer.observed = appendNew(producer.observed, name)
 		}
 	}
 }

@@ -41,7 +41,8 @@ func (a *adoption) placeRoots() {
 		}
 	}
 	for _, r := range a.roots {
-		if r.dirEnvironment = a.environmentDir(r, index); r.dirEnvironment != "" || r.hasVariants() {
+		r.dirEnvironment = a.environmentDir(r, index)
+		if a.findSelector(r); r.dirEnvironment != "" || r.hasVariants() || r.selector != "" {
 			continue
 		}
 		for _, dir := range ancestry(r.home) {

@@ -19,7 +19,7 @@ func ExistingUnits(tree *authored.Tree, layout scaffold.Layout) (existing []Exis
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			if u := units[name]; u.Kind == "Terraform" {
 				existing = append(existing, ExistingUnit{Environment: dir.Name(), Name: name,
-					SourcePath: u.Spec.Path("source", "path").Str(), Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
+					SourcePath: u.Spec.Path("source", "path").Str(), Spec: u.Spec, Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -28,9 +28,14 @@ type instance struct {
 	state                  stateAddress
 	dependencies           []*dependency
 	// observed are the outputs that other instances read.
-	observed []string
-	project  *atlantisProject
-	existing *ExistingUnit
+	observed               []string
+	tool                   program
+	version, terragruntPin string
+	// configuration is the Terragrunt unit, evaluated with selection as the value of its selector.
+	configuration *terragrunt.Unit
+	selection     string
+	project       *atlantisProject
+	existing      *ExistingUnit
 	// questions prevent the Unit from being written; remarks accompany it.
 	questions, remarks notes
 }
@@ -105,6 +110,8 @@ func (a *adoption) discoverInstances(r *root) []*instance {
 		return a.atlantisInstances(r)
 	case r.dirEnvironment != "":
 		return a.inEnvironments(r, r.dirEnvironment)
+	case r.inPlace() && r.selector != "":
+		return a.selectorInstances(r)
 	case len(r.environmentFiles(true)) > 0:
 		return a.backendFileInstances(r)
 	case answered && len(declared) > 0:
@@ -154,58 +161,6 @@ func (a *adoption) backendFileInstances(r *root) (instances []*instance) {
 		}
 	}
 	return instances
-}
-
-// configure determines the state and the variables of an instance.
-func (a *adoption) configure(in *instance) error {
-	if err := a.configureBackend(in); err != nil {
-		return err
-	}
-	if names := in.answers(scopedUnless(in.mayUseWorkspaces(), a.Answers.Workspaces)); len(names) > 0 {
-		in.workspace = names[len(names)-1]
-	} else if in.workspace == "" && len(in.atlantis) > 0 {
-		in.workspace = defaultWorkspace
-	}
-	in.locateState()
-	if files := in.answers(a.Answers.VarFiles); len(files) > 0 {
-		in.varFiles = in.resolve(files)
-	} else if in.varFiles == nil {
-		in.varFiles = a.selectFiles(in, false)
-	}
-	for _, file := range in.varFiles {
-		if _, ok := config.ReadVarFile(in.tree, file); !ok {
-			in.skip(askMissingFile, file)
-		}
-	}
-	for _, assignment := range slices.Concat(in.project.variables(), in.answers(a.Answers.Variables)) {
-		in.assign(assignment)
-	}
-	return nil
-}
-
-func (a *adoption) configureBackend(in *instance) error {
-	in.settings = document.NewMap()
-	if in.terragrunt != nil {
-		in.settings = in.terragrunt.settings
-	}
-	var files []string
-	answers := in.answers(scopedUnless(in.hasPartialBackend(), a.Answers.BackendConfig))
-	for _, entry := range slices.Concat(in.project.backendConfig(), answers) {
-		switch name, value, isSetting := strings.Cut(entry, "="); {
-		case !isSetting:
-			files = append(files, entry)
-		case !isSecretSetting(name, document.NewString(value)):
-			in.settings = in.settings.With(name, document.NewString(value))
-		case slices.Contains(answers, entry):
-			return &AnswerError{"backend-config", name + ": " + noteSecretSetting}
-		default:
-			in.remarks.add(noteSecretSetting, in.place(name))
-		}
-	}
-	if in.backendFiles = in.resolve(files); len(files) == 0 {
-		in.backendFiles = a.selectFiles(in, true)
-	}
-	return nil
 }
 
 // resolve makes paths that are relative to the root relative to the repository. An empty path means no file.

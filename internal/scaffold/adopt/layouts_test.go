@@ -15,6 +15,7 @@ func TestVarFiles(t *testing.T) {
 		"a general workspace leaves other roots alone": {
 			files: two, answers: Answers{Workspaces: list("{dir}-{environment}"), Environments: list("dns:blue")},
 			units: list("blue/app workspace=app-blue vars=blue.tfvars", "blue/dns", "green/app workspace=app-green vars=green.tfvars.json"),
+			notes: list(noteNoWorkspace),
 		},
 		"an unexplained file is a question": {files: stray, notes: list(askVarFile)},
 		"the answer is that file":           {files: stray, answers: Answers{VarFiles: list("app:large.tfvars")}, units: list("production/app vars=large.tfvars")},
@@ -46,12 +47,13 @@ func TestStates(t *testing.T) {
 		},
 		"a partial backend is a question": {files: files{"main.tf": partial}, notes: list(askBackend)},
 		"an unrelated Terragrunt unit does not hide a root": {
-			files: files{"app/main.tf": partial, "other/terragrunt.hcl": ""}, notes: list(askRender, askBackend),
+			files: files{"app/main.tf": partial, "other/terragrunt.hcl": ""}, notes: list(askBackend),
 		},
 		"general settings leave a complete backend alone": {
 			files:   files{"app/main.tf": partial, "dns/main.tf": s3("dns")},
 			answers: Answers{Environments: list("production,qa"), BackendConfig: list("bucket=b", "key=env:/{environment}/{path}", "app@qa:bucket=q")},
 			units:   list("production/app bucket=b key=env:/production/app", "production/dns", "qa/app bucket=q key=env:/qa/app"),
+			notes:   list(noteNoBackendConfig),
 		},
 		"a workspace in a called module is a question": {
 			files: files{"app/main.tf": s3("app") + `module "m" { source = "../m" }`, "m/main.tf": workspaced}, notes: list(askWorkspace),

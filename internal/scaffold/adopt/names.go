@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -12,7 +13,7 @@ import (
 // nameInstances gives each instance a name that is unique in its environment. Skipped instances get one too, so that answering
 // a question does not rename other Units.
 func (a *adoption) nameInstances() {
-	taken := map[string]bool{}
+	taken, parents := map[string]bool{}, a.sharedParents()
 	for _, u := range a.Existing {
 		taken[u.Environment+"/"+u.Name] = true
 		if in := a.instanceOf(u); in != nil {
@@ -23,7 +24,7 @@ func (a *adoption) nameInstances() {
 		if in.existing != nil {
 			continue
 		}
-		if in.name = a.shortName(in); taken[in.environment+"/"+in.name] {
+		if in.name = a.shortName(in, in.namedPath(parents[in.environment])); taken[in.environment+"/"+in.name] {
 			in.name = resourceName(in.home, a.Project)
 		}
 		for n, stem := 2, in.name; taken[in.environment+"/"+in.name]; n++ {
@@ -39,8 +40,34 @@ func (a *adoption) nameInstances() {
 	}
 }
 
-func (a *adoption) shortName(in *instance) string {
-	parts := filter(strings.Split(in.home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
+// sharedParents returns, by environment, the directory that contains all units that run in place.
+func (a *adoption) sharedParents() map[string]string {
+	parents := map[string]string{}
+	for _, in := range filter(a.instances, (*instance).inPlace) {
+		parent := cmp.Or(parents[in.environment], path.Dir(in.home))
+		for !below(in.home, parent) && parent != "." {
+			parent = path.Dir(parent)
+		}
+		parents[in.environment] = parent
+	}
+	return parents
+}
+
+// namedPath leaves out the accounts and regions above an environment, if all its units share them. Terragrunt layouts are deep.
+func (in *instance) namedPath(parent string) string {
+	switch elements := strings.Split(parent, "/"); {
+	case !in.inPlace() || parent == "" || in.home == ".":
+		return in.home
+	case slices.Contains(elements, in.dirEnvironment):
+		return relative(path.Join(elements[:slices.Index(elements, in.dirEnvironment)+1]...), in.home)
+	case in.selector != "" && in.dirEnvironment == "":
+		return relative(parent, in.home)
+	}
+	return in.home
+}
+
+func (a *adoption) shortName(in *instance, home string) string {
+	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
 	if last := path.Base(in.home); last == "accounts" || last == "projects" { // a root of this name manages them
 		parts = append(parts, last)
 	}
@@ -51,9 +78,11 @@ func (a *adoption) shortName(in *instance) string {
 func (a *adoption) instanceOf(u ExistingUnit) *instance {
 	found := a.instances
 	for _, same := range []func(*instance) bool{
-		func(in *instance) bool { return in.dir == path.Clean(u.SourcePath) },
+		func(in *instance) bool { return in.mayBe(u) },
 		func(in *instance) bool { return in.environment == u.Environment },
-		func(in *instance) bool { return a.shortName(in) == u.Name || resourceName(in.home, "") == u.Name },
+		func(in *instance) bool {
+			return a.shortName(in, in.home) == u.Name || resourceName(in.home, "") == u.Name
+		},
 	} {
 		if found = filter(found, same); len(found) == 1 && found[0].existing == nil && !a.addsEnvironment(found[0], u) {
 			return found[0]
@@ -62,9 +91,30 @@ func (a *adoption) instanceOf(u ExistingUnit) *instance {
 	return nil
 }
 
+// mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit may have been adopted in the other way,
+// and must not get a second Unit for its state.
+func (in *instance) mayBe(u ExistingUnit) bool {
+	source := path.Clean(u.SourcePath)
+	if source == in.dir || source == in.home {
+		return true
+	}
+	if source != in.moduleDir() {
+		return false
+	}
+	b := in.terragrunt.Backend
+	if b == nil || len(in.terragrunt.Variables) > 0 {
+		return in.environment == u.Environment || in.selector != ""
+	}
+	return !slices.ContainsFunc(backendTypes[b.Type].address, func(name string) bool {
+		existing := u.Spec.Path("terraform", "backend", name).Str()
+		return existing != "" && existing != b.Settings[name] && !isUnknown(b.Settings[name])
+	})
+}
+
 // addsEnvironment reports whether the user asked for the root of an existing Unit in another environment.
 func (a *adoption) addsEnvironment(in *instance, u ExistingUnit) bool {
-	return in.environment != u.Environment && (in.hasVariants() || in.hasPartialBackend() || a.Answers.statePerEnvironment(in.root))
+	return in.environment != u.Environment && (in.hasVariants() || in.hasPartialBackend() || a.Answers.statePerEnvironment(in.root) ||
+		in.inPlace() && in.selector != "" && in.dirEnvironment == "" || in.rendersOtherState(u))
 }
 
 func words(text string) []string {

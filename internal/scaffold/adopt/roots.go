@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
 // A root is a directory in which Terraform runs.
 type root struct {
 	*repository
-	// dir holds the module. home is the directory by which users know it; the two differ only for Terragrunt units.
+	// dir holds the module. home is the directory by which users know it; the two differ only for converted Terragrunt units. One that
+	// runs in place has its own directory as dir, wherever its module is.
 	dir, home string
 	module    *config.Module
 	// dirEnvironment is the element of home that names an environment, if any.
@@ -22,25 +24,39 @@ type root struct {
 	// files are the var files and backend files that may apply to the root.
 	files []*valueFile
 	// nested are the directories of other roots below dir.
-	nested     []string
-	terragrunt *terragruntUnit
-	atlantis   []*atlantisProject
+	nested   []string
+	atlantis []*atlantisProject
+	// terragrunt is set for a Terragrunt unit, and rendered too if the unit is converted.
+	terragrunt *terragrunt.Unit
+	rendered   *renderedUnit
+	// selector is the environment variable that selects the unit's state, if any.
+	selector string
+	// takesWorkspace and takesBackend report that the answers without a ROOT apply.
+	takesWorkspace, takesBackend bool
 }
 
 // A repository is a tree with an index of its Terraform files.
 type repository struct {
-	tree      config.Tree
-	reader    config.Reader
-	evaluator *config.Evaluator
+	tree             config.Tree
+	reader           config.Reader
+	evaluator        *config.Evaluator
+	terragruntReader *terragrunt.Reader
 	// moduleDirs are the directories with Terraform files, tofuDirs those with files that only OpenTofu reads.
-	moduleDirs, tofuDirs       map[string]bool
-	terragruntDirs, valueFiles []string
+	moduleDirs, tofuDirs                   map[string]bool
+	terragruntDirs, stackDirs              []string
+	valueFiles, lockFiles, automationFiles []string
 }
 
 func newRepository(tree config.Tree) *repository {
 	repo := &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}}
 	repo.evaluator = config.NewEvaluator(tree, &repo.reader)
+	repo.terragruntReader = terragrunt.NewReader(tree, &repo.reader)
 	return repo
+}
+
+func (repo *repository) exists(name string) bool {
+	_, err := fs.Stat(repo.tree, name)
+	return err == nil
 }
 
 func (repo *repository) moduleAt(dir string) *config.Module {
@@ -56,6 +72,14 @@ func (repo *repository) withLocalModules(dir string) []string {
 	return append([]string{dir}, repo.reader.LocalModules(repo.tree, dir, repo.tofuDirs[dir])...)
 }
 
+// moduleDir returns the directory of the root module, or "" if it is outside the repository.
+func (r *root) moduleDir() string {
+	if r.inPlace() {
+		return r.terragrunt.Module
+	}
+	return r.dir
+}
+
 func (r *root) declares(variable string) bool {
 	_, declared := r.module.Variable(variable)
 	return declared
@@ -69,11 +93,11 @@ func (a *adoption) findRoots() error {
 	}
 	dirs := slices.Sorted(maps.Keys(a.moduleDirs))
 	for _, pattern := range a.Answers.Exclude {
-		if !slices.ContainsFunc(slices.Concat(dirs, a.terragruntDirs), func(dir string) bool { return matches(pattern, dir) }) {
+		if !slices.ContainsFunc(slices.Concat(dirs, a.terragruntDirs, a.stackDirs), func(dir string) bool { return matches(pattern, dir) }) {
 			return &AnswerError{"exclude", noSuchRoot(pattern)}
 		}
 	}
-	unrendered := a.findTerragruntRoots()
+	usedByTerragrunt := a.findTerragruntRoots()
 	called := map[string]bool{}
 	for _, dir := range dirs {
 		for _, source := range a.moduleAt(dir).Calls {
@@ -83,9 +107,9 @@ func (a *adoption) findRoots() error {
 	for _, dir := range filter(dirs, a.included) {
 		library := slices.Contains(strings.Split(dir, "/"), "modules")
 		switch m := a.moduleAt(dir); {
-		case slices.Contains(a.terragruntDirs, dir), slices.ContainsFunc(a.roots, func(r *root) bool { return r.dir == dir }):
+		case usedByTerragrunt[dir], slices.Contains(a.terragruntDirs, dir), slices.ContainsFunc(a.roots, func(r *root) bool { return r.dir == dir }):
 		case m.Backend == nil && (called[dir] || library):
-		case unrendered && library && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
+		case len(a.terragruntDirs) > 0 && library && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
 		case !m.Complete:
 			a.notes.add(askUnreadable, dir)
 		case m.Backend != nil || m.Providers:
@@ -117,9 +141,15 @@ func (a *adoption) index() error {
 			a.notes.add(askUnreadable, file)
 		case entry.IsDir() && ignoredDir(name):
 			return fs.SkipDir
+		case name == lockFile:
+			a.lockFiles = append(a.lockFiles, file)
 		case entry.IsDir(), strings.HasPrefix(name, "."):
-		case name == "terragrunt.hcl":
-			a.terragruntDirs = append(a.terragruntDirs, dir)
+		case name == terragrunt.StackFile:
+			a.stackDirs = append(a.stackDirs, dir)
+		case isAutomation(file):
+			a.automationFiles = append(a.automationFiles, file)
+		case name == terragrunt.ConfigFile, name == terragrunt.ConfigFile+".json":
+			a.terragruntDirs = appendNew(a.terragruntDirs, dir)
 		case extension == ".tofu":
 			a.moduleDirs[dir], a.tofuDirs[dir] = true, true
 		case extension == ".tf":

@@ -94,8 +94,8 @@ func (r *root) hasPartialBackend() bool {
 func (in *instance) locateState() {
 	b := in.module.Backend
 	switch {
-	case b == nil && in.terragrunt != nil && in.terragrunt.backend != "":
-		in.skip(askGeneratedBackend(in.terragrunt.backend), in.dir)
+	case b == nil && in.rendered != nil && in.rendered.backend != "":
+		in.skip(askGeneratedBackend(in.rendered.backend), in.dir)
 		return
 	case b == nil || b.Type == "inmem":
 		in.skip(askLocalState, in.home)

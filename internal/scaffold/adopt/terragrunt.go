@@ -2,216 +2,158 @@ package adopt
 
 import (
 	"cmp"
-	"fmt"
-	"io/fs"
+	"maps"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
-// Only Terragrunt can evaluate its configuration, so adoption reads the file that it renders next to each terragrunt.hcl.
+// terragruntStack holds the units that Terragrunt generates from a terragrunt.stack.hcl.
+const terragruntStack = ".terragrunt-stack"
+
+// Notes on Terragrunt units that run in place.
 const (
-	renderedFile  = "terragrunt.rendered.json"
-	renderCommand = "terragrunt render --all --json --with-metadata --write"
-	// terragruntStack holds the units that Terragrunt generates from a terragrunt.stack.hcl.
-	terragruntStack = ".terragrunt-stack"
+	askUnreadableUnit = "skipped, because the Terragrunt configuration cannot be read. " +
+		"Run terragrunt hcl validate there, or pass --exclude ROOT"
+	askStack = "skipped, because the units of this stack are not in the repository. " +
+		"Run terragrunt stack generate, stop ignoring " + terragruntStack + " in Git, and run init again"
+	noteExcluded     = "left out, because skip or an exclude block disables it"
+	noteJobVariables = "Terragrunt reads these environment variables. " +
+		"If your deployments set them, set them in the job, or in env or secretEnv of the Units"
+	noteUnresolved = "only Terragrunt can compute this path, so the Unit may lack an input or a dependency. A plan names what to add"
+	noteNotAdopted = "this dependency has no Unit that matches, so it is not deployed first"
 )
 
-// A terragruntUnit is the rendered configuration of one Terragrunt unit.
-type terragruntUnit struct {
-	rendered *document.Node
-	backend  string // its type
-	settings *document.Node
-}
+// inPlace reports whether the root is a Terragrunt unit that Terragrunt will keep running.
+func (r *root) inPlace() bool { return r.terragrunt != nil && r.rendered == nil }
 
-// findTerragruntRoots adds one root per Terragrunt unit; several may share a module. It reports whether any unit is not rendered yet.
-func (a *adoption) findTerragruntRoots() (unrendered bool) {
+// findTerragruntRoots adds one root per Terragrunt unit: a converted one if the unit is rendered, and otherwise one that runs in
+// place. It returns the directories of the Terraform files that the units use.
+func (a *adoption) findTerragruntRoots() (used map[string]bool) {
+	found := a.terragruntReader.Discover(a.terragruntDirs, a.stackDirs)
+	units := map[string]*terragrunt.Unit{}
+	used = map[string]bool{}
+	for _, u := range found.Units {
+		units[u.Dir], used[u.Module] = u, true
+		for _, file := range filter(u.Files, config.IsModuleFile) {
+			used[path.Dir(file)] = used[path.Dir(file)] || a.moduleAt(path.Dir(file)).Backend == nil || a.root(path.Dir(file)).hasPartialBackend()
+		}
+	}
 	for _, dir := range filter(a.terragruntDirs, a.included) {
-		rendered, err := read(a.tree, path.Join(dir, renderedFile))
-		if err != nil {
-			if !slices.ContainsFunc(a.terragruntDirs, func(other string) bool { return below(other, dir) }) { // otherwise it is only included
-				a.notes.add(askRender, dir)
-				unrendered = true
+		switch u := units[dir]; {
+		case a.exists(path.Join(dir, renderedFile)):
+			a.addRenderedRoot(dir, cmp.Or(u, &terragrunt.Unit{Dir: dir}))
+		case found.Unreadable[dir] != nil:
+			a.notes.add(askUnreadableUnit, found.Unreadable[dir].Error())
+		case u != nil:
+			r := &root{repository: a.repository, dir: dir, home: dir, module: &config.Module{}, terragrunt: u}
+			if u.Module != "" {
+				r.module = a.moduleAt(u.Module)
 			}
-			continue
-		}
-		a.notes.add("these files contain secrets in plain text. Delete them before you commit", renderedFile)
-		source := renderedField(rendered, "terraform").Get("source").Str()
-		switch at := moduleOf(a.tree, dir, source); {
-		case at == "":
-			a.notes.add(askExternalModule, dir)
-		case a.moduleAt(at).Complete:
-			state := renderedField(rendered, "remote_state")
-			settings, secret := backendSettings(state.Get("config"))
-			r := a.root(at)
-			r.home, r.terragrunt = dir, &terragruntUnit{rendered: rendered, backend: state.Get("backend").Str(), settings: settings}
 			a.roots = append(a.roots, r)
-			if len(secret) > 0 {
-				a.notes.add(noteSecretSetting, r.place(secret...))
-			}
-			a.noteTerragruntFeatures(r)
-		case source != "" || a.moduleDirs[at]:
-			a.notes.add(askUnreadable, at)
 		}
 	}
-	return unrendered
-}
-
-const askRender = "skipped, because only Terragrunt knows the inputs and the state. Run " + renderCommand + ", then init again"
-
-const askExternalModule = "skipped, because the module is outside this repository. " +
-	"Copy it here, point terraform.source at the copy, then render and init again"
-
-func askGeneratedBackend(backend string) string {
-	return fmt.Sprintf("skipped, because Terragrunt generates the backend block. Add terraform { backend %q {} } to the module", backend)
-}
-
-func read(tree config.Tree, file string) (*document.Node, error) {
-	data, err := tree.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return document.Decode(file, data)
-}
-
-// renderedField returns a field of the rendered configuration, without its metadata wrapper.
-func renderedField(n *document.Node, keys ...string) *document.Node {
-	for _, key := range keys {
-		n = n.Get(key)
-		if from := n.Get("metadata"); n.Has("metadata") && n.Has("value") && len(n.Fields()) == 2 &&
-			(from.IsNull() || from.Has("found_in_file")) {
-			n = n.Get("value")
+	for _, dir := range filter(a.stackDirs, a.included) {
+		if !a.exists(path.Join(dir, terragruntStack)) && !found.Templates[dir] {
+			a.notes.add(askStack, dir)
 		}
 	}
-	return n
+	return used
 }
 
-// moduleOf returns the directory of a unit's module, or "" if it is outside the repository.
-func moduleOf(tree fs.FS, dir, source string) string {
-	source, _, _ = strings.Cut(source, "?")
-	switch {
-	case source == "":
-		return dir
-	case filepath.IsAbs(source):
-		return inTree(tree, source)
-	case strings.HasPrefix(source, "."):
-		if at := path.Join(dir, filepath.ToSlash(source)); fs.ValidPath(at) {
-			return at
+// readTerragrunt evaluates each unit in the environment of its instance, and drops the instances that Terragrunt would not deploy.
+func (a *adoption) readTerragrunt() {
+	a.instances = filter(a.instances, func(in *instance) bool {
+		if in.configuration = in.terragrunt; !in.inPlace() {
+			return true
+		}
+		if in.selector != "" {
+			in.selectEnvironment()
+		}
+		if in.configuration.Excluded {
+			a.notes.add(noteExcluded, in.place(in.environment))
+		}
+		return !in.configuration.Excluded
+	})
+}
+
+// locateTerragruntState sets the state address of a unit that runs in place. Terragrunt finds the state by itself, so the address
+// serves only to detect shared states and readers.
+func (in *instance) locateTerragruntState() {
+	if in.configuration.LocalState {
+		in.skip(askLocalState, in.home)
+		return
+	}
+	b := in.configuration.Backend
+	settings := maps.Clone(b.Settings)
+	for name := range b.Unknown {
+		settings[name] = cmp.Or(settings[name], config.Unknown)
+	}
+	if address := backendTypes[b.Type].address; len(address) > 0 && settings[address[0]] != "" && len(in.questions) == 0 {
+		in.state = newStateAddress(b.Type, settings, in.workspace)
+	}
+	if in.module.AsksWorkspace && in.workspace == "" {
+		in.remarks.add(noteTerragruntWorkspace, in.home)
+	}
+}
+
+const noteTerragruntWorkspace = "the module uses terraform.workspace. If the job selects the workspace, pass --workspace ROOT:NAME"
+
+// linkInPlace adds the dependencies of a unit that runs in place, and notes what its document cannot hold.
+func (a *adoption) linkInPlace(in *instance) {
+	for _, dir := range in.configuration.Dependencies {
+		producers := in.closest(a.instancesAt(dir))
+		if len(producers) != 1 {
+			in.remarks.add(noteNotAdopted, in.place(dir))
+		} else if d := in.dependOn(producers[0]); d != nil {
+			d.byTerragrunt = true
 		}
 	}
-	return ""
-}
-
-// inTree maps an absolute path, possibly in another clone, to a path in the tree.
-func inTree(tree fs.FS, name string) string {
-	for rest := strings.Trim(path.Clean(filepath.ToSlash(name)), "/"); rest != ""; _, rest, _ = strings.Cut(rest, "/") {
-		if _, err := fs.Stat(tree, rest); err == nil {
-			return rest
+	if unresolved := in.configuration.Unresolved; len(unresolved) > 0 {
+		in.remarks.add(noteUnresolved, in.place(unresolved...))
+	}
+	for _, name := range slices.Sorted(maps.Keys(in.configuration.Variables)) {
+		if name != in.selector {
+			in.remarks.add(noteJobVariables, name)
 		}
 	}
-	return ""
-}
-
-// backendSettings converts remote_state.config to -backend-config values; lists and objects become JSON, which is valid HCL.
-// Secret settings are omitted and returned by name.
-func backendSettings(config *document.Node) (settings *document.Node, secret []string) {
-	settings = document.NewMap()
-	for _, name := range fieldNames(config) {
-		value := config.Get(name)
-		switch {
-		case value.IsNull(), terragruntOnly[name]:
-		case isSecretSetting(name, value):
-			secret = append(secret, name)
-		case value.Kind == document.Map, value.Kind == document.List:
-			settings = settings.With(name, document.NewString(string(document.CanonicalJSON(value))))
-		default:
-			settings = settings.With(name, value)
-		}
-	}
-	return settings, secret
-}
-
-// terragruntOnly are the remote_state settings with which Terragrunt creates buckets, tables and accounts. Backends reject them.
-var terragruntOnly = map[string]bool{
-	"s3_bucket_tags": true, "dynamodb_table_tags": true, "accesslogging_bucket_tags": true, "skip_bucket_versioning": true,
-	"skip_bucket_ssencryption":  true,
-	"skip_bucket_accesslogging": true, "skip_bucket_root_access": true, "skip_bucket_enforced_tls": true,
-	"skip_bucket_public_access_blocking": true,
-	"disable_bucket_update":              true, "enable_lock_table_ssencryption": true, "disable_aws_client_checksums": true,
-	"accesslogging_bucket_name":                         true,
-	"accesslogging_target_object_partition_date_source": true, "accesslogging_target_prefix": true, "skip_accesslogging_bucket_acl": true,
-	"skip_accesslogging_bucket_enforced_tls": true, "skip_accesslogging_bucket_public_access_blocking": true,
-	"skip_accesslogging_bucket_ssencryption": true,
-	"bucket_sse_algorithm":                   true, "bucket_sse_kms_key_id": true,
-	// gcs
-	"project": true, "location": true, "gcs_bucket_labels": true, "skip_bucket_creation": true, "enable_bucket_policy_only": true,
-	// azurerm
-	"account_tier": true, "account_replication_type": true, "account_kind": true, "access_tier": true, "tags": true,
-	"skip_resource_group_creation":  true,
-	"skip_storage_account_creation": true, "skip_container_creation": true, "skip_versioning": true, "enable_soft_delete": true,
-	"soft_delete_retention_days": true, "allow_blob_public_access": true, "msi_resource_id": true,
-}
-
-// noteTerragruntFeatures reports the steps that Terragrunt performs on every run and gitopsctr does not.
-func (a *adoption) noteTerragruntFeatures(r *root) {
-	for _, name := range fieldNames(renderedField(r.terragrunt.rendered, "generate")) {
-		block := renderedField(r.terragrunt.rendered, "generate", name)
-		file := path.Join(r.dir, block.Get("path").Str())
-		disabled := block.Has("disable") && block.Get("disable").Bool
-		if _, err := fs.Stat(r.tree, file); err != nil && !disabled {
-			a.notes.add("Terragrunt generates this file. Add it to the module", file)
-		}
-	}
-	for _, kind := range []string{"extra_arguments", "before_hook", "after_hook"} {
-		for _, name := range fieldNames(renderedField(r.terragrunt.rendered, "terraform").Get(kind)) {
-			a.notes.add(noteTerragruntHook, r.place(kind+" "+name))
+	for _, v := range in.variables {
+		if v.Secret {
+			in.remarks.add(noteSecretVariable, in.place(v.Name))
 		}
 	}
 }
 
-const noteTerragruntHook = "not converted. Pass values with --var-file or --var, and move commands to prepare or to steps of the job"
-
-// linkTerragrunt preserves the order that dependency and dependencies blocks define.
-func (a *adoption) linkTerragrunt(in *instance) {
-	rendered := in.terragrunt.rendered
-	var paths []string
-	for _, name := range fieldNames(renderedField(rendered, "dependency")) {
-		paths = append(paths, renderedField(rendered, "dependency", name).Get("config_path").Str())
-	}
-	if list := renderedField(rendered, "dependencies"); !list.IsNull() && list.Kind == document.List { // rendered with metadata
-		for _, item := range list.Items() {
-			paths = append(paths, item.Get("value").Str())
-		}
-	} else {
-		paths = append(paths, list.Get("paths").Strs()...)
-	}
-	for _, dir := range paths {
-		if producer := a.terragruntUnitAt(in, dir); producer != nil {
-			in.dependOn(producer)
+// inPlaceValues returns the variables that Terragrunt passes to the module. One that it may set is unknown.
+func (in *instance) inPlaceValues() config.Values {
+	values := config.Values{}
+	if in.configuration.Inputs == nil {
+		for _, v := range in.module.Variables {
+			values.Set(v.Name, nil)
 		}
 	}
+	maps.Copy(values, in.configuration.Inputs)
+	return values
 }
 
-// terragruntUnitAt resolves a config_path of a unit. It returns nil if the target is not adopted.
-func (a *adoption) terragruntUnitAt(from *instance, dir string) *instance {
-	if dir = strings.TrimSuffix(dir, "/terragrunt.hcl"); filepath.IsAbs(dir) {
-		dir = inTree(a.tree, dir)
-	} else {
-		dir = path.Join(from.home, filepath.ToSlash(dir))
+// runInPlace completes the document of a unit that runs in place.
+func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
+	u.Terragrunt = &scaffold.Terragrunt{Version: in.terragruntPin}
+	u.ExtraInputs, u.OtherOutputs = in.configuration.Files, nil
+	if in.selector != "" {
+		u.Env = map[string]string{in.selector: in.selection}
 	}
-	return cmp.Or(from.closest(a.instancesAt(dir))...)
-}
-
-func fieldNames(n *document.Node) (names []string) {
-	if n.IsNull() {
-		return nil
+	for _, d := range in.dependencies {
+		if d.byTerragrunt {
+			u.Terragrunt.Dependencies = append(u.Terragrunt.Dependencies,
+				scaffold.TerragruntDependency{Environment: in.environmentOf(d.producer), Unit: d.producer.name, SourcePath: d.producer.dir})
+		}
 	}
-	for _, f := range n.Fields() {
-		names = append(names, f.Key)
-	}
-	return names
+	slices.SortFunc(u.Terragrunt.Dependencies, func(a, b scaffold.TerragruntDependency) int {
+		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Unit, b.Unit))
+	})
 }

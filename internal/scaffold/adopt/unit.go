@@ -18,7 +18,7 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	if in.workspace != defaultWorkspace {
 		u.Workspace = in.workspace
 	}
-	u.Tool, u.Version = in.tool()
+	u.Tool, u.Version = string(in.tool), in.version
 	for _, file := range in.varFiles {
 		u.VarFiles = append(u.VarFiles, relative(in.dir, file))
 	}
@@ -31,28 +31,28 @@ func (in *instance) unit() scaffold.TerraformUnit {
 		}
 	}
 	for _, d := range in.dependencies {
-		if d.readsState {
+		switch {
+		case d.byTerragrunt:
+		case d.readsState:
 			u.RemoteStates = append(u.RemoteStates, scaffold.RemoteState{Environment: in.environmentOf(d.producer),
-				Unit: d.producer.name, Outputs: slices.Sorted(slices.Values(d.outputs))})
-		} else if !d.referenced {
+				Unit: d.producer.name, Outputs: d.producer.recorded()})
+		case !d.referenced:
 			u.DependsOn = append(u.DependsOn, d.producer.name)
 		}
+	}
+	if in.inPlace() {
+		in.runInPlace(&u)
 	}
 	return u
 }
 
-// tool returns the tool and version that the repository requires, or empty strings.
-func (in *instance) tool() (tool, version string) {
-	for _, p := range in.projects() {
-		tool, version = p.Distribution, strings.TrimPrefix(p.Version, "v")
+// recorded returns the outputs that the instance's Receipts hold. A reader of its state refers to them all: under equalInputs:
+// carry, a change of a recorded output reaches only the Units that refer to it.
+func (in *instance) recorded() []string {
+	if in.existing != nil {
+		return slices.Sorted(slices.Values(in.existing.Outputs))
 	}
-	switch {
-	case tool == "opentofu", in.tofuDirs[in.dir]:
-		return "opentofu", version
-	case version != "":
-		return "terraform", version
-	}
-	return "", ""
+	return slices.Sorted(slices.Values(in.observed))
 }
 
 // inputPatterns returns patterns for all files in a subdirectory of the root, except those of nested roots.

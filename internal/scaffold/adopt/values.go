@@ -46,6 +46,9 @@ func (in *instance) completeVariables() {
 // values returns the variables that the instance sets, with Terraform's precedence.
 func (in *instance) values() config.Values {
 	values := config.Values{}
+	if in.inPlace() {
+		values = in.inPlaceValues()
+	}
 	for _, file := range append(in.resolve(config.AutoVarFiles(in.tree, in.dir)), in.varFiles...) {
 		found, _ := config.ReadVarFile(in.tree, file) // automatic files are optional, and configure checks the others
 		maps.Copy(values, found)
@@ -59,13 +62,10 @@ func (in *instance) values() config.Values {
 	return values
 }
 
-// assign applies a NAME=VALUE argument, if the root declares the variable.
+// assign applies a NAME=VALUE argument.
 func (in *instance) assign(assignment string) {
 	name, text, _ := strings.Cut(assignment, "=")
-	v, declared := in.module.Variable(name)
-	if !declared {
-		return
-	}
+	v, _ := in.module.Variable(name) // one of a remote module has no type, and so is a string
 	if value := v.Parse(text); value != nil {
 		in.setVariable(name, value, false)
 	} else {

@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
 // An inputReader replaces the parts of an input that read another unit's outputs with references. The rendered configuration
@@ -25,13 +24,14 @@ type inputReader struct {
 const noteFixedInput = "the input is not a plain output of a Unit, so the document holds its current value. " +
 	"To follow changes, compute it in the module from a variable or from terraform_remote_state"
 
-// readTerragruntInputs converts the inputs that the module declares to variables. Terraform ignored the others.
-func (a *adoption) readTerragruntInputs(r *instance) {
+// readRenderedInputs converts the inputs that the module declares to variables. Terraform ignored the others.
+func (a *adoption) readRenderedInputs(r *instance) {
 	expressions := map[string]map[string]config.Expression{}
-	inputs := renderedField(r.terragrunt.rendered, "inputs")
+	overriding := r.values() // Terragrunt passes inputs as TF_VAR_, so var files and --var win
+	inputs := renderedField(r.rendered.document, "inputs")
 	for _, name := range fieldNames(inputs) {
 		declared, ok := r.module.Variable(name)
-		if !ok || slices.ContainsFunc(r.variables, func(v scaffold.Variable) bool { return v.Name == name }) { // --var wins
+		if _, overridden := overriding[name]; !ok || overridden {
 			continue
 		}
 		file := path.Join(r.home, "terragrunt.hcl")
@@ -42,7 +42,11 @@ func (a *adoption) readTerragruntInputs(r *instance) {
 			expressions[file] = config.TerragruntInputs(r.tree, file)
 		}
 		in := inputReader{adoption: a, unit: r}
-		value := in.value(expressions[file][name], renderedField(inputs, name))
+		expression, written := expressions[file][name]
+		if !written {
+			expression = in.mergedOutput(name)
+		}
+		value := in.value(expression, renderedField(inputs, name))
 		if declared.Type == "" && slices.Contains([]document.Kind{document.Bool, document.Int, document.Float}, value.Kind) {
 			value = document.NewString(string(document.CanonicalJSON(value))) // Terragrunt passes TF_VAR_, which is a string for an untyped variable
 		}
@@ -73,6 +77,18 @@ func (in *inputReader) value(e config.Expression, value *document.Node) *documen
 		}
 	}
 	return value
+}
+
+// mergedOutput explains an input that has no expression of its own. It may come from merging all outputs of a dependency.
+func (in *inputReader) mergedOutput(input string) (e config.Expression) {
+	for _, name := range fieldNames(renderedField(in.unit.rendered.document, "dependency")) {
+		if producer := in.dependency(name); producer != nil {
+			if _, declared := producer.module.Output(input); declared {
+				e.References = append(e.References, []string{"dependency", name, "outputs", input})
+			}
+		}
+	}
+	return e
 }
 
 // isSecret reports whether dependency.NAME.outputs[.OUTPUT] includes a sensitive output.
@@ -109,7 +125,7 @@ func (in *inputReader) reference(steps []string) *document.Node {
 	if from := in.unit.environmentOf(producer); from != "" {
 		reference = reference.With("environment", document.NewString(from))
 	}
-	if mock, err := renderedField(in.unit.terragrunt.rendered, "dependency",
+	if mock, err := renderedField(in.unit.rendered.document, "dependency",
 		steps[1]).Get("mock_outputs").At(pointer); err == nil && !mock.IsNull() {
 		reference = reference.With("dryFallback", mock)
 	}
@@ -118,5 +134,5 @@ func (in *inputReader) reference(steps []string) *document.Node {
 
 // dependency returns the instance that a dependency block names, or nil.
 func (in *inputReader) dependency(name string) *instance {
-	return in.adoption.terragruntUnitAt(in.unit, renderedField(in.unit.terragrunt.rendered, "dependency", name).Get("config_path").Str())
+	return in.adoption.terragruntUnitAt(in.unit, renderedField(in.unit.rendered.document, "dependency", name).Get("config_path").Str())
 }

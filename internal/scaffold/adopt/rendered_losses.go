@@ -1,0 +1,134 @@
+package adopt
+
+import (
+	"bytes"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+)
+
+// Notes on the parts of a Terragrunt unit that a conversion drops or freezes.
+const (
+	askCopiedFile = "unit skipped, because Terragrunt copies this file into the module. " +
+		"Move it to the module, or delete the rendered files to run Terragrunt in place"
+	noteCopiedFile     = "Terragrunt copies this into the module, and the Unit does not use it. Move it there if the module needs it"
+	noteGeneratedFile  = "Terragrunt generates this file. Add it to the module"
+	noteReplacedFile   = "Terragrunt replaces this file with other contents, and the Unit does not. Update the file"
+	noteTerragruntHook = "not converted. Pass values with --var-file or --var, and move commands to prepare or to steps of the job"
+	noteDroppedSetting = "not converted. See the equivalents in docs/migrate/terragrunt.md"
+	noteFrozenSource   = "the documents hold the values that this had when you rendered, and do not follow changes. " +
+		"Check that they include no secret"
+	askDisabled = "skipped, because skip or an exclude block disables it. Enable it and render again, or pass --exclude ROOT"
+)
+
+// droppedSettings change how Terragrunt runs a unit, and have no part in the conversion.
+var droppedSettings = strings.Fields(`iam_role iam_web_identity_token prevent_destroy errors retryable_errors engine feature
+	terraform_version_constraint`)
+
+// reportLosses reports everything that Terragrunt does for a converted unit and its Unit does not.
+func (in *instance) reportLosses() {
+	rendered := in.rendered.document
+	in.reportGeneratedFiles()
+	for _, kind := range []string{"extra_arguments", "before_hook", "after_hook", "error_hook"} {
+		for _, name := range fieldNames(renderedField(rendered, "terraform").Get(kind)) {
+			in.remarks.add(noteTerragruntHook, in.place(kind+" "+name))
+		}
+	}
+	for _, name := range droppedSettings {
+		if isSet(renderedField(rendered, name)) {
+			in.remarks.add(noteDroppedSetting, in.place(name))
+		}
+	}
+	if isSet(renderedField(rendered, "remote_state").Get("encryption")) {
+		in.remarks.add(noteDroppedSetting, in.place("remote_state.encryption"))
+	}
+	if in.terragrunt.Excluded && len(in.terragrunt.Variables) == 0 {
+		in.skip(askDisabled, in.home)
+	} else if in.terragrunt.MayExclude {
+		in.remarks.add(noteDroppedSetting, in.place("skip or exclude"))
+	}
+	for _, name := range slices.Sorted(maps.Keys(in.terragrunt.Variables)) {
+		in.remarks.add(noteFrozenSource, "get_env("+name+")")
+	}
+	in.remarks.add(noteFrozenSource, in.terragrunt.External...)
+	in.remarks.add(noteFrozenSource, in.terragrunt.Data...)
+}
+
+// isSet reports whether a rendered setting holds anything but zero values.
+func isSet(n *document.Node) bool {
+	switch {
+	case n.IsNull():
+		return false
+	case n.Kind == document.Map:
+		return slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return isSet(f.Value) })
+	case n.Kind == document.List:
+		return slices.ContainsFunc(n.Items(), isSet)
+	case n.Kind == document.Bool:
+		return n.Bool
+	}
+	return n.Kind != document.String || n.Str() != ""
+}
+
+func (in *instance) reportGeneratedFiles() {
+	for _, name := range fieldNames(renderedField(in.rendered.document, "generate")) {
+		block := renderedField(in.rendered.document, "generate", name)
+		file := path.Join(in.dir, block.Get("path").Str())
+		switch data, err := in.tree.ReadFile(file); {
+		case isSet(block.Get("disable")):
+		case err != nil:
+			in.notesOnFiles().add(noteGeneratedFile, file)
+		case block.Get("if_exists").Str() != "skip" && !strings.Contains(squeezed(string(data)), squeezed(block.Get("contents").Str())):
+			in.notesOnFiles().add(noteReplacedFile, file)
+		}
+	}
+}
+
+// notesOnFiles returns the list that will be printed, so that the user can repair a module in one go.
+func (in *instance) notesOnFiles() *notes {
+	if in.skipped() {
+		return &in.questions
+	}
+	return &in.remarks
+}
+
+func squeezed(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// copiedFiles sorts the files next to terragrunt.hcl, which Terragrunt copies into the module. It returns the var files that
+// Terraform loads, and reports the others.
+func (a *adoption) copiedFiles(in *instance) (varFiles []string) {
+	entries, _ := in.tree.ReadDir(in.home) // index reports unreadable directories
+	for _, e := range entries {
+		name, file := e.Name(), path.Join(in.home, e.Name())
+		own, _ := in.tree.ReadFile(file) // nil for a directory
+		replaced, err := in.tree.ReadFile(path.Join(in.dir, name))
+		switch {
+		case in.dir == in.home, name == terragrunt.ConfigFile, name == renderedFile, err == nil && bytes.Equal(own, replaced):
+		case strings.HasPrefix(name, ".") && name != lockFile, path.Ext(name) == ".md", within(in.dir, file):
+		case slices.ContainsFunc(a.terragruntDirs, func(dir string) bool { return within(dir, file) }):
+		case config.IsModuleFile(name), err == nil && name != lockFile:
+			in.skip(askCopiedFile, file)
+		case config.IsAutoVarFile(name):
+		default:
+			in.remarks.add(noteCopiedFile, file)
+		}
+	}
+	// The module's own files are listed too, because the tool loads them all in one order.
+	names := slices.Concat(config.AutoVarFiles(in.tree, in.home), config.AutoVarFiles(in.tree, in.dir))
+	slices.Sort(names)
+	names = slices.Concat([]string{"terraform.tfvars", "terraform.tfvars.json"}, filter(names, func(name string) bool {
+		return strings.Contains(name, ".auto.")
+	}))
+	for _, name := range names {
+		if file := path.Join(in.home, name); in.dir != in.home && in.exists(file) {
+			varFiles = appendNew(varFiles, file)
+		} else if file = path.Join(in.dir, name); len(varFiles) > 0 && in.exists(file) {
+			varFiles = appendNew(varFiles, file)
+		}
+	}
+	return varFiles
+}

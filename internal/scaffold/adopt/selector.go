@@ -1,0 +1,128 @@
+package adopt
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// A selector is an environment variable with which one Terragrunt directory serves several environments.
+
+var selectorWords = strings.Fields("env environment stage workspace")
+
+func askSelector(name string) string {
+	return fmt.Sprintf("skipped, because %s selects the environment and has no default. Pass its values with --environments", name)
+}
+
+func noteDefaultSelector(name string) string {
+	return fmt.Sprintf("%s selects the environment, and only its default is adopted. Pass the values that you deploy with --environments", name)
+}
+
+func noteAssumedSelector(name string) string {
+	return fmt.Sprintf("%s selects the state, and is assumed to be the name of the environment. Check env in the Units", name)
+}
+
+// findSelector looks for the selector of a Terragrunt unit. It outranks a directory whose name only suggests an environment.
+func (a *adoption) findSelector(r *root) {
+	if r.terragrunt == nil {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.terragrunt.Variables)) {
+		parts := words(name)
+		if len(parts) > 0 && parts[len(parts)-1] == "name" {
+			parts = parts[:len(parts)-1]
+		}
+		if (len(parts) == 0 || !oneOf(selectorWords, parts[len(parts)-1])) && !a.isEnvironment(r.terragrunt.Variables[name]) {
+			continue
+		}
+		one, other := r.stateWith(name, "dev"), r.stateWith(name, "prod")
+		if one != other {
+			r.selector = name
+			break
+		}
+		// The variable may select an account, and with it the state.
+		if r.selector == "" && isUnknown(one) && (r.dirEnvironment == "" || r.dirEnvironment == "live") {
+			r.selector = name
+		}
+	}
+	// A rendered file does not tell for which value it was rendered.
+	if r.selector != "" && !a.isEnvironment(r.dirEnvironment) && (r.inPlace() || a.Answers.Environment != "") {
+		r.dirEnvironment = ""
+	}
+}
+
+// stateWith describes the state that a Terragrunt unit has with a value of an environment variable.
+func (r *root) stateWith(name, value string) string {
+	u, err := r.terragruntReader.Read(r.home, map[string]string{name: value})
+	switch {
+	case err != nil:
+		return config.Unknown + value
+	case u.Backend == nil:
+		return ""
+	}
+	return strings.Join(newStateAddress(u.Backend.Type, u.Backend.Settings, "").parts(), "\n")
+}
+
+// selectorInstances returns one instance per value of the selector that the user named, or else one for its default.
+func (a *adoption) selectorInstances(r *root) []*instance {
+	if names := a.Answers.declaredEnvironments(); len(names) > 0 {
+		return a.inEnvironments(r, names...)
+	}
+	if a.Answers.Environment != "" || a.Answers.environmentsOf(r) != nil {
+		return a.inEnvironments(r, a.Environment)
+	}
+	var existing []string
+	for _, u := range a.Existing {
+		if u.Spec.Path("env", r.selector) != nil {
+			existing = appendNew(existing, u.Environment)
+		}
+	}
+	if len(existing) > 0 {
+		return a.inEnvironments(r, existing...)
+	}
+	fallback := r.terragrunt.Variables[r.selector]
+	instances := a.inEnvironments(r, fallback)
+	if fallback == "" || isUnknown(fallback) {
+		instances[0].skip(askSelector(r.selector), r.home)
+	}
+	instances[0].remarks.add(noteDefaultSelector(r.selector), r.home)
+	return instances
+}
+
+// selectEnvironment sets the selector, and evaluates the unit with it.
+func (in *instance) selectEnvironment() {
+	if in.selection == "" {
+		in.selection = in.environment
+	}
+	if in.dirEnvironment != "" {
+		in.remarks.add(noteAssumedSelector(in.selector), in.home)
+	}
+	if in.skipped() {
+		return
+	}
+	if u, err := in.terragruntReader.Read(in.home, map[string]string{in.selector: in.selection}); err != nil {
+		in.skip(askUnreadableUnit, err.Error())
+	} else {
+		in.configuration = u
+	}
+}
+
+// spellSelections gives the selector the spelling that the repository uses for each environment: that of an existing Unit, of the
+// directory, or of the default.
+func (a *adoption) spellSelections() {
+	for _, in := range filter(a.instances, func(in *instance) bool { return in.selector != "" }) {
+		for _, name := range []string{in.terragrunt.Variables[in.selector], in.dirEnvironment} {
+			if resourceName(name, "") == in.environment {
+				in.selection = name
+			}
+		}
+		for _, u := range a.Existing {
+			if value := u.Spec.Path("env", in.selector).Str(); u.Environment == in.environment && value != "" {
+				in.selection = value
+			}
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package adopt
+
+import (
+	"testing"
+)
+
+func TestToolFromEvidence(t *testing.T) {
+	t.Parallel()
+	const (
+		workflow      = ".github/workflows/deploy.yml"
+		terraformLock = `provider "registry.terraform.io/hashicorp/aws" {}`
+		tofuLock      = `provider "registry.opentofu.org/hashicorp/aws" {}`
+	)
+	for name, c := range map[string]struct {
+		files      files
+		tool, note string
+	}{
+		"nothing":                          {files{}, "", noteUnknownTool},
+		"a lock file":                      {files{"app/" + lockFile: terraformLock}, " terraform", noteTerraformVersion},
+		"the lock file of another root":    {files{"db/" + lockFile: tofuLock}, " opentofu", ""},
+		"its own lock file wins":           {files{"app/" + lockFile: tofuLock, workflow: "uses: hashicorp/setup-terraform@v3"}, " opentofu", ""},
+		"a version file keeps the version": {files{".terraform-version": "1.9.0\n", workflow: "terraform_version: 1.8.0"}, " terraform", ""},
+		"the nearest version file":         {files{".terraform-version": "1.9.0", "app/.tool-versions": "opentofu 1.10.0\n"}, " opentofu", ""},
+		"mise":                             {files{"mise.toml": "[tools]\nterraform = \"1.9.0\"\n"}, " terraform=1.9.0", ""},
+		"a setup action":                   {files{workflow: "uses: hashicorp/setup-terraform@v3\nwith: {terraform_version: '1.9.0'}"}, " terraform=1.9.0", ""},
+		"an image":                         {files{".gitlab-ci.yml": "image: hashicorp/terraform:1.9.0"}, " terraform=1.9.0", ""},
+		"a range":                          {files{workflow: "terraform_version: 1.9.x"}, " terraform", noteTerraformVersion},
+		"two versions":                     {files{workflow: "TERRAFORM_VERSION: 1.9.0\nterraform_version: 1.8.0"}, " terraform", noteTerraformVersion},
+		"a command":                        {files{"Makefile": "# was: terraform apply\nall:\n\ttofu apply\n"}, " opentofu", ""},
+		"both tools":                       {files{"a.sh": "terraform plan", "b.sh": "tofu plan"}, "", noteUnknownTool},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.files["app/main.tf"] = s3("app")
+			p, err := Propose(treeOf(c.files), Options{Environment: "prod", Workflow: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			note := ""
+			for _, n := range p.Notes {
+				note += n.Text
+			}
+			if got := describe(p.Units[0]); got != "prod/app"+c.tool || note != c.note {
+				t.Errorf("want%s with %q, got %s with %q", c.tool, c.note, got, note)
+			}
+		})
+	}
+}
