@@ -3,6 +3,7 @@ package driver
 import (
 	"context"
 	"io"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -23,6 +24,10 @@ type Unit struct {
 	// SourceDir is an absolute, private directory with the tree of source.revision: the driver may write into it.
 	// It is "" for a Unit without source.
 	SourceDir string
+	// Prepare and SourceTime are set for a driver with Capabilities.BuildContext. It must call Prepare before it builds; that runs
+	// spec.prepare once. SourceTime is the date of the commit and of the files in SourceDir.
+	Prepare    func(ctx context.Context) error
+	SourceTime time.Time
 	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
 	Unlike func() []string
 	// Env overrides the job's environment for every tool and API client of this Unit.

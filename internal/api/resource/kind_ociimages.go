@@ -15,19 +15,25 @@ var ociImages = UnitKind{
 		authored: unitSpec("Container images that are built from a Dockerfile and pushed to registries.",
 			specSchemaField,
 			authoredSourceField(),
-			optionalField("build", imageBuild, "How the image is built."),
-			optionalField("publish", imagePublish, "Where the image is published."),
+			optionalField("build", imageBuild(unitBindings), "How the image is built."),
+			optionalField("publish", authoredImagePublish, "Where the image is published."),
 			optionalField("environment", anyText, "Kept for old documents; it only enters the input hash."),
+			imagePrepareField(),
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
 			desiredSourceField(),
-			optionalField("build", imageBuild, "How the image is built."),
-			optionalField("publish", imagePublish, "Where the image is published."),
+			optionalField("build", imageBuild(materializedObject), "How the image is built."),
+			optionalField("publish", imagePublish(anyText, anyText), "Where the image is published."),
 			desiredInputsField(),
 			resolvedInputsField(),
+			imagePrepareField(),
 		),
 		result: noMembers,
+	},
+	templates: []templatePlace{
+		{path: []string{"build", "args"}},
+		{path: []string{"publish"}, typed: authoredImagePublish},
 	},
 	checkArtifact: func(spec *document.Node, pointer string, tokens []string) error {
 		if tokens[0] != "images" {
@@ -55,15 +61,27 @@ var ociImages = UnitKind{
 `},
 }
 
-var (
-	imageBuild = object("How the image is built.",
-		requiredField("dockerfile", anyText, "Path of the Dockerfile, relative to the repository root, which is also the build context."),
-		requiredField("platform", anyText, "Platform of the image, for example linux/amd64."))
-	imagePublish = object("Where the image is published.",
+var authoredImagePublish = imagePublish(widened(anyText, either(anyText, unitReference)), either(anyText, unitReference))
+
+func imageBuild(args *shape) *shape {
+	return object("How the image is built.",
+		requiredField("dockerfile", anyText, "Path of the Dockerfile, relative to the repository root."),
+		omittedField("platform", anyText, "Platform of the image, for example linux/amd64. Either this or platforms is required."),
+		addedField("platforms", &shape{kind: listShape, elem: anyText, minItems: 1, unique: true},
+			"Platforms of a multi-platform image. Several need docker buildx."),
+		addedField("context", text(sourcePath), "Directory that is sent to the builder, relative to the repository root. Default: the root."),
+		addedField("target", text(nonEmpty), "The stage to build. Default: the last."),
+		addedField("args", args,
+			"Build arguments, which are visible in the image. {revision} and {shortRevision} in a value stand for the pinned commit."),
+		addedField("secrets", table("", nil, secretSource), "Secrets for RUN --mount=type=secret, by ID."))
+}
+
+func imagePublish(repository, tag *shape) *shape {
+	return object("Where the image is published.",
 		requiredField("targets", table("Targets by name.", nil, union("A destination for the image.", "type",
 			variant{"registry", object("A registry.",
 				requiredField("type", oneOf("registry"), "registry: push to a container registry."),
-				requiredField("repository", anyText, "REGISTRY/PATH, without tag or digest."))},
+				requiredField("repository", repository, "REGISTRY/PATH, without tag or digest."))},
 			variant{"kind", object("A kind cluster.",
 				requiredField("type", oneOf("kind"), "kind: load into a local kind cluster."),
 				requiredField("cluster", anyText, "Name of the cluster."))},
@@ -71,5 +89,13 @@ var (
 				requiredField("type", oneOf("minikube"), "minikube: load into a local minikube."),
 				requiredField("profile", anyText, "Name of the profile."))},
 		)), "Targets by name; the artifact lists one image for each."),
-		providerField())
-)
+		providerField(),
+		addedField("tags", list(tag),
+			"Additional tags of the image in every registry. {revision} and {shortRevision} stand for the pinned commit."))
+}
+
+func imagePrepareField() field {
+	f := prepareField()
+	f.doc = "Shell commands that run in source.path before a build, for example to compile a program that the Dockerfile copies."
+	return f
+}

@@ -171,7 +171,7 @@ func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string)
 // trees returns the directories in which reports are written without following links; see outfile.
 func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }
 
-// earlierBuild returns the Artifacts of the last Receipt if only their targets are known to have changed since.
+// earlierBuild returns the Artifacts of the last Receipt if only their targets and tags are known to have changed since.
 func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document.Node {
 	now := t.Unit.Source()
 	if t.Earlier == nil || t.Receipt == nil || t.Rebuild || now == nil {
@@ -181,7 +181,7 @@ func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document
 	if prior == nil || prior.Kind != t.Unit.Kind {
 		return nil
 	}
-	for _, field := range []string{"build", "env", "secretEnv"} {
+	for _, field := range []string{"build", "prepare", "env", "secretEnv"} {
 		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
 			return nil
 		}

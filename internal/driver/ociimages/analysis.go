@@ -8,22 +8,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // Analyze reads the Dockerfile.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
-	spec := document.As[spec](s.Spec)
+	spec := decodeSpec(s.Spec)
 	analysis := driver.Analysis{Invalid: spec.check()}
+	if missing := spec.missingPlatform(); missing != nil {
+		analysis.Errors, analysis.Invalid = append(analysis.Errors, missing), nil
+	}
 	if s.Tree == nil || spec.Build == nil || path.Clean(spec.Build.Dockerfile) == "." {
 		return analysis
 	}
-	file := path.Clean(spec.Build.Dockerfile)
-	analysis.Warnings = recipeWarnings(spec.Source, file, s.Tree)
-	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), file, s.Tree) }
-	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, file) }
+	files := spec.Build.files()
+	file := files.dockerfile
+	analysis.Warnings = recipeWarnings(spec.Source, files, s.Tree)
+	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), files, s.Tree) }
+	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }
+	if info, err := fs.Stat(s.Tree, files.context); files.context != "." && (err != nil || !info.IsDir()) && !s.Spec.Has("prepare") {
+		analysis.Errors = append(analysis.Errors, noContext(files.context))
+	}
 	var failure *driver.Error
 	if _, err := readSettings(s.Tree, file); errors.As(err, &failure) {
 		failure.Detail = strings.TrimPrefix(failure.Op, "read ") + ": " + failure.Detail
@@ -37,21 +43,21 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 
 // externalInputs returns the build's inputs outside source.path. A COPY of the whole repository is ignored, because every commit would
 // then build an image.
-func externalInputs(dir, file string, tree fs.FS) (parts []driver.Part) {
+func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Part) {
 	if dir == "." {
 		return nil
 	}
+	file := files.dockerfile
 	if !below(dir, file) {
 		parts = append(parts, driver.Part{Path: file, Name: "Dockerfile " + file})
-		for _, other := range companionFiles(file) {
+	}
+	for _, other := range files.companions() {
+		// The root's .dockerignore counts only with an external Dockerfile. Any other rule would change existing tags.
+		if !below(dir, file) || files.context != "." && !below(dir, other) {
 			parts = append(parts, driver.Part{Path: other, Name: "Dockerfile " + file + "'s " + other})
 		}
 	}
-	text, err := fs.ReadFile(tree, file)
-	if err != nil {
-		return parts
-	}
-	r, err := readRecipe(text)
+	r, err := files.recipe(tree)
 	if err != nil {
 		return parts
 	}
@@ -63,11 +69,6 @@ func externalInputs(dir, file string, tree fs.FS) (parts []driver.Part) {
 		}
 	}
 	return parts
-}
-
-// companionFiles lists the optional files that a build reads with a Dockerfile.
-func companionFiles(file string) []string {
-	return []string{file + settingsSuffix, file + ".dockerignore", ".dockerignore"}
 }
 
 func isFile(tree fs.FS, name string) bool {
@@ -85,8 +86,9 @@ func below(dir, name string) bool {
 }
 
 // recipeWarnings warns about inputs that change the image but not the input hash. The build reports an unreadable Dockerfile.
-func recipeWarnings(source resource.Source, dockerfile string, tree fs.FS) (warnings []*driver.Error) {
-	notes, bases := recipeNotes(source, dockerfile, tree)
+func recipeWarnings(source resource.Source, files buildFiles, tree fs.FS) (warnings []*driver.Error) {
+	dockerfile := files.dockerfile
+	notes, bases := recipeNotes(source, files, tree)
 	for _, note := range notes {
 		warnings = append(warnings, &driver.Error{Op: "read " + dockerfile, Pointer: "/build/dockerfile",
 			Detail: dockerfile + ": " + note, Fix: widen})
@@ -108,12 +110,9 @@ func unpinnedNote(bases []string) string {
 }
 
 // recipeNotes returns the inputs that the hash does not cover, and the base images that are not pinned.
-func recipeNotes(source resource.Source, dockerfile string, tree fs.FS) (notes, bases []string) {
-	text, err := fs.ReadFile(tree, dockerfile)
-	if err != nil {
-		return nil, nil
-	}
-	r, err := readRecipe(text)
+func recipeNotes(source resource.Source, build buildFiles, tree fs.FS) (notes, bases []string) {
+	dockerfile := build.dockerfile
+	r, err := build.recipe(tree)
 	if err != nil {
 		return nil, nil
 	}
@@ -121,8 +120,11 @@ func recipeNotes(source resource.Source, dockerfile string, tree fs.FS) (notes, 
 	var files []string
 	if below(dir, dockerfile) {
 		missing := func(name string) bool { return !isFile(tree, name) }
-		files = append([]string{dockerfile}, slices.DeleteFunc(companionFiles(dockerfile), missing)...)
+		files = append([]string{dockerfile}, slices.DeleteFunc(build.companions(), missing)...)
 	}
-	hashed := covered(source.Path, source.Inputs, func(name string) bool { return isFile(tree, name) })
-	return r.notes(files, func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) }), r.unpinned()
+	committed := func(name string) bool { return isFile(tree, name) }
+	hashed, extra := covered(source.Path, source.Inputs, committed), covered(".", append([]string{}, source.ExtraInputs...), committed)
+	return r.notes(files, func(name string) bool {
+		return dir != "." && isExternal(dir, name) || hashed(name) || extra(name)
+	}), r.unpinned()
 }

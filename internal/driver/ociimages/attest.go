@@ -102,7 +102,7 @@ func (s *session) state(ctx context.Context, i *image, digest string) error {
 }
 
 func (s *session) origin() attestation.Origin {
-	return attestation.Origin{
+	origin := attestation.Origin{
 		Repository: s.unit.Repository, Revision: s.spec.Source.Revision,
 		Parameters: map[string]any{
 			"unit": s.unit.QualifiedName, "path": s.spec.Source.Path, "inputHash": s.spec.Source.InputHash,
@@ -110,6 +110,10 @@ func (s *session) origin() attestation.Origin {
 			"arguments": append([]string{}, s.settings.Args...),
 		},
 	}
+	if s.spec.Build.Context != "" {
+		origin.Parameters["context"] = s.spec.Build.Context
+	}
+	return origin
 }
 
 // A content is the image of one platform, and where on disk syft finds it.

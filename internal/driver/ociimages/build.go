@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A builder is a way of the docker command to make an image. Both build the same: the source's root is the context.
+// A builder is a way of the docker command to make an image. Both build the same.
 type builder struct {
 	// name identifies the builder in messages.
 	name  string
@@ -29,7 +29,7 @@ type builder struct {
 
 // build builds the image with the best available builder. It publishes nothing.
 func (s *session) build(ctx context.Context) (*image, error) {
-	file, err := s.dockerfile()
+	file, err := s.prepare(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,14 @@ func (s *session) build(ctx context.Context) (*image, error) {
 	return i, s.checkPlatform(i)
 }
 
-// dockerfile returns the Dockerfile's path on disk. No file that the Docker client reads may be a link out of the source.
-func (s *session) dockerfile() (string, error) {
+// prepare completes the checkout, and returns the Dockerfile's path on disk. No file that the Docker client reads may be a link out
+// of the source.
+func (s *session) prepare(ctx context.Context) (string, error) {
+	if s.unit.Prepare != nil {
+		if err := s.unit.Prepare(ctx); err != nil {
+			return "", err
+		}
+	}
 	root, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
@@ -64,7 +70,11 @@ func (s *session) dockerfile() (string, error) {
 	if err != nil || !info.Mode().IsRegular() {
 		return "", noDockerfile(s.spec.Build.Dockerfile)
 	}
-	for _, ignore := range []string{s.spec.Build.Dockerfile + ".dockerignore", ".dockerignore"} {
+	files := s.spec.Build.files()
+	if info, err := root.Stat(files.context); err != nil || !info.IsDir() {
+		return "", noContext(files.context)
+	}
+	for _, ignore := range files.companions() {
 		if _, err := root.Stat(ignore); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", driver.Invalid("/build/dockerfile", fmt.Sprintf("%s cannot be read: %v", ignore, err),
 				"replace the link with its target")
@@ -76,6 +86,16 @@ func (s *session) dockerfile() (string, error) {
 func noDockerfile(file string) *driver.Error {
 	return &driver.Error{Op: "spec/build/dockerfile", Pointer: "/build/dockerfile", Detail: fmt.Sprintf("the source has no file %q", file),
 		Fix: "correct the path, which is relative to the root of the repository, or add the file"}
+}
+
+func noContext(dir string) *driver.Error {
+	return &driver.Error{Op: "spec/build/context", Pointer: "/build/context", Detail: fmt.Sprintf("the source has no directory %q", dir),
+		Fix: "correct the path, which is relative to the root of the repository"}
+}
+
+// contextDir returns the build context's path on disk.
+func (s *session) contextDir() string {
+	return filepath.Join(s.unit.SourceDir, s.spec.Build.files().context)
 }
 
 // common returns the options for both builders. The labels record the origin, which is checked before the image is copied.
@@ -198,7 +218,7 @@ func (s *session) buildLayout(ctx context.Context, file, version, inspected stri
 	if rewritesTimes(inspected) {
 		output += "rewrite-timestamp=true,"
 	}
-	args = append(args, "--output", output+"dest="+archive, "--file", file, s.unit.SourceDir)
+	args = append(args, "--output", output+"dest="+archive, "--file", file, s.contextDir())
 	c := s.command("docker buildx build", "docker", args...)
 	c.Env = slices.Concat(c.Env, []string{fmt.Sprintf("SOURCE_DATE_EPOCH=%d",
 		s.sourceTime().Unix())}) // buildx passes it as a build argument
@@ -215,7 +235,7 @@ func (s *session) buildLayout(ctx context.Context, file, version, inspected stri
 // buildInEngine runs docker build and exports the image. The tagged image stays in the engine as a cache.
 func (s *session) buildInEngine(ctx context.Context, file string) (*image, error) {
 	c := s.command("docker build", "docker", append(append([]string{"build"}, s.common(false)...), "--file", file, "--tag",
-		s.spec.Local, s.unit.SourceDir)...)
+		s.spec.Local, s.contextDir())...)
 	err := s.runBuild(ctx, c)
 	for again := 0; again < 5 && lostSibling(err) && ctx.Err() == nil; again++ {
 		_, _ = fmt.Fprintln(s.unit.Log, "An image was removed from the engine during the build; building again.")

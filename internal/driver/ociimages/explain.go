@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -19,7 +20,10 @@ import (
 // runBuild runs a build. Its error starts with the first error line, because the last lines are often only consequences.
 func (s *session) runBuild(ctx context.Context, c driver.Command) error {
 	first := &firstError{to: c.Log}
-	c.Log = first
+	c.Log, c.Env = first, slices.Concat(c.Env, s.settings.variables())
+	if _, chosen := driver.Lookup(c.Env, "DOCKER_BUILDKIT"); !chosen && len(s.settings.Secrets) > 0 {
+		c.Env = append(c.Env, "DOCKER_BUILDKIT=1") // before Docker 23, the default builder has no secrets
+	}
 	err := c.Run(ctx)
 	var e *driver.Error
 	if errors.As(err, &e) && first.line != "" && !strings.Contains(e.Detail, first.line) {
@@ -64,12 +68,12 @@ func (s *session) explainBuild(err error) error {
 			e.Fix = known.fix
 		}
 	}
-	if missing := missingFile.FindStringSubmatch(e.Detail); missing != nil {
+	if missing := missingFile.FindStringSubmatch(e.Detail); missing != nil && s.spec.Build.Context == "" {
 		name := strings.TrimPrefix(cmp.Or(missing[1], missing[2]), "/")
 		for _, dir := range []string{s.spec.Source.Path, path.Dir(s.spec.Build.Dockerfile)} {
 			if _, err := os.Stat(filepath.Join(s.unit.SourceDir, dir, name)); err == nil && path.Clean(dir) != "." {
-				e.Fix = fmt.Sprintf("the build context is the root of the repository: write %s in place of %s in %s",
-					path.Join(dir, name), name, s.spec.Build.Dockerfile)
+				e.Fix = fmt.Sprintf("the build context is the root of the repository: write %s in place of %s in %s, or set build.context: %s",
+					path.Join(dir, name), name, s.spec.Build.Dockerfile, path.Clean(dir))
 			}
 		}
 	}

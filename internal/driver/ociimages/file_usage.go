@@ -2,8 +2,11 @@ package ociimages
 
 import (
 	"bytes"
+	"cmp"
 	"io/fs"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/moby/patternmatcher"
 	"github.com/moby/patternmatcher/ignorefile"
@@ -12,11 +15,12 @@ import (
 )
 
 // fileUsage describes a build. Docker reads the whole context, but only the paths that the Dockerfile copies matter.
-func fileUsage(tree fs.FS, dockerfile string) driver.FileUsage {
-	text, _ := fs.ReadFile(tree, dockerfile) // the build reports a missing or invalid Dockerfile
-	r, _ := readRecipe(text)
-	ignored := ignoreRules(tree, dockerfile)
-	return driver.FileUsage{Incidental: []string{"."}, Needs: func(file driver.LocalFile) driver.Need {
+func fileUsage(tree driver.Tree, files buildFiles) driver.FileUsage {
+	r, _ := files.recipe(tree) // the build reports a missing or invalid Dockerfile
+	ignored := ignoreRules(tree, files)
+	context, _ := tree.Real(files.context)
+	incidental := append(files.companions(), files.dockerfile, files.context, cmp.Or(context, files.context))
+	return driver.FileUsage{Incidental: incidental, Needs: func(file driver.LocalFile) driver.Need {
 		switch {
 		case ignored(file.Path):
 			return driver.Unneeded
@@ -35,14 +39,14 @@ func copies(pattern string, file driver.LocalFile) bool {
 }
 
 // ignoreRules returns a test for the paths that .dockerignore keeps out of the context.
-func ignoreRules(tree fs.FS, dockerfile string) func(string) bool {
-	text, err := fs.ReadFile(tree, dockerfile+".dockerignore")
+func ignoreRules(tree fs.FS, files buildFiles) func(string) bool {
+	text, err := fs.ReadFile(tree, files.dockerfile+".dockerignore")
 	if err != nil {
-		text, _ = fs.ReadFile(tree, ".dockerignore") // it is optional
+		text, _ = fs.ReadFile(tree, path.Join(files.context, ".dockerignore")) // it is optional
 	}
 	patterns, _ := ignorefile.ReadAll(bytes.NewReader(text)) // the build reports invalid rules
 	return func(name string) bool {
-		ignored, err := patternmatcher.MatchesOrParentMatches(name, patterns)
+		ignored, err := patternmatcher.MatchesOrParentMatches(strings.TrimPrefix(name, files.context+"/"), patterns)
 		return err == nil && ignored
 	}
 }

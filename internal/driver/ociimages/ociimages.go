@@ -81,6 +81,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	s := d.open(u, spec)
+	if spec.pending("/build") || spec.pending("/publish") {
+		return s.planPending(), nil
+	}
 	notes, bases, err := s.readSource()
 	if err != nil {
 		return driver.Plan{}, err
@@ -93,9 +96,10 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err := errors.Join(agree(found), s.checkRecorded(found)); err != nil {
 		return driver.Plan{}, err
 	}
-	p := planOf(spec, found)
+	p := planOf(spec, found, s.reusable(ctx, found))
+	p.addTags(s.staleTags(ctx, found, s.tags()))
 	if p.build {
-		if _, err := s.dockerfile(); err != nil {
+		if _, err := s.prepare(ctx); err != nil {
 			return driver.Plan{}, err
 		}
 	}
@@ -153,7 +157,10 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.checkSigned(ctx, found); err != nil {
 		return driver.Result{}, err
 	}
-	changes := planOf(spec, found).changes
+	p := planOf(spec, found, nil)
+	stale := s.staleTags(ctx, found, s.tags())
+	p.addTags(stale)
+	changes := p.changes
 	if err := u.BeginChange(ctx, driver.Change{Step: "publish the images", Planned: changes}); err != nil {
 		return driver.Result{}, err
 	}
@@ -161,6 +168,10 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	if err := agree(found); err != nil {
+		return driver.Result{}, err
+	}
+	warnings, err := s.moveTags(ctx, stale)
+	if err != nil {
 		return driver.Result{}, err
 	}
 	var images containers
@@ -174,6 +185,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		Result:    document.NewMap(),
 		Artifacts: map[string]*document.Node{"containers": document.From(images)},
 		Changes:   changes,
+		Warnings:  warnings,
 	}, nil
 }
 

@@ -15,8 +15,12 @@ type planned struct {
 	build bool
 }
 
-func planOf(spec spec, found []lookup) planned {
-	source, lacking := existing(found), false
+// planOf plans a copy of source, if it is not nil and no target has the image.
+func planOf(spec spec, found []lookup, source *pin) planned {
+	if from := existing(found); from != nil {
+		source = &pin{from.target.Repository, from.digest}
+	}
+	lacking := false
 	var lines []string
 	p := planned{}
 	add := func(address, line string) {
@@ -32,7 +36,7 @@ func planOf(spec spec, found []lookup) planned {
 			add(name, fmt.Sprintf("  push %s, unless it exists: it could not be looked up (%s)", name, f.err))
 		case f.digest == "" && source != nil:
 			lacking = true
-			add(name, fmt.Sprintf("  copy %s to %s", source.target.Repository.At(source.digest), name))
+			add(name, fmt.Sprintf("  copy %s to %s", source, name))
 		case f.digest == "":
 			lacking = true
 			add(name, "  push "+name)
@@ -50,6 +54,28 @@ func planOf(spec spec, found []lookup) planned {
 	}
 	p.text = first + "\n" + strings.Join(lines, "\n") + "\n"
 	return p
+}
+
+func (p *planned) addTags(stale []staleTag) {
+	for _, t := range stale {
+		change := driver.ResourceChange{Address: t.String(), Action: "create"}
+		if t.digest == "" {
+			p.changes.Create++
+		} else {
+			change.Action = "update"
+			p.changes.Update++
+		}
+		p.changes.Resources = append(p.changes.Resources, change)
+		p.text += "  tag " + t.String() + "\n"
+	}
+}
+
+// planPending is the plan of a Unit with values that are known only after another Unit's apply.
+func (s *session) planPending() driver.Plan {
+	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
+	s.logf(text)
+	return driver.Plan{Text: text + "\n", Changes: driver.Changes{Create: 1,
+		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
 }
 
 // existing is the first registry that has the image, nil when none has.

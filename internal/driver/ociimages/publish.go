@@ -78,9 +78,6 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 			return err
 		}
 		f.digest = digest
-		if err := s.tagMore(ctx, i, f.target.Repository); err != nil {
-			return err
-		}
 		s.logf("PUSHED  %s", f.target.Repository.At(f.digest))
 	}
 	for _, l := range s.spec.Locals {
@@ -117,8 +114,12 @@ func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 		s.logf("GONE    %s, which was recorded, is in the registry no more", f.target.Repository.At(f.recorded))
 	}
 	if !s.unit.Rebuild {
-		if i, err := s.fromEarlier(ctx); i != nil || err != nil {
-			return i, err
+		if from := s.reusable(ctx, found); from != nil {
+			s.logf("SAME    only the targets or tags changed since %s was built", from)
+			if err := s.sign(ctx, from.repository, from.digest, true); err != nil {
+				return nil, err
+			}
+			return s.copyOf(ctx, from.repository, from.digest)
 		}
 	}
 	if err := errors.Join(s.checkAttest(), s.checkPush(ctx, found)); err != nil {
@@ -147,10 +148,19 @@ func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 	return i, s.checkRebuilt(found, i)
 }
 
-// fromEarlier is the image of an older document that differs only in where the image goes, nil when no registry has one.
-func (s *session) fromEarlier(ctx context.Context) (*image, error) {
-	if s.unit.Earlier == nil {
-		return nil, nil
+// A pin is an image in a repository.
+type pin struct {
+	repository registry.Repository
+	digest     string
+}
+
+func (p pin) String() string { return p.repository.At(p.digest) }
+
+// reusable returns the image of an older document that differs only in targets and tags. It returns nil if no registry has one, or
+// if a target has the image already.
+func (s *session) reusable(ctx context.Context, found []lookup) *pin {
+	if s.unit.Earlier == nil || existing(found) != nil {
+		return nil
 	}
 	for _, f := range document.As[containers](s.unit.Earlier(ctx)["containers"]).Images {
 		text, digest, ok := strings.Cut(f.Value.URI, "@")
@@ -159,23 +169,8 @@ func (s *session) fromEarlier(ctx context.Context) (*image, error) {
 			continue
 		}
 		if there, err := s.access.HeadDigest(ctx, r, digest); err == nil && there {
-			s.logf("SAME    only the targets changed since %s was built", r.At(digest))
-			if err := s.sign(ctx, r, digest, true); err != nil {
-				return nil, err
-			}
-			return s.copyOf(ctx, r, digest)
+			return &pin{r, digest}
 		}
-	}
-	return nil, nil
-}
-
-// tagMore adds the extra tags of the build settings.
-func (s *session) tagMore(ctx context.Context, i *image, r registry.Repository) error {
-	for _, tag := range s.settings.Tags {
-		if err := remote.Tag(r.Tag(tag), i.content, s.access.Remote(ctx, r)...); err != nil {
-			return s.access.Error("tag "+r.Tagged(tag), r, err)
-		}
-		s.logf("TAG     %s", r.Tagged(tag))
 	}
 	return nil
 }

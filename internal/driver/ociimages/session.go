@@ -53,7 +53,8 @@ func (s *session) readSource() (notes, bases []string, err error) {
 	if s.settings, err = readSettings(root.FS(), path.Clean(s.spec.Build.Dockerfile)); err != nil {
 		return nil, nil, err
 	}
-	notes, bases = recipeNotes(s.spec.Source, path.Clean(s.spec.Build.Dockerfile), root.FS())
+	s.settings = s.settings.with(&s.spec, s.unit.Secrets)
+	notes, bases = recipeNotes(s.spec.Source, s.spec.Build.files(), root.FS())
 	return notes, bases, nil
 }
 

@@ -1,6 +1,7 @@
 package ociimages
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,7 +30,35 @@ type settings struct {
 	Tags []string
 }
 
-type secret struct{ id, variable string }
+// A secret reaches Docker in an environment variable. For a secret of the Unit, value is set and the job lacks the variable.
+type secret struct {
+	id, variable string
+	value        *driver.Secret
+}
+
+// with adds the settings of the Unit, which take precedence over those of the file.
+func (s settings) with(unit *spec, values driver.Secrets) settings {
+	for _, arg := range unit.arguments() {
+		name, _, _ := strings.Cut(arg, "=")
+		s.Args = append(slices.DeleteFunc(s.Args, func(other string) bool { return strings.HasPrefix(other, name+"=") }), arg)
+	}
+	s.Target = cmp.Or(unit.Build.Target, s.Target)
+	for i, f := range unit.Build.Secrets {
+		s.Secrets = append(slices.DeleteFunc(s.Secrets, func(other secret) bool { return other.id == f.Name }),
+			secret{f.Name, fmt.Sprintf("GITOPSCTR_BUILD_SECRET_%d", i), new(values[f.Value])})
+	}
+	return s
+}
+
+// variables returns the environment variables that pass the Unit's secrets to the build, and to no other tool.
+func (s settings) variables() (env []string) {
+	for _, secret := range s.Secrets {
+		if secret.value != nil {
+			env = append(env, secret.variable+"="+secret.value.Text())
+		}
+	}
+	return env
+}
 
 var (
 	argumentName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -69,7 +98,7 @@ func (s *settings) set(f document.Field) error {
 	case "args":
 		return eachPair(f.Value, argumentName, func(name, value string) { s.Args = append(s.Args, name+"="+value) })
 	case "secrets":
-		return eachPair(f.Value, secretName, func(id, variable string) { s.Secrets = append(s.Secrets, secret{id, variable}) })
+		return eachPair(f.Value, secretName, func(id, variable string) { s.Secrets = append(s.Secrets, secret{id: id, variable: variable}) })
 	case "target":
 		if s.Target = f.Value.Str(); s.Target == "" || strings.HasPrefix(s.Target, "-") {
 			return errors.New("names no stage")
@@ -86,8 +115,8 @@ func (s *settings) set(f document.Field) error {
 			return err
 		}
 		for _, tag := range s.Tags {
-			if !tagName.MatchString(tag) || strings.HasPrefix(tag, "input-") || strings.HasPrefix(tag, "digest-") {
-				return fmt.Errorf("%q cannot be a tag; those that begin with input- and digest- are gitopsctr's own", tag)
+			if err := checkTag(tag); err != nil {
+				return err
 			}
 		}
 		return nil
@@ -180,6 +209,9 @@ func (s settings) text() string {
 // redactSecrets redacts the build secrets, and fails if one is missing.
 func (s *session) redactSecrets(given settings) error {
 	for _, secret := range given.Secrets {
+		if secret.value != nil {
+			continue // the controller has resolved and redacted it
+		}
 		value, ok := driver.Lookup(s.env(), secret.variable)
 		if !ok {
 			return &driver.Error{Op: "give the build the secret " + secret.id,

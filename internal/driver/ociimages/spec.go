@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
@@ -16,17 +15,16 @@ import (
 
 // A spec is the spec of an OciImages Unit (docs/spec/g-drivers.md, section 3.1).
 type spec struct {
-	Source resource.Source `json:"source"`
-	Build  *struct {
-		// Dockerfile is relative to the repository root, which is also the build context.
-		Dockerfile string `json:"dockerfile"`
-		Platform   string `json:"platform"`
-	} `json:"build"`
+	Source  resource.Source `json:"source"`
+	Build   *buildSpec      `json:"build"`
 	Publish *struct {
 		Targets     document.Table[targetSpec]  `json:"targets"`
 		Credentials registry.CredentialProvider `json:"credentialProvider"`
+		Tags        []string                    `json:"tags"`
 	} `json:"publish"`
 
+	// node is the spec as it was decoded.
+	node *document.Node
 	// Tag names the image in registries, and Local in the engine and in local clusters. parseSpec sets them.
 	Tag, Local string
 	// Registries and Locals are the parsed targets in document order. check sets them.
@@ -76,9 +74,23 @@ func (t localTarget) String() string {
 	return "kind cluster " + t.Cluster
 }
 
+func decodeSpec(n *document.Node) spec {
+	s := document.As[spec](n)
+	if s.node = n; s.Build != nil && s.Build.Platform == "" {
+		s.Build.Platform = strings.Join(s.Build.Platforms, ",")
+	}
+	return s
+}
+
+// pending reports whether the value at a pointer is still a reference, or stands for one in a plan.
+func (s *spec) pending(pointer string) bool {
+	n, _ := s.node.At(pointer) // nil if absent
+	return resource.HasReferences(n) || n != nil && len(expression.Placeholders(n)) > 0
+}
+
 // parseSpec returns the spec of a Unit that can be built.
 func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
-	s = document.As[spec](u.Spec)
+	s = decodeSpec(u.Spec)
 	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
 	case err != nil:
 		return s, err
@@ -86,6 +98,10 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 		return s, driver.Invalid("/build", "is missing", "add build with dockerfile and platform")
 	case s.Publish == nil:
 		return s, driver.Invalid("/publish", "is missing", "add publish with targets")
+	}
+	// The input hash covers neither the values of references nor the commit.
+	if args := s.arguments(); len(args) > 0 {
+		s.Tag += "-" + document.SHA256Hex([]byte(strings.Join(args, "\x00")))[:16]
 	}
 	s.Local = u.Name + ":" + strings.TrimPrefix(s.Tag, "input-")
 	err = s.check()
@@ -97,30 +113,11 @@ func (s *spec) check() error {
 	if err := s.checkBuild(); err != nil || s.Publish == nil {
 		return err
 	}
+	if err := s.checkTags(); err != nil {
+		return err
+	}
 	return s.parseTargets()
 }
-
-func (s *spec) checkBuild() error {
-	switch {
-	case s.Build == nil:
-		return nil
-	case !filepath.IsLocal(s.Build.Dockerfile):
-		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q is outside the repository", s.Build.Dockerfile),
-			"give the path of the Dockerfile, relative to the root of the repository")
-	case s.Build.Platform == "":
-		return driver.Invalid("/build/platform", "is empty", "name the platform of the image, for example linux/amd64")
-	}
-	for platform := range strings.SplitSeq(s.Build.Platform, ",") {
-		if !platformPattern.MatchString(platform) {
-			return driver.Invalid("/build/platform", fmt.Sprintf("%q is not a platform", platform),
-				"write OS/ARCHITECTURE, for example linux/amd64; several, separated by commas, need docker buildx")
-		}
-	}
-	return nil
-}
-
-// platformPattern matches an operating system, an architecture, or both with an optional variant.
-var platformPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]+(\([a-zA-Z0-9_.-]+\))?(/[a-zA-Z0-9_.-]+){0,2}$`)
 
 func (s *spec) parseTargets() error {
 	if len(s.Publish.Targets) == 0 {
@@ -133,6 +130,9 @@ func (s *spec) parseTargets() error {
 		}
 		switch kind := f.Value.Type; kind {
 		case "registry":
+			if s.pending(at + "/repository") {
+				continue
+			}
 			r, err := registry.ParseRepository(f.Value.Repository)
 			if err != nil {
 				return driver.Invalid(at+"/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
@@ -158,7 +158,7 @@ func (s *spec) parseTargets() error {
 		return driver.Invalid("/build/platform", fmt.Sprintf("%s are several platforms, but the %s takes an image for one", s.Build.Platform, s.Locals[0]),
 			"name one platform, or publish to local clusters with another Unit")
 	}
-	if s.Publish.Credentials.ECR() && len(s.Registries) == 0 {
+	if s.Publish.Credentials.ECR() && len(s.Locals) == len(s.Publish.Targets) {
 		return driver.Invalid("/publish/credentialProvider", "has no registry to log in to", "remove it, or add a registry target")
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 
 var _ driver.Verifier = (*Driver)(nil)
 
-// Verify checks that the tag in every registry has the recorded digest. It warns that local clusters are not checked.
+// Verify checks that the tags in every registry have the recorded digest. It warns that local clusters are not checked.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -20,8 +20,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	found := s.lookupAll(ctx)
 	drift := driver.Drift{}
 	var text strings.Builder
-	differ := func(f lookup, action, format string, args ...any) {
-		name := f.target.Repository.Tagged(spec.Tag)
+	differ := func(name, action, format string, args ...any) {
 		drift.Drifted = true
 		drift.Changes.Resources = append(drift.Changes.Resources, driver.ResourceChange{Address: name, Action: action})
 		line := fmt.Sprintf(format, args...)
@@ -35,10 +34,22 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 			return driver.Drift{}, f.err
 		case f.digest == "":
 			drift.Changes.Create++
-			differ(f, "create", "%s is gone", name)
+			differ(name, "create", "%s is gone", name)
 		case f.recorded != "" && f.digest != f.recorded:
 			drift.Changes.Update++
-			differ(f, "update", "%s is %s, but %s was recorded", name, f.digest, f.recorded)
+			differ(name, "update", "%s is %s, but %s was recorded", name, f.digest, f.recorded)
+		}
+	}
+	for _, t := range s.staleTags(ctx, found, spec.tags()) { // not those of the settings file, which environments may share
+		switch {
+		case t.err != nil:
+			return driver.Drift{}, t.err
+		case t.digest == "":
+			drift.Changes.Create++
+			differ(t.String(), "create", "%s is gone", t)
+		case t.in.digest != "":
+			drift.Changes.Update++
+			differ(t.String(), "update", "%s is %s, not %s", t, t.digest, t.in.digest)
 		}
 	}
 	for _, l := range spec.Locals {

@@ -114,12 +114,27 @@ func (c *Checkout) Close() {
 	c.suggestExclusions(read)
 }
 
-// Prepare makes the checkout ready for the driver.
+// Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
 	u.Unlike = c.index.Unlike
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
+	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
+		return c.prepare(ctx, *u)
+	}
+	done := false
+	u.Prepare = func(ctx context.Context) error {
+		if done {
+			return nil
+		}
+		done = true
+		return c.prepare(ctx, *u)
+	}
+	return nil
+}
+
+func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
-		err := c.runPrepare(ctx, *u, scripts)
+		err := c.runPrepare(ctx, u, scripts)
 		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))

@@ -1,0 +1,131 @@
+package ociimages
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A buildSpec is spec.build. Its paths are relative to the repository root.
+type buildSpec struct {
+	Dockerfile string `json:"dockerfile"`
+	// Platform is a comma-separated list. decodeSpec fills it in from Platforms.
+	Platform  string                                `json:"platform"`
+	Platforms []string                              `json:"platforms"`
+	Context   string                                `json:"context"`
+	Target    string                                `json:"target"`
+	Args      *document.Node                        `json:"args"`
+	Secrets   document.Table[resource.SecretSource] `json:"secrets"`
+}
+
+// arguments returns build.args as NAME=VALUE.
+func (s *spec) arguments() (args []string) {
+	for _, f := range s.Build.Args.Fields() {
+		value := s.withRevision(f.Value.Str())
+		if f.Value.Kind != document.String {
+			value = string(document.CanonicalJSON(f.Value))
+		}
+		args = append(args, f.Key+"="+value)
+	}
+	return args
+}
+
+// shortRevision is the number of digits that Git, GitHub and docker/metadata-action show.
+const shortRevision = 7
+
+// withRevision replaces the placeholders for the pinned commit.
+func (s *spec) withRevision(text string) string {
+	revision := s.Source.Revision
+	if revision == "" { // an authored Unit
+		revision = strings.Repeat("0", 40)
+	}
+	return strings.NewReplacer("{revision}", revision, "{shortRevision}", revision[:min(shortRevision, len(revision))]).Replace(text)
+}
+
+func (s *spec) missingPlatform() *driver.Error {
+	if s.Build == nil || len(s.Build.Platforms) > 0 || !s.node.Path("build", "platform").IsNull() {
+		return nil
+	}
+	return &driver.Error{Op: "spec/build", Pointer: "/build", Detail: `missing field "platform"`, Fix: "add it, for example linux/amd64"}
+}
+
+// platformPattern matches an operating system, an architecture, or both with an optional variant.
+var platformPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]+(\([a-zA-Z0-9_.-]+\))?(/[a-zA-Z0-9_.-]+){0,2}$`)
+
+func (s *spec) checkBuild() error {
+	b, platformField := s.Build, "/build/platform"
+	switch {
+	case b == nil:
+		return nil
+	case !filepath.IsLocal(b.Dockerfile):
+		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q is outside the repository", b.Dockerfile),
+			"give the path of the Dockerfile, relative to the root of the repository")
+	case b.Platform == "":
+		return driver.Invalid(platformField, "is empty", "name the platform of the image, for example linux/amd64")
+	case len(b.Platforms) > 0 && !s.node.Path("build", "platform").IsNull():
+		return driver.Invalid("/build/platforms", "cannot be used together with platform", "keep one of them")
+	case len(b.Platforms) > 0:
+		platformField = "/build/platforms"
+	}
+	for platform := range strings.SplitSeq(b.Platform, ",") {
+		if !platformPattern.MatchString(platform) {
+			return driver.Invalid(platformField, fmt.Sprintf("%q is not a platform", platform),
+				"write OS/ARCHITECTURE, for example linux/amd64; several, separated by commas, need docker buildx")
+		}
+	}
+	return s.checkValues()
+}
+
+func (s *spec) checkValues() error {
+	if strings.HasPrefix(s.Build.Target, "-") {
+		return driver.Invalid("/build/target", fmt.Sprintf("%q is not the name of a stage", s.Build.Target), "use the name after AS in the Dockerfile")
+	}
+	for _, f := range s.Build.Args.Fields() {
+		at := "/build/args/" + document.PointerToken(f.Key)
+		switch kind := f.Value.Kind; {
+		case !argumentName.MatchString(f.Key):
+			return driver.Invalid(at, fmt.Sprintf("%q is not the name of an argument", f.Key), "use letters, digits and underscores")
+		case kind != document.String && kind != document.Int && kind != document.Bool && !s.pending(at):
+			return driver.Invalid(at, "is not a string, an integer or a boolean", "put it in quotes")
+		}
+	}
+	for _, f := range s.Build.Secrets {
+		if !secretName.MatchString(f.Name) {
+			return driver.Invalid("/build/secrets/"+document.PointerToken(f.Name), fmt.Sprintf("%q is not the ID of a secret", f.Name),
+				"use letters, digits, dots, dashes and underscores")
+		}
+	}
+	return nil
+}
+
+// buildFiles locates a build by clean paths from the repository root.
+type buildFiles struct{ dockerfile, context string }
+
+func (b *buildSpec) files() buildFiles {
+	return buildFiles{dockerfile: path.Clean(b.Dockerfile), context: path.Clean(b.Context)}
+}
+
+// companions lists the optional files that a build reads with the Dockerfile.
+func (f buildFiles) companions() []string {
+	return []string{f.dockerfile + settingsSuffix, f.dockerfile + ".dockerignore", path.Join(f.context, ".dockerignore")}
+}
+
+// recipe reads the Dockerfile. The paths that it copies are returned from the repository root.
+func (f buildFiles) recipe(tree fs.FS) (recipe, error) {
+	text, err := fs.ReadFile(tree, f.dockerfile)
+	if err != nil {
+		return recipe{}, err
+	}
+	r, err := readRecipe(text)
+	for i, m := range r.Taken {
+		r.Taken[i].Text = strings.TrimPrefix(path.Join("/", f.context, m.Text), "/")
+	}
+	return r, err
+}
