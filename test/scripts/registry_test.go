@@ -115,7 +115,7 @@ func cmdEngineName(ts *testscript.TestScript, neg bool, args []string) {
 	unique := strings.ToLower("script-" + rand.Text()[:12])
 	ts.Setenv(args[0], unique)
 	ts.Defer(func() {
-		out, err := exec.Command("docker", "image", "ls", "--quiet", unique).Output()
+		out, err := exec.Command("docker", "image", "ls", "--quiet", unique+"*").Output()
 		if ids := strings.Fields(string(out)); err == nil && len(ids) > 0 {
 			slices.Sort(ids)
 			err = exec.Command("docker", append([]string{"image", "rm", "--force"}, slices.Compact(ids)...)...).Run()

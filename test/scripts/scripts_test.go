@@ -88,6 +88,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			"forge-answer": cmdForgeAnswer,
 			"pulls":        cmdPulls,
 			"engine-name":  cmdEngineName,
+			"image-files":  cmdImageFiles,
 			"http-backend": cmdHTTPBackend,
 			"page":         cmdPage,
 			"conforms":     cmdConforms,

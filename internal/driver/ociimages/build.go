@@ -215,13 +215,18 @@ func (s *session) buildLayout(ctx context.Context, file, version, inspected stri
 		args = append(args, "--provenance=false", "--sbom=false") // older ones make none and refuse the flags
 	}
 	output := "type=oci,"
+	// buildx passes SOURCE_DATE_EPOCH as a build argument, and a new value invalidates the cache from the first WORKDIR on. The
+	// commit's time therefore goes only to the exporter.
+	epoch := s.jobTime(fixedTime)
 	if rewritesTimes(inspected) {
 		output += "rewrite-timestamp=true,"
+		if !s.sourceTime().Equal(epoch) {
+			output += fmt.Sprintf("source-date-epoch=%d,", s.sourceTime().Unix())
+		}
 	}
 	args = append(args, "--output", output+"dest="+archive, "--file", file, s.contextDir())
 	c := s.command("docker buildx build", "docker", args...)
-	c.Env = slices.Concat(c.Env, []string{fmt.Sprintf("SOURCE_DATE_EPOCH=%d",
-		s.sourceTime().Unix())}) // buildx passes it as a build argument
+	c.Env = slices.Concat(c.Env, []string{fmt.Sprintf("SOURCE_DATE_EPOCH=%d", epoch.Unix())})
 	if err := s.runBuild(ctx, c); err != nil {
 		return nil, err
 	}

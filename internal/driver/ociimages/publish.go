@@ -125,7 +125,7 @@ func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
 	if err := errors.Join(s.checkAttest(), s.checkPush(ctx, found)); err != nil {
 		return nil, err
 	}
-	i, err := s.build(ctx)
+	i, err := s.buildRecorded(ctx, found)
 	if err != nil || s.unit.Rebuild {
 		return i, err
 	}

@@ -1,7 +1,10 @@
 package ociimages
 
 import (
+	"context"
 	"fmt"
+	"os"
+	"slices"
 	"strconv"
 	"time"
 
@@ -11,16 +14,46 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// buildTime is the fixed creation time of images, which makes builds reproducible. It equals the file times of a checkout.
-var buildTime = time.Unix(315619200, 0).UTC()
+// fixedTime is the date that older releases gave to every image.
+var fixedTime = time.Unix(315619200, 0).UTC()
 
-// sourceTime returns the job's SOURCE_DATE_EPOCH, or buildTime.
-func (s *session) sourceTime() time.Time {
+// jobTime returns the job's SOURCE_DATE_EPOCH, or else fallback.
+func (s *session) jobTime(fallback time.Time) time.Time {
 	text, _ := driver.Lookup(s.env(), "SOURCE_DATE_EPOCH")
 	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return time.Unix(seconds, 0).UTC()
 	}
-	return buildTime
+	return fallback
+}
+
+// sourceTime returns the latest time that the image may contain. It is that of the pinned commit, which is the same in every
+// build of a release, and later in the next.
+func (s *session) sourceTime() time.Time {
+	return s.jobTime(time.Unix(max(s.unit.SourceTime.Unix(), fixedTime.Unix()), 0).UTC())
+}
+
+// buildRecorded builds the image. If that does not reproduce a recorded one, it tries the date that an older release would have used.
+func (s *session) buildRecorded(ctx context.Context, found []lookup) (*image, error) {
+	built, err := s.build(ctx)
+	if err != nil || s.unit.Rebuild || reproduces(built, found) || s.sourceTime().Equal(s.jobTime(fixedTime)) {
+		return built, err
+	}
+	older := *s
+	older.unit.SourceTime, older.unit.TempDir = fixedTime, s.temp("older")
+	if err := os.Mkdir(older.unit.TempDir, 0o700); err != nil {
+		return nil, &driver.Error{Op: "make a work directory", Detail: err.Error(), Err: err}
+	}
+	s.logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
+	if again, err := older.build(ctx); err == nil && reproduces(again, found) {
+		s.unit.TempDir = older.unit.TempDir // it has the image's files
+		return again, nil
+	}
+	return built, nil
+}
+
+func reproduces(i *image, found []lookup) bool {
+	digest, err := i.digest()
+	return err == nil && !slices.ContainsFunc(found, func(f lookup) bool { return f.recorded != "" && f.recorded != digest })
 }
 
 // timeless removes the timestamps and container IDs that differ between builds.

@@ -16,14 +16,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// FileTime is the Unix modification time of everything in a checkout (1980-01-02, UTC). A fixed time makes builds
-// reproducible. It is not the epoch because zip archives cannot represent dates before 1980, in any time zone.
-const FileTime int64 = 315619200
-
-// unreadTime is the access time of a file that no tool has read. It is before FileTime, because file systems with relatime
-// update an access time only if it is older than the modification time.
-const unreadTime = FileTime - 2
-
 // A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
 // does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat. Between Units of one revision,
 // a watcher saves even that.
@@ -33,6 +25,8 @@ type checkout struct {
 	dir string
 	// externalLinks keeps symbolic links that lead out of the tree. Otherwise they are omitted.
 	externalLinks bool
+	// date is Request.Date.
+	date time.Time
 	// omitted holds the paths that are left out, with everything below them.
 	omitted map[string]bool
 
@@ -120,8 +114,8 @@ func (c *checkout) touch(paths ...string) {
 
 // configure sets the options of the next reset.
 func (c *checkout) configure(r Request) {
-	if c.externalLinks != r.ExternalLinks {
-		c.externalLinks, c.current = r.ExternalLinks, nil
+	if c.externalLinks != r.ExternalLinks || !c.date.Equal(r.Date) {
+		c.externalLinks, c.date, c.current = r.ExternalLinks, r.Date, nil
 	}
 	omitted := make(map[string]bool, len(r.Omit))
 	for _, name := range r.Omit {
@@ -169,7 +163,7 @@ func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name 
 	} else {
 		err = c.resetEntry(ctx, x, dir, handle, namedEntry{base, parent.child(base)})
 	}
-	return errors.Join(err, setFileTime(handle, "."))
+	return errors.Join(err, c.setTimes(handle, ".", File{}))
 }
 
 func (c *checkout) resetEntry(ctx context.Context, x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
@@ -213,7 +207,7 @@ func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name
 			return fmt.Errorf("%s: %w", child.name, err)
 		}
 	}
-	return setFileTime(handle, ".") // last, because every new entry changes it
+	return c.setTimes(handle, ".", File{}) // last, because every new entry changes it
 }
 
 func (c *checkout) removeUntracked(dir *os.Root, handle *os.File, e *entry) error {
@@ -256,7 +250,7 @@ func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link named
 			return err
 		}
 	}
-	return setFileTime(handle, link.name)
+	return c.setTimes(handle, link.name, link.file)
 }
 
 func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
@@ -264,7 +258,7 @@ func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEnt
 	info, err := dir.Lstat(m.name)
 	sameStatus := err == nil && last.file == m.file && equalStatus(last.info, info)
 	intact := sameStatus && m.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt)
-	if intact && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
+	if intact && info.ModTime().Equal(c.modTime(m.file)) && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
 		return nil
 	}
 	if !intact {
@@ -278,7 +272,7 @@ func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEnt
 			}
 		}
 	}
-	if err := setFileTime(handle, m.name); err != nil {
+	if err := c.setTimes(handle, m.name, m.file); err != nil {
 		return err
 	}
 	if info, err = dir.Lstat(m.name); err != nil {
@@ -314,12 +308,4 @@ func replaceFile(dir *os.Root, m namedEntry, data []byte, exists bool) error {
 	}
 	_, err = f.Write(data)
 	return errors.Join(err, f.Chmod(perm), f.Close()) // Chmod overrides the umask
-}
-
-// setFileTime gives FileTime to an entry of an open directory, and marks it as unread. It does not follow links.
-func setFileTime(dir *os.File, name string) error {
-	if err := platform.SetTimes(dir, name, time.Unix(unreadTime, 0), time.Unix(FileTime, 0)); err != nil {
-		return &os.PathError{Op: "set the times of", Path: name, Err: err}
-	}
-	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
@@ -46,6 +47,8 @@ type Request struct {
 	// ExternalLinks keeps symbolic links that lead out of the tree, as Git does. It is for a directory that is sent to a builder,
 	// where such links have other targets. The caller must not follow them.
 	ExternalLinks bool
+	// Date, unless zero, replaces FileTime.
+	Date time.Time
 	// Omit lists paths to leave out, with everything below them.
 	Omit []string
 	// Holding is the number of checkouts that the caller already has. It keeps users from waiting for each other forever.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -32,13 +31,8 @@ func (c *Checkout) Reads() (files []string, observed bool) {
 }
 
 func (c *Checkout) wasRead(name string) bool {
-	last, written := c.files.written[name]
-	if !written {
-		return false
-	}
-	info, err := os.Lstat(filepath.Join(c.Dir(), name))
-	return err == nil && os.SameFile(info, last.info) && info.ModTime().Equal(last.info.ModTime()) &&
-		platform.AccessTime(info).After(platform.AccessTime(last.info))
+	info, unchanged := c.status(name)
+	return unchanged && platform.AccessTime(info).After(platform.AccessTime(c.files.written[name].info))
 }
 
 // probeAccessTimes reports whether reading a file in dir updates its access time. A mount with noatime does not.

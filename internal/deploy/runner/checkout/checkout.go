@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -54,6 +55,7 @@ type Checkout struct {
 	call    Call
 	index   *source.Index
 	files   *source.Checkout
+	date    time.Time
 
 	analysis driver.Analysis
 	usage    driver.FileUsage
@@ -70,12 +72,15 @@ func (s *Sources) Begin(ctx context.Context, call Call) (context.Context, *Check
 		return ctx, nil, err
 	}
 	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext}
-	if !request.ExternalLinks {
-		if err := index.CheckSource(call.Source.Path); err != nil {
-			return ctx, nil, err
-		}
+	if request.ExternalLinks {
+		request.Date, err = s.commitTime(ctx, call.Source.Revision)
+	} else {
+		err = index.CheckSource(call.Source.Path)
 	}
-	c := &Checkout{sources: s, call: call, index: index}
+	if err != nil {
+		return ctx, nil, err
+	}
+	c := &Checkout{sources: s, call: call, index: index, date: request.Date}
 	c.analysis = s.Drivers.Analyze(call.Kind, driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: call.Spec,
 		Tree: index.FileSystem()})
 	c.usage, c.inputs = c.analysis.Files(), inputsOf(index, call.Source, c.analysis.ExternalInputs())
@@ -84,6 +89,15 @@ func (s *Sources) Begin(ctx context.Context, call Call) (context.Context, *Check
 		return ctx, nil, err
 	}
 	return ctx, c, nil
+}
+
+// commitTime dates a build context. Web servers derive ETag and Last-Modified from file times, so a release needs a later one.
+func (s *Sources) commitTime(ctx context.Context, revision string) (time.Time, error) {
+	commit, err := s.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return commit.Time(), nil
 }
 
 // Whole returns a private copy of a revision with all its files and links, like a Git checkout.
@@ -116,7 +130,7 @@ func (c *Checkout) Close() {
 
 // Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike = c.index.Unlike
+	u.Unlike, u.SourceTime = c.index.Unlike, c.date
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
 		return c.prepare(ctx, *u)

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -89,11 +87,7 @@ func (c *Checkout) certainReads() *source.Paths {
 // replaced the checkout's.
 func (w worktree) converted(committed source.File) (file driver.LocalFile, differs bool) {
 	file, exists := w.file(committed.Path)
-	if !exists || file.Dir || committed.Symlink() || w.head() == nil {
-		return file, false
-	}
-	info, err := os.Lstat(filepath.Join(w.checkout.Dir(), file.Path))
-	if err != nil || info.ModTime().Unix() != source.FileTime {
+	if !exists || file.Dir || committed.Symlink() || w.head() == nil || !w.checkout.files.Unchanged(file.Path) {
 		return file, false
 	}
 	file.Converted = true
