@@ -70,6 +70,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
       # From npm to a page in a browser.
       - run: bash hack/frontend.sh -v
 

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -122,7 +123,7 @@ func (w *world) awsEnv() []string {
 	}
 }
 
-// npmEnv is what npm needs to reach its registry from here: its settings, proxies and certificates.
+// npmEnv is what the package managers need to reach their registry from here: its settings, proxies and certificates.
 func npmEnv() (env []string) {
 	settings := "npm_config_userconfig=" + filepath.Join(os.Getenv("HOME"), ".npmrc")
 	for _, entry := range os.Environ() {
@@ -130,7 +131,8 @@ func npmEnv() (env []string) {
 		lower := strings.ToLower(name)
 		if lower == "npm_config_userconfig" {
 			settings = entry
-		} else if strings.HasPrefix(lower, "npm_config_") || strings.HasPrefix(lower, "node_") || strings.HasSuffix(lower, "_proxy") || strings.HasPrefix(lower, "ssl_cert_") {
+		} else if strings.HasSuffix(lower, "_proxy") || slices.ContainsFunc([]string{"npm_config_", "node_", "yarn_", "corepack_", "ssl_cert_"},
+			func(prefix string) bool { return strings.HasPrefix(lower, prefix) }) {
 			env = append(env, entry)
 		}
 	}
