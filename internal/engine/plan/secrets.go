@@ -16,7 +16,7 @@ type outputFate int
 
 const (
 	outputStays outputFate = iota
-	// outputReread keeps its value, but the consumer runs because another output that is not recorded changes.
+	// outputReread keeps the value that the state has now, but the consumer runs because a new output generation starts.
 	outputReread
 	outputChanges
 )
@@ -36,6 +36,7 @@ func (p *planning) fateOf(source resource.OutputSource) outputFate {
 	if receipt == nil {
 		return outputChanges
 	}
+	attempt, _ := owner.Attempt(unit)
 	recorded, changes := receipt.Result.Get("outputs"), plan.result.Changes
 	planned := assumption{p}.result(producer).Get("outputs")
 	unlisted := changes.Outputs > len(changes.OutputNames) || plan.inexact != "" && changes.Any()
@@ -43,7 +44,9 @@ func (p *planning) fateOf(source resource.OutputSource) outputFate {
 	case recorded.Has(source.Name) && changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)),
 		!recorded.Has(source.Name) && (unlisted || slices.Contains(changes.OutputNames, source.Name)):
 		return outputChanges
-	case !recorded.Has(source.Name) && slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) }):
+	case recorded.Has(source.Name):
+	case slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) }),
+		attempt != nil && attempt.UnrecordedOutputs: // a failed run has changed the state already
 		return outputReread
 	}
 	return outputStays
