@@ -132,7 +132,7 @@ func (s *session) planTeardown(ctx context.Context) (driver.Plan, error) {
 
 // checkPlan refuses a plan that contradicts the Unit or the operator's request.
 func (s *session) checkPlan(ctx context.Context, p *plan) error {
-	return errors.Join(s.observer.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p))
+	return errors.Join(s.observer.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p), p.checkCiphertext())
 }
 
 // Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
