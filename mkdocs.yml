@@ -98,6 +98,7 @@ nav:
       - Commands: cli/gitopsctr.md
       - Drivers:
           - drivers/terraform.md
+          - drivers/helm.md
           - drivers/kubernetes.md
           - drivers/ociimages.md
           - drivers/vitebundle.md
@@ -110,6 +111,7 @@ nav:
           - fields/project.md
           - fields/environment.md
           - fields/terraform.md
+          - fields/helmrelease.md
           - fields/kubernetesmanifests.md
           - fields/ociimages.md
           - fields/viteocibundle.md
@@ -136,6 +138,7 @@ nav:
           - spec/f-promotion-git-action.md
           - spec/g-drivers.md
           - spec/h-inspection.md
+          - spec/helm-release.md
           - spec/command.md
           - spec/attempts.md
           - spec/deployments.md

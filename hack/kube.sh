@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the KubernetesManifests driver against etcd, kube-apiserver and kube-controller-manager on loopback, and compares it
+# Tests KubernetesManifests and HelmRelease against etcd, kube-apiserver and kube-controller-manager on loopback, and compares them
 # with kubectl, helm and kustomize. Arguments go to go test. The benchmark: bash hack/kube.sh -run '^$' -bench . -benchtime 5x
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -18,4 +18,4 @@ fi
 # The tests mostly wait for controllers, so more of them run at once than there are processors.
 # The skipped tests need no cluster, and hack/test.sh runs them.
 go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip '^TestReleases|^TestRollbackWithoutHold$' "$@"
-go test ./test/scripts -count=1 -run TestDriverContract/Kubernetes "$@"
+go test ./test/scripts -count=1 -run 'TestDriverContract/(Kubernetes|Helm)' "$@"

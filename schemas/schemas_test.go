@@ -23,8 +23,8 @@ func decode(t *testing.T, text string) any {
 func TestSchemas(t *testing.T) {
 	t.Parallel()
 	names := Names()
-	if len(names) != 29 {
-		t.Errorf("want 29 schemas, got %d", len(names))
+	if len(names) != 32 {
+		t.Errorf("want 32 schemas, got %d", len(names))
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {

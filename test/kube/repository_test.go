@@ -19,7 +19,13 @@ type repository struct {
 
 func newRepository(t *testing.T) *repository {
 	t.Helper()
-	r := &repository{cluster: newCluster(t), dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
+	return repositoryOn(newCluster(t))
+}
+
+func repositoryOn(c *cluster) *repository {
+	t := c.t
+	t.Helper()
+	r := &repository{cluster: c, dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
 	for _, name := range []string{"gitopsctr.yaml", "deployment/environments/dev/environment.yaml"} {
 		text, err := os.ReadFile("../../examples/kubernetes/" + name)
 		check(t, err)

@@ -33,6 +33,7 @@ var contractFixtures = map[string]contractFixture{
 	"OciImages":            {"retains", (*contractRun).registry},
 	"ViteOciBundle":        {"refuses", (*contractRun).registry},
 	"FrontendS3Cloudfront": {"removes", (*contractRun).bucket},
+	"HelmRelease":          {"removes", (*contractRun).cluster},
 	"KubernetesManifests":  {"removes", (*contractRun).cluster},
 }
 

@@ -123,6 +123,38 @@ spec:
   delivery: {mode: external, observer: {type: argocd, access: api, application: a, applicationNamespace: n, argocdContext: c, timeoutSeconds: 5}}
 `, `
 apiVersion: unit.gitopsctr.io/v1
+kind: HelmRelease
+metadata: {name: h}
+spec:
+  source: {path: values}
+  chart: {repository: 'oci://a/b', name: shop, version: {fromPromotion: {}}, digest: d}
+  releaseName: shop
+  namespace: shop
+  createNamespace: true
+  valuesFiles: [a.yaml]
+  values: {host: {fromReceipt: {unit: a}}}
+  secretValues: {/a/b: HIDDEN}
+  cluster: {server: {fromReceipt: {unit: a}}, certificateAuthority: c, exec: {command: aws, args: [a], env: {A: b}}}
+  wait: false
+  timeoutSeconds: 1
+  crds: upgrade
+`, `
+apiVersion: unit.gitopsctr.io/v1
+kind: HelmRelease
+metadata: {name: h, uid: d1-0123456789abcdef0123456789abcdef}
+spec: {source: null, releaseName: a, namespace: b, cluster: {kubeContext: c}, resolvedInputs: null}
+`, `
+apiVersion: gitopsctr.io/v1
+kind: Receipt
+metadata: {name: h}
+spec:
+  subject: {apiVersion: unit.gitopsctr.io/v1, kind: HelmRelease, name: h, qualifiedName: h}
+  desired: {unitBlob: 0123456789abcdef0123456789abcdef01234567}
+status:
+  controller: {}
+  result: {release: {name: a, namespace: b, revision: 1, chart: c, appVersion: '', secretValues: [/a]}}
+`, `
+apiVersion: unit.gitopsctr.io/v1
 kind: Command
 metadata: {name: c}
 spec:

@@ -81,8 +81,8 @@ func TestPublishedSchemas(t *testing.T) {
 		apis.Add(document.NewField(p.name(), document.NewString(path)))
 		want[path] = document.EncodeJSON(schemaFile(p))
 	}
-	if len(want) != 29 {
-		t.Errorf("want 29 schemas, got %d", len(want))
+	if len(want) != 32 {
+		t.Errorf("want 32 schemas, got %d", len(want))
 	}
 	want["index.json"] = document.EncodeJSON(document.NewMap(schemaOne, document.NewField("apis", apis)))
 	if *update {

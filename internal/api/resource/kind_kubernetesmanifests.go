@@ -14,13 +14,13 @@ var kubernetesManifests = UnitKind{
 			specSchemaField,
 			authoredSourceField(),
 			requiredField("materialize", kubernetesMaterialize(unitBindings, referenceOrText, unitReference.template()), "How the manifests are rendered."),
-			requiredField("delivery", kubernetesDelivery, "How the manifests reach the cluster."),
+			requiredField("delivery", kubernetesDelivery(authoredCluster), "How the manifests reach the cluster."),
 		),
 		desired: unitSpec("Kubernetes manifests that were rendered into the desired ref.",
 			specSchemaField,
 			desiredSourceField(),
 			requiredField("materialize", kubernetesMaterialize(materializedObject, anyText, anyValue), "How the manifests were rendered."),
-			requiredField("delivery", kubernetesDelivery, "How the manifests reach the cluster."),
+			requiredField("delivery", kubernetesDelivery(desiredCluster), "How the manifests reach the cluster."),
 			desiredInputsField(),
 			resolvedInputsField(),
 			optionalField("materialization", kubernetesMaterialization, "The rendered payload."),
@@ -40,6 +40,7 @@ var kubernetesManifests = UnitKind{
 	},
 	templates: []templatePlace{
 		{path: []string{"materialize", "values"}}, {path: []string{"materialize", "images"}}, {path: []string{"materialize", "patches"}},
+		{path: []string{"delivery", "cluster"}, typed: authoredCluster},
 	},
 	materializes: true,
 	publishedOnly: func(spec *document.Node) bool {
@@ -113,19 +114,12 @@ func kubernetesMaterialize(values, str, value *shape) *shape {
 	)
 }
 
-var (
-	kustomizeTarget = object("A selector of objects.",
-		omittedField("group", anyText, "API group."),
-		omittedField("version", anyText, "API version."),
-		omittedField("kind", anyText, "Kind."),
-		omittedField("name", anyText, "Name, as a regular expression."),
-		omittedField("namespace", anyText, "Namespace."),
-		omittedField("labelSelector", anyText, "Label selector."),
-		omittedField("annotationSelector", anyText, "Annotation selector."))
-	kubernetesDelivery = union("How the manifests reach the cluster.", "mode",
-		variant{"direct", object("Applied by gitopsctr.",
+// kubernetesDelivery takes the shape of a cluster, which accepts references in an authored Unit.
+func kubernetesDelivery(cluster *shape) *shape {
+	direct := func(where field) *shape {
+		return object("Applied by gitopsctr.",
 			requiredField("mode", oneOf("direct"), "direct: server-side apply."),
-			requiredField("kubeContext", anyText, "Context of the kubeconfig."),
+			where,
 			defaultField("prune", anyFlag, document.NewBool(false), "Delete objects that are gone from the manifests."),
 			optionalField("wait", list(object("A condition to wait for.",
 				requiredField("resource", anyText, "TYPE/NAME, for example deployment/web."),
@@ -138,11 +132,28 @@ var (
 			addedField("timeoutSeconds", integer(0, 1), "Time limit of each Helm hook, each deletion and waitForWorkloads. Default: 600."),
 			addedField("createNamespace", anyFlag, "Create the Unit's namespace if it is missing. It is never deleted."),
 			addedField("waitForWorkloads", anyFlag, "Wait until all Deployments, StatefulSets, DaemonSets and Pods are ready and all Jobs are complete."),
-			deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"))},
+			deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"))
+	}
+	return union("How the manifests reach the cluster.", "mode",
+		variant{"direct", union("Applied by gitopsctr.", "",
+			variant{"cluster", direct(field{name: "cluster", shape: cluster, presence: required, added: true,
+				doc: "The cluster, in place of kubeContext. It accepts references."})},
+			variant{"", direct(requiredField("kubeContext", anyText, "Context of the kubeconfig."))})},
 		variant{"external", object("Delivered by another controller from the desired ref.",
 			requiredField("mode", oneOf("external"), "external: another controller delivers."),
 			optionalField("observer", argoObserver, "How the delivery is observed; null: not at all, the Unit ends as MATERIALIZED."))},
 	)
+}
+
+var (
+	kustomizeTarget = object("A selector of objects.",
+		omittedField("group", anyText, "API group."),
+		omittedField("version", anyText, "API version."),
+		omittedField("kind", anyText, "Kind."),
+		omittedField("name", anyText, "Name, as a regular expression."),
+		omittedField("namespace", anyText, "Namespace."),
+		omittedField("labelSelector", anyText, "Label selector."),
+		omittedField("annotationSelector", anyText, "Annotation selector."))
 	argoObserver = union("An observer of the delivery.", "access",
 		variant{"api", object("Argo CD's own API.",
 			append(argoFields("api", "api: the Argo CD server."),

@@ -54,7 +54,7 @@ type templatePlace struct {
 }
 
 // unitKinds are the installed kinds in code point order.
-var unitKinds = []*UnitKind{&command, &frontendS3Cloudfront, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
+var unitKinds = []*UnitKind{&command, &frontendS3Cloudfront, &helmRelease, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
 
 // UnitKindOf returns the facts about an installed Unit kind.
 func UnitKindOf(kind string) (UnitKind, bool) {

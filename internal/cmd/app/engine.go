@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/command"
+	"github.com/gitopsctr/gitopsctr/internal/driver/helm"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
@@ -122,6 +123,11 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
 		Mask:             masker,
+	}), helm.New(helm.Options{
+		Env:           env,
+		Logins:        registryLogins(s, token),
+		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
+		Mask:          masker,
 	}), command.New(command.Options{
 		Env:      env,
 		Timeouts: driver.Timeouts{Grace: grace},

@@ -34,7 +34,7 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	return comparer.Compare(ctx, u)
 }
 
-// attachPayload gives a driver the Unit's history and, if it has rendered files, those and the records of who owns their objects.
+// attachPayload gives a driver the Unit's history, the records of what other Units own, and its rendered files if it has any.
 func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) error {
 	u.RolledBack = t.RolledBack
 	if t.Receipt != nil {
@@ -45,10 +45,10 @@ func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) err
 			return nil
 		}
 	}
+	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
 	if t.Unit.Spec.Get("materialization").IsNull() {
 		return nil
 	}
-	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
 	if u.Payload, u.Published = t.Payload, t.Published; u.Payload != nil {
 		return nil
 	}

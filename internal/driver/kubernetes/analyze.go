@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/kustomize"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -70,45 +69,16 @@ func checkSpec(authored *document.Node, spec config.Spec) error {
 			}
 		}
 	}
-	return nil
+	return cluster.CheckAccess(authored, config.ClusterPointer)
 }
 
 // externalInputs returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
-func externalInputs(tree driver.Tree, spec config.Spec) (parts []driver.Part) {
-	references := chart.LocalDependencies
-	if spec.Kustomize() {
-		references = kustomize.References
+func externalInputs(tree driver.Tree, spec config.Spec) []driver.Part {
+	switch {
+	case spec.Helm():
+		return chart.ExternalInputs(tree, spec.Source.Path, spec.Materialize.ValuesFiles, chart.LocalDependencies)
+	case spec.Kustomize():
+		return chart.ExternalInputs(tree, spec.Source.Path, nil, kustomize.References)
 	}
-	if tree == nil || !spec.Helm() && !spec.Kustomize() {
-		return nil
-	}
-	root, exists := tree.Real(path.Clean(spec.Source.Path))
-	if !exists {
-		return nil
-	}
-	within := func(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
-	add := func(kind, name string) {
-		covered := slices.ContainsFunc(parts, func(p driver.Part) bool { return within(name, p.Path) })
-		if fs.ValidPath(name) && !within(name, root) && !covered {
-			parts = append(parts, driver.Part{Path: name, Name: kind + " " + name})
-		}
-	}
-	for _, file := range spec.Materialize.ValuesFiles {
-		add("file", path.Join(root, file))
-	}
-	seen := map[string]bool{root: true}
-	for queue := []string{root}; len(queue) > 0; queue = queue[1:] {
-		for _, reference := range references(tree, queue[0]) {
-			name := path.Join(queue[0], reference)
-			if !fs.ValidPath(name) {
-				continue // rendering reports it
-			}
-			add("directory", name)
-			if target, exists := tree.Real(name); exists && !seen[target] {
-				seen[target] = true
-				queue = append(queue, target)
-			}
-		}
-	}
-	return parts
+	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// attachPayloads marks the task of a restored Unit. To that of a rendered Unit it adds the candidate's payload, the published one and
-// the ownership records.
+// attachPayloads adds the ownership records to a task, and marks that of a restored Unit. To that of a rendered Unit it adds the
+// candidate's payload and the published one.
 func (p *planning) attachPayloads(t *runner.Task) (err error) {
 	name := t.Unit.Name
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
@@ -19,10 +19,10 @@ func (p *planning) attachPayloads(t *runner.Task) (err error) {
 	} else {
 		t.RolledBack = slices.Contains(p.request.RolledBack, name)
 	}
+	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
 	if t.Payload, err = p.next.Payload(name); err != nil || t.Payload == nil {
 		return err
 	}
-	t.Candidate = &runner.Candidate{State: p.next, Observed: p.view.Observed}
 	if t.Receipt, err = p.next.Receipt(name); err != nil {
 		return err
 	}

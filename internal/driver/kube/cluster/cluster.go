@@ -1,4 +1,4 @@
-// Package cluster connects to an API server, reads objects and explains errors. It knows nothing about Units.
+// Package cluster connects to an API server, reads objects and explains errors.
 package cluster
 
 import (
@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -29,9 +30,9 @@ type Cluster struct {
 	Namespace string
 	Dynamic   dynamic.Interface
 
-	server    string
+	config    *rest.Config
 	metadata  metadata.Interface
-	discovery discovery.DiscoveryInterface
+	discovery discovery.CachedDiscoveryInterface
 	mapper    *restmapper.DeferredDiscoveryRESTMapper
 }
 
@@ -155,9 +156,9 @@ func (c *Cluster) Identify(ctx context.Context) (Identity, error) {
 		Get(ctx, metav1.NamespaceSystem, metav1.GetOptions{})
 	switch {
 	case err == nil:
-		return Identity(hash(string(system.GetUID())) + "@" + hash(c.server)), nil
+		return Identity(hash(string(system.GetUID())) + "@" + hash(c.config.Host)), nil
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
-		return Identity("@" + hash(c.server)), nil
+		return Identity("@" + hash(c.config.Host)), nil
 	}
 	return "", err
 }

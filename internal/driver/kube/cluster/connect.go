@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/dynamic"
@@ -41,24 +42,39 @@ func (c *Connector) Connect(context, pointer string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	return open(config, context, namespace)
+}
+
+func open(config *rest.Config, name, namespace string) (*Cluster, error) {
 	config.UserAgent = "gitopsctr"
 	config.QPS = -1 // rely on the server's flow control; the default of 5 requests a second is too slow
 	config.Timeout = requestTimeout
 	config.WarningHandler = rest.NoWarnings{} // the default handler bypasses redaction
 	client, err := rest.HTTPClientFor(config)
 	if err != nil {
-		return nil, Error("connect to the cluster "+context, err)
+		return nil, Error("connect to the cluster "+name, err)
 	}
 	found, discoveryErr := discovery.NewDiscoveryClientForConfigAndClient(config, client)
 	objects, dynamicErr := dynamic.NewForConfigAndClient(config, client)
 	metadataOnly, metadataErr := metadata.NewForConfigAndClient(config, client)
 	if err := cmp.Or(discoveryErr, dynamicErr, metadataErr); err != nil {
-		return nil, Error("connect to the cluster "+context, err)
+		return nil, Error("connect to the cluster "+name, err)
 	}
 	known := memory.NewMemCacheClient(found)
-	return &Cluster{Namespace: namespace, Dynamic: objects, server: config.Host, metadata: metadataOnly, discovery: known,
+	return &Cluster{Namespace: namespace, Dynamic: objects, config: config, metadata: metadataOnly, discovery: known,
 		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
 }
+
+// ToRESTConfig, ToDiscoveryClient and ToRESTMapper give other clients, such as Helm's, the same credentials and cached types.
+func (c *Cluster) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(c.config), nil }
+
+// ToDiscoveryClient is described at ToRESTConfig.
+func (c *Cluster) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error) {
+	return c.discovery, nil
+}
+
+// ToRESTMapper is described at ToRESTConfig.
+func (c *Cluster) ToRESTMapper() (meta.RESTMapper, error) { return c.mapper, nil }
 
 // inCluster selects the cluster that runs this pod. It is never a fallback: a job whose login step is missing
 // must not deliver to the cluster that runs the jobs.

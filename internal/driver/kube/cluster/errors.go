@@ -30,7 +30,7 @@ func Error(op string, err error) *driver.Error {
 	case errors.As(err, &version):
 		e.Fix = "use apiVersion " + version.served + ", which this cluster serves"
 	case errors.As(err, new(*tls.CertificateVerificationError)):
-		e.Fix = "set the cluster's certificate-authority-data in the kubeconfig"
+		e.Fix = "set the cluster's certificate-authority-data in the kubeconfig, or cluster.certificateAuthority"
 	case IsDenied(err):
 		e.Fix = "grant the permission to this context's role: applying needs get, create and patch; pruning and hooks need delete"
 	case apierrors.IsUnauthorized(err):

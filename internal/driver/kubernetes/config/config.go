@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -28,7 +29,16 @@ type Spec struct {
 }
 
 // Decode reads an authored or desired spec.
-func Decode(spec *document.Node) Spec { return document.As[Spec](spec) }
+func Decode(spec *document.Node) Spec {
+	s := document.As[Spec](spec)
+	if c := s.Delivery.Cluster; c != nil {
+		s.Delivery.KubeContext = c.KubeContext
+	}
+	return s
+}
+
+// ClusterPointer locates Delivery.Cluster.
+const ClusterPointer = "/delivery/cluster"
 
 // Helm reports whether the Unit renders a chart.
 func (s Spec) Helm() bool { return s.Materialize.Type == "helm" }
@@ -89,7 +99,8 @@ type Materialize struct {
 // Delivery holds the settings of both delivery modes.
 type Delivery struct {
 	Mode             string                  `json:"mode"`
-	KubeContext      string                  `json:"kubeContext"`
+	KubeContext      string                  `json:"kubeContext"` // also that of Cluster
+	Cluster          *cluster.Access         `json:"cluster"`
 	Namespace        string                  `json:"namespace"`
 	Prune            bool                    `json:"prune"`
 	ForceConflicts   bool                    `json:"forceConflicts"`
@@ -100,6 +111,14 @@ type Delivery struct {
 	WaitForWorkloads bool                    `json:"waitForWorkloads"`
 	DeletionPolicy   resource.DeletionPolicy `json:"deletionPolicy"`
 	Observer         *Observer               `json:"observer"`
+}
+
+// ClusterName identifies the cluster of a direct delivery in messages.
+func (d Delivery) ClusterName() string {
+	if d.Cluster != nil {
+		return d.Cluster.Name()
+	}
+	return d.KubeContext
 }
 
 // Timeout bounds each hook, each deletion and the wait for workloads. The default is long because finalizers of load

@@ -79,7 +79,7 @@ func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, erro
 	}
 	if d.history.elsewhere {
 		d.out.warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
-			"and the objects in the previous cluster stay", d.spec.Delivery.KubeContext)
+			"and the objects in the previous cluster stay", d.spec.Delivery.ClusterName())
 	}
 	for _, o := range d.payload.all() {
 		d.payload.declared[o.Key()] = o.ID

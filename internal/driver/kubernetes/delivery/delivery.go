@@ -88,6 +88,9 @@ func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.
 func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
+	if d.clusterMayChange() && d.unit.Previous != nil {
+		d.out.warn("its cluster is known only after an apply; if that is replaced, all objects are created in the new one")
+	}
 	set, err := d.planRelease(ctx, forPlan)
 	switch {
 	case err == nil:
@@ -96,6 +99,8 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 		return d.propose(ctx, set.changes())
 	case d.unit.Published == nil || ctx.Err() != nil || errors.As(err, new(*rejectedError)):
 		return driver.Plan{}, err
+	case d.clusterMayChange() && d.unit.Previous == nil:
+		return d.compareManifests(ctx, nil, d.unit.Payload)
 	}
 	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", err)
 	plan, err := d.PlanOffline(ctx)
@@ -115,7 +120,7 @@ func (d *Delivery) Verify(ctx context.Context) (driver.Drift, error) {
 
 // connect identifies the cluster, assigns namespaces and loads the ownership records.
 func (d *Delivery) connect(ctx context.Context) (err error) {
-	if d.cluster, err = d.options.Clusters.Connect(d.spec.Delivery.KubeContext, "/delivery/kubeContext"); err != nil {
+	if d.cluster, err = d.open(); err != nil {
 		return err
 	}
 	identity, err := d.cluster.Identify(ctx)
@@ -123,7 +128,7 @@ func (d *Delivery) connect(ctx context.Context) (err error) {
 		err = d.cluster.Discover()
 	}
 	if err != nil {
-		return cluster.Error("connect to the cluster "+d.spec.Delivery.KubeContext, err)
+		return cluster.Error("connect to the cluster "+d.spec.Delivery.ClusterName(), err)
 	}
 	d.place()
 	c, manager := d.cluster, d.peers.manager

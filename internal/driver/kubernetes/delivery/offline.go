@@ -11,12 +11,16 @@ import (
 
 // PlanOffline compares the payload with the published one, without contacting a cluster.
 func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
-	if previous := previousDelivery(ctx, d.unit); previous.KubeContext != "" && !d.spec.External() {
+	if previous := previousDelivery(ctx, d.unit); previous.ClusterName() != "" && !d.spec.External() {
 		if previous.Namespace != d.spec.Delivery.Namespace {
 			d.out.warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
 		}
-		if previous.KubeContext != d.spec.Delivery.KubeContext {
-			d.out.warn("delivery.kubeContext changes, so all objects may be created in another cluster")
+		if previous.ClusterName() != d.spec.Delivery.ClusterName() {
+			field := "delivery.kubeContext"
+			if d.spec.Delivery.Cluster != nil {
+				field = "delivery.cluster"
+			}
+			d.out.warn("%s changes, so all objects may be created in another cluster", field)
 		}
 	}
 	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)

@@ -24,6 +24,9 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 		}
 		proposal.Resources = masked.Resources
 	}
+	if proposal.Resources, err = d.forNewCluster(proposal.Resources); err != nil {
+		return err
+	}
 	return d.unit.Reviewer.Review(ctx, proposal)
 }
 
@@ -34,12 +37,6 @@ func (d *Delivery) propose(ctx context.Context, changes []diff.Change) (driver.P
 
 // markUnknown adds to a planned release the changes that the Unit's unknown values can cause.
 func (d *Delivery) markUnknown(set *changeSet) {
-	var placeholders []string
-	for _, pointer := range d.unit.Unknown {
-		if value, err := d.unit.Spec.At(pointer); err == nil {
-			placeholders = appendScalars(placeholders, value)
-		}
-	}
 	var changes []*diff.Change
 	for _, w := range set.writes {
 		changes = append(changes, &w.Change)
@@ -49,7 +46,17 @@ func (d *Delivery) markUnknown(set *changeSet) {
 			changes = append(changes, &hooks[i].Change)
 		}
 	}
-	diff.MarkUnknown(changes, placeholders)
+	diff.MarkUnknown(changes, d.placeholders())
+}
+
+// placeholders returns the strings that stand for the Unit's unknown values.
+func (d *Delivery) placeholders() (texts []string) {
+	for _, pointer := range d.unit.Unknown {
+		if value, err := d.unit.Spec.At(pointer); err == nil {
+			texts = appendScalars(texts, value)
+		}
+	}
+	return texts
 }
 
 func appendScalars(texts []string, n *document.Node) []string {

@@ -71,7 +71,7 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	}
 	if d.history.elsewhere {
 		return nil, &rejectedError{&driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
-			Detail: "context " + d.spec.Delivery.KubeContext + " points at a different cluster than the last delivery",
+			Detail: "context " + d.spec.Delivery.ClusterName() + " points at a different cluster than the last delivery",
 			Fix:    "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
 	}
 	deployed := d.history.digest != "" || d.history.markers[hooksStarted]

@@ -1,0 +1,110 @@
+package helm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+)
+
+// A chartID is "NAME-VERSION@DIGEST" for a published chart, and "source@DIGEST" for the chart at source.path.
+type chartID string
+
+func (id chartID) version() string {
+	version, _, _ := strings.Cut(string(id), "@")
+	return version
+}
+
+func (id chartID) digest() string {
+	_, digest, _ := strings.Cut(string(id), "@")
+	return digest
+}
+
+// A loadedChart is a chart's identity and its files.
+type loadedChart struct {
+	id chartID
+	// load returns a copy for one action, because Helm removes the dependencies that the values disable.
+	load func() (*helmchart.Chart, error)
+}
+
+// matches reports whether a chart is the one that the spec asks for.
+func (p publishedChart) matches(id chartID) bool {
+	return id.version() == p.Name+"-"+p.Version && (p.Digest == "" || p.Digest == id.digest())
+}
+
+// fetchChart downloads the published chart and checks that its version still means the same archive.
+func (o *operation) fetchChart(ctx context.Context) (*loadedChart, error) {
+	wanted := *o.spec.Chart
+	archives, err := o.charts.Fetch(ctx, o.unit.Log, chart.Dependency{Name: wanted.Name, Version: wanted.Version, Repository: wanted.Repository})
+	if err != nil {
+		return nil, err
+	}
+	id := chartID(archives[0].String())
+	if pinned := o.pinnedDigest(); pinned != "" && pinned != id.digest() {
+		return nil, &driver.Error{Op: "fetch the chart " + id.version(), Pointer: "/chart",
+			Detail: fmt.Sprintf("its archive has the digest %s, but is pinned to %s", id.digest(), pinned),
+			Fix:    "find out why it differs; to accept it, set chart.digest to " + id.digest()}
+	}
+	return &loadedChart{id: id, load: func() (*helmchart.Chart, error) { return chart.LoadArchive(archives[0].Data) }}, nil
+}
+
+// pinnedDigest returns the digest of the spec, or else the one with which the version was deployed before, or "".
+func (o *operation) pinnedDigest() string {
+	if o.spec.Chart.Digest != "" {
+		return o.spec.Chart.Digest
+	}
+	deployed := []chartID{document.As[result](o.unit.Previous).Release.Chart}
+	for _, revision := range o.history {
+		deployed = append(deployed, chartOf(revision))
+	}
+	for _, id := range deployed {
+		if o.spec.Chart.matches(id) {
+			return id.digest()
+		}
+	}
+	return ""
+}
+
+// readChart loads the chart at source.path, and downloads the dependencies that it lacks.
+func (o *operation) readChart(ctx context.Context) (*loadedChart, error) {
+	source, err := o.source()
+	if err != nil {
+		return nil, err
+	}
+	loaded, err := source.Load()
+	if missing, ok := errors.AsType[*chart.MissingError](err); ok {
+		archives, fetchErr := o.charts.Fetch(ctx, o.unit.Log, missing.Charts...)
+		if fetchErr != nil {
+			return nil, fetchErr
+		}
+		for _, archive := range archives {
+			source.Charts[archive.Dependency] = archive.Data
+		}
+		loaded, err = source.Load()
+	}
+	if err != nil {
+		return nil, &driver.Error{Op: "load the chart " + o.spec.Source.Path, Pointer: "/source/path",
+			Detail: strings.ReplaceAll(err.Error(), source.Root+string(filepath.Separator), ""), Err: err}
+	}
+	return &loadedChart{id: chartID("source@" + chart.Digest(loaded)), load: source.Load}, nil
+}
+
+// source locates source.path in the checkout.
+func (o *operation) source() (chart.Request, error) {
+	root, err := filepath.EvalSymlinks(o.unit.SourceDir)
+	if err != nil {
+		return chart.Request{}, err
+	}
+	dir, err := filepath.EvalSymlinks(filepath.Join(root, filepath.FromSlash(o.spec.Source.Path)))
+	if err != nil {
+		return chart.Request{}, driver.Invalid("/source/path", o.spec.Source.Path+" is not a directory", "name the directory of the chart or its values files")
+	}
+	return chart.Request{Root: root, Dir: dir, Charts: map[chart.Dependency][]byte{}}, nil
+}

@@ -1,0 +1,150 @@
+package helm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/kube"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
+	"helm.sh/helm/v4/pkg/storage"
+	helmstorage "helm.sh/helm/v4/pkg/storage/driver"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"k8s.io/client-go/transport"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+)
+
+// recordGrace is how long Helm may still write its history after a cancellation, to record the revision as failed.
+const recordGrace = 5 * time.Second
+
+// A client connects Helm to one namespace of a cluster.
+//
+// Helm's actions ignore their context or leave a goroutine behind, so cancellation fails their requests instead.
+type client struct {
+	config *action.Configuration
+	// objects is the client of config, and dryRun one that changes nothing.
+	objects, dryRun *kube.Client
+	// capabilities are those of the cluster before the action.
+	capabilities func() (*common.Capabilities, error)
+}
+
+func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io.Writer) (*client, error) {
+	recording, stop := context.WithCancel(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() { time.AfterFunc(recordGrace, stop) })
+	forStorage, err := getter{c, namespace, until(recording)}.ToRESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	core, err := corev1.NewForConfig(forStorage)
+	if err != nil {
+		return nil, err
+	}
+	forObjects := getter{c, namespace, until(ctx)}
+	objects := kube.New(forObjects)
+	config := action.NewConfiguration()
+	config.RESTClientGetter, config.KubeClient = forObjects, objects
+	config.Releases = storage.Init(helmstorage.NewSecrets(core.Secrets(namespace)))
+	config.HookOutputFunc = func(_, _, _ string) io.Writer { return log }
+	return &client{config: config, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)}),
+		capabilities: func() (*common.Capabilities, error) { return capabilitiesOf(c) }}, nil
+}
+
+// history returns the revisions of a release.
+func (c *client) history(name string) (history, error) {
+	stored, err := c.config.Releases.History(name)
+	if err != nil && !errors.Is(err, helmstorage.ErrReleaseNotFound) {
+		return nil, err
+	}
+	var revisions history
+	for _, s := range stored {
+		revision, ok := s.(*release.Release)
+		if !ok || revision.Info == nil {
+			return nil, fmt.Errorf("a revision has the unsupported format %T", s)
+		}
+		revisions = append(revisions, revision)
+	}
+	releaseutil.Reverse(revisions, releaseutil.SortByRevision)
+	return revisions, nil
+}
+
+// capabilitiesOf returns what Helm would discover, from the cached types.
+func capabilitiesOf(c *cluster.Cluster) (*common.Capabilities, error) {
+	discovery, err := c.ToDiscoveryClient()
+	if err != nil {
+		return nil, err
+	}
+	version, err := discovery.ServerVersion()
+	if err != nil {
+		return nil, err
+	}
+	capabilities := common.DefaultCapabilities.Copy()
+	capabilities.KubeVersion = common.KubeVersion{Version: version.GitVersion, Major: version.Major, Minor: version.Minor}
+	capabilities.APIVersions, err = action.GetVersionSet(discovery)
+	return capabilities, err
+}
+
+// A getter is a cluster in the form that Helm asks for.
+type getter struct {
+	*cluster.Cluster
+	namespace string
+	wrap      transport.WrapperFunc
+}
+
+func (g getter) ToRESTConfig() (*rest.Config, error) {
+	config, err := g.Cluster.ToRESTConfig()
+	if err == nil {
+		config.Timeout = 0 // it would end the watches with which Helm waits
+		config.Wrap(g.wrap)
+	}
+	return config, err
+}
+
+func (g getter) ToRawKubeConfigLoader() clientcmd.ClientConfig {
+	return clientcmd.NewDefaultClientConfig(clientcmdapi.Config{}, &clientcmd.ConfigOverrides{Context: clientcmdapi.Context{Namespace: g.namespace}})
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// until ends all requests together with ctx.
+func until(ctx context.Context) transport.WrapperFunc {
+	return func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if ctx.Err() != nil {
+				return nil, context.Cause(ctx)
+			}
+			bound, cancel := context.WithCancel(r.Context())
+			context.AfterFunc(ctx, cancel)
+			return next.RoundTrip(r.WithContext(bound))
+		})
+	}
+}
+
+// dryRun turns patches into dry runs and refuses other writes. Helm has no dry run for its client-side apply.
+func dryRun(next http.RoundTripper) http.RoundTripper {
+	return roundTripper(func(r *http.Request) (*http.Response, error) {
+		if r.Method == http.MethodGet {
+			return next.RoundTrip(r)
+		}
+		if r.Method != http.MethodPatch {
+			return nil, fmt.Errorf("a preview sends no %s request", r.Method)
+		}
+		r = r.Clone(r.Context())
+		query := r.URL.Query()
+		query.Set("dryRun", metav1.DryRunAll)
+		r.URL.RawQuery = query.Encode()
+		return next.RoundTrip(r)
+	})
+}

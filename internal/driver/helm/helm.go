@@ -1,0 +1,173 @@
+// Package helm is the driver of HelmRelease Units (docs/spec/helm-release.md). Helm's own actions install, upgrade, roll back and
+// uninstall; the driver chooses the action, previews it and decides who may run it.
+//
+// The state is Helm's release history in the cluster. A revision's description names the chart that it deployed, and its labels
+// name the Unit. Nothing rendered reaches Git.
+package helm
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+
+	"github.com/go-logr/logr"
+	"helm.sh/helm/v4/pkg/kube"
+	"k8s.io/klog/v2"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+)
+
+// Kind is the Unit kind of this driver.
+const Kind = "HelmRelease"
+
+// fieldManager is that of the helm command, so that an operator can use it on the same release without conflicts.
+const fieldManager = "helm"
+
+// Options configure the driver.
+type Options struct {
+	// Env is the environment of credential plugins ("NAME=value"), already filtered. It also locates the kubeconfig.
+	Env []string
+	// DeleteObjects makes "delete" the deletion policy of Units that set none.
+	DeleteObjects bool
+	// Logins are credentials for registries of charts, besides those of the docker configuration.
+	Logins []registry.Login
+	// Mask hides secrets in the transcript and in errors.
+	Mask *driver.Masker
+}
+
+// A Driver deploys HelmRelease Units. It is safe for concurrent use with different Units.
+type Driver struct {
+	options  Options
+	clusters *cluster.Connector
+	charts   *chartrepo.Client
+}
+
+var (
+	_ driver.Verifier       = (*Driver)(nil)
+	_ driver.Destroyer      = (*Driver)(nil)
+	_ driver.DestroyPlanner = (*Driver)(nil)
+)
+
+// New returns the driver.
+func New(o Options) *Driver {
+	configureLibraries()
+	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask},
+		charts: chartrepo.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
+}
+
+// configureLibraries sets what Helm keeps in global variables. Its global logger prints values and would bypass redaction.
+var configureLibraries = sync.OnceFunc(func() {
+	kube.ManagedFieldsManager = fieldManager
+	slog.SetDefault(slog.New(slog.DiscardHandler))
+	klog.SetLogger(logr.Discard())
+})
+
+// Kind returns "HelmRelease".
+func (*Driver) Kind() string { return Kind }
+
+// Capabilities implements driver.Driver.
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true}
+}
+
+// Plan previews Reconcile.
+func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	return run(ctx, d, u, (*operation).plan)
+}
+
+// Reconcile installs, upgrades or rolls back the release.
+func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	return run(ctx, d, u, (*operation).reconcile)
+}
+
+// Verify compares the release with the Unit, and the live objects with the release.
+func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
+	return run(ctx, d, u, (*operation).verify)
+}
+
+// Destroy follows the Unit's deletion policy.
+func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	return run(ctx, d, u, (*operation).teardown)
+}
+
+// PlanTeardown previews Destroy.
+func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	return run(ctx, d, u, (*operation).planTeardown)
+}
+
+// An operation is one driver call.
+type operation struct {
+	*Driver
+	unit    driver.Unit
+	spec    spec
+	parser  parser
+	secrets generatedSecrets
+
+	// These are set by connect.
+	cluster  *cluster.Cluster
+	identity cluster.Identity
+	helm     *client
+	history  history
+
+	mu       sync.Mutex
+	warnings []string
+}
+
+func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operation, context.Context) (T, error)) (none T, _ error) {
+	if len(u.Env) > 0 { // such a Unit shares no cached credentials with others
+		options := d.options
+		options.Env = u.Env.Apply(options.Env)
+		d = New(options)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	o := &operation{Driver: d, unit: u, spec: decodeSpec(u.Spec)}
+	if err := o.spec.check(u.Spec); err != nil {
+		return none, err
+	}
+	return do(o, ctx)
+}
+
+// connect identifies the cluster and reads the release's history.
+func (o *operation) connect(ctx context.Context) error {
+	c, err := o.clusters.Open(o.unit, clusterPointer)
+	if err != nil {
+		return err
+	}
+	if o.identity, err = c.Identify(ctx); err == nil {
+		o.helm, err = newClient(ctx, c, o.spec.Namespace, o.unit.Log)
+	}
+	if err != nil {
+		return cluster.Error("connect to the cluster "+o.spec.Cluster.Name(), err)
+	}
+	if o.history, err = o.helm.history(o.spec.ReleaseName); err != nil {
+		failure := cluster.Error("read the history of "+o.spec.String(), err)
+		if cluster.IsDenied(err) {
+			failure.Fix = "allow these credentials to list Secrets in " + o.spec.Namespace + ", where Helm stores its releases"
+		}
+		return failure
+	}
+	o.cluster = c
+	return nil
+}
+
+func (o *operation) log(format string, args ...any) {
+	_, _ = fmt.Fprintf(o.unit.Log, format+"\n", args...) // a full transcript must not stop the release
+}
+
+// warn adds a warning to the result and to the transcript. It is safe for concurrent use.
+func (o *operation) warn(format string, args ...any) {
+	text := o.secrets.redact(fmt.Sprintf(format, args...))
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !slices.Contains(o.warnings, text) {
+		o.log("WARN    %s", text)
+		o.warnings = append(o.warnings, text)
+	}
+}

@@ -1,0 +1,140 @@
+package helm
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+)
+
+// The labels of a revision that name its Unit.
+const (
+	environmentLabel = "gitopsctr.io/environment"
+	unitLabel        = "gitopsctr.io/unit"
+)
+
+// An owner is a Unit, as labels name it. The zero value is no Unit.
+type owner struct{ environment, unit string }
+
+func ownerOf(environment, unit string) owner {
+	value := func(name string) string {
+		if name = strings.ReplaceAll(name, "/", "_"); len(validation.IsValidLabelValue(name)) == 0 {
+			return name
+		}
+		return name[:min(len(name), 40)] + "-" + document.SHA256Hex([]byte(name))[:16]
+	}
+	return owner{value(environment), value(unit)}
+}
+
+func (w owner) String() string {
+	return fmt.Sprintf("Unit %s of environment %s", strings.ReplaceAll(w.unit, "_", "/"), w.environment)
+}
+
+func (w owner) labels() map[string]string {
+	return map[string]string{environmentLabel: w.environment, unitLabel: w.unit}
+}
+
+// owner returns the Unit that last changed the release.
+func (h history) owner() owner {
+	for _, revision := range h {
+		if revision.Labels[unitLabel] != "" {
+			return owner{revision.Labels[environmentLabel], revision.Labels[unitLabel]}
+		}
+	}
+	return owner{}
+}
+
+func (o *operation) self() owner { return ownerOf(o.unit.Environment, o.unit.QualifiedName) }
+
+// checkOwner refuses a release that belongs to another Unit, or that another Unit of the environment declares too.
+func (o *operation) checkOwner(ctx context.Context) error {
+	current := o.history.owner()
+	if current == o.self() {
+		return nil
+	}
+	refuse := func(detail, fix string) error {
+		return &driver.Error{Op: "deploy " + o.spec.String(), Pointer: "/releaseName", Detail: detail, Fix: fix}
+	}
+	const moved = "give this Unit a release of its own, or set takeOwnership to true once if the release has moved to it"
+	if current.environment != "" && current.environment != o.self().environment && len(o.history.live()) > 0 && !o.spec.TakeOwnership {
+		return refuse("it belongs to "+current.String(), moved)
+	}
+	namesakes, err := o.namesakes(ctx)
+	for _, peer := range namesakes {
+		switch {
+		case o.sameCluster(peer):
+			return refuse("Unit "+peer.Name+" declares it too, and each would undo the other's work",
+				"give one of them another releaseName or namespace, or delete one; a release that another Unit declares is not uninstalled")
+		case current == ownerOf(o.unit.Environment, peer.Name) && !o.spec.TakeOwnership:
+			return refuse("it belongs to "+current.String(), moved)
+		}
+	}
+	return err
+}
+
+// namesakes returns the environment's other Units with the same release name and namespace, in any cluster.
+func (o *operation) namesakes(ctx context.Context) ([]driver.Peer, error) {
+	if o.unit.Ownership == nil {
+		return nil, nil
+	}
+	ownership, err := o.unit.Ownership(ctx)
+	return slices.DeleteFunc(ownership.Peers, func(peer driver.Peer) bool {
+		theirs := decodeSpec(peer.Spec)
+		return peer.Deleting || theirs.ReleaseName != o.spec.ReleaseName || theirs.Namespace != o.spec.Namespace && theirs.Namespace != ""
+	}), err
+}
+
+// sameCluster reports whether the documents alone show that a peer's release is in this cluster and namespace.
+func (o *operation) sameCluster(peer driver.Peer) bool {
+	theirs := decodeSpec(peer.Spec)
+	sameKubeconfig := o.spec.Cluster.KubeContext == "" ||
+		document.Equal(peer.Spec.Path("env", "KUBECONFIG"), o.unit.Spec.Path("env", "KUBECONFIG")) &&
+			document.Equal(peer.Spec.Path("secretEnv", "KUBECONFIG"), o.unit.Spec.Path("secretEnv", "KUBECONFIG"))
+	return sameKubeconfig && theirs.Cluster.Name() == o.spec.Cluster.Name() && theirs.Namespace == o.spec.Namespace &&
+		!cluster.MayChange(o.unit, clusterPointer)
+}
+
+// claim labels the newest revision as this Unit's. Upgrades do that themselves, but a rollback copies the labels of its target.
+func (o *operation) claim() error {
+	revisions, err := o.helm.history(o.spec.ReleaseName)
+	if err != nil || len(revisions) == 0 || revisions.owner() == o.self() {
+		return err
+	}
+	maps.Copy(revisions.last().Labels, o.self().labels())
+	return o.helm.config.Releases.Update(revisions.last())
+}
+
+// The metadata by which Helm recognizes the objects of a release.
+const (
+	managedByLabel      = "app.kubernetes.io/managed-by"
+	releaseAnnotation   = "meta.helm.sh/release-name"
+	namespaceAnnotation = "meta.helm.sh/release-namespace"
+)
+
+// owns reports whether an object belongs to the release.
+func (s spec) owns(live *unstructured.Unstructured) bool {
+	annotations := live.GetAnnotations()
+	return live.GetLabels()[managedByLabel] == "Helm" && annotations[releaseAnnotation] == s.ReleaseName && annotations[namespaceAnnotation] == s.Namespace
+}
+
+// owned returns a copy of a manifest with that metadata.
+func (s spec) owned(body *unstructured.Unstructured) *unstructured.Unstructured {
+	body = body.DeepCopy()
+	with := func(existing, added map[string]string) map[string]string {
+		merged := map[string]string{}
+		maps.Copy(merged, existing)
+		maps.Copy(merged, added)
+		return merged
+	}
+	body.SetLabels(with(body.GetLabels(), map[string]string{managedByLabel: "Helm"}))
+	body.SetAnnotations(with(body.GetAnnotations(), map[string]string{releaseAnnotation: s.ReleaseName, namespaceAnnotation: s.Namespace}))
+	return body
+}

@@ -1,0 +1,182 @@
+package helm
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+)
+
+// plan previews reconcile. Without access to the cluster, as is common in pull requests, it compares renderings.
+func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
+	if n := o.unit.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
+		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
+	}
+	inexact, newCluster := "", cluster.MayChange(o.unit, clusterPointer)
+	switch err := o.connect(ctx); {
+	case ctx.Err() != nil:
+		return driver.Plan{}, context.Cause(ctx)
+	case err != nil && newCluster && o.unit.Previous == nil:
+		o.log("the cluster does not exist yet, so the chart is rendered without lookups")
+	case err != nil:
+		o.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
+		inexact = "it was planned without access to the cluster"
+	}
+	if err := o.checkOwner(ctx); err != nil {
+		return driver.Plan{}, err
+	}
+	if err := o.checkUnfinished(ctx); err != nil {
+		o.warn("%v", err)
+	}
+	in, err := o.decide(ctx)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	if o.cluster == nil && o.unit.Previous != nil {
+		err = o.previewOffline(ctx, in)
+	} else {
+		err = o.preview(ctx, in)
+	}
+	switch {
+	case err != nil && in.rendering == nil && o.mayRenderLater(ctx, in, err):
+		o.warn("the objects cannot be shown yet: %v", err)
+		if in.step != install {
+			inexact = "the chart cannot be rendered yet"
+		}
+	case err != nil:
+		return driver.Plan{}, err
+	case o.cluster != nil:
+		if err := in.conflicts(); err != nil {
+			return driver.Plan{}, err
+		}
+		if err := o.validate(ctx, in); err != nil {
+			return driver.Plan{}, err
+		}
+		o.warnAboutCRDs(ctx, in)
+	}
+	o.warnAboutLeftovers(in)
+	var also []diff.Change
+	if newCluster && in.step != install {
+		o.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
+		also = append(also, o.installation(in))
+	}
+	changes := o.changes(in)
+	plan := o.report(changes)
+	plan.Inexact = inexact
+	return plan, o.review(ctx, in, changes, also...)
+}
+
+// mayRenderLater reports whether a chart that fails in a plan may work at the apply: it may check for a type that another Unit
+// installs, or need a value that is not known yet.
+func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure error) bool {
+	switch {
+	case ctx.Err() != nil, strings.Contains(failure.Error(), "parse error"):
+		return false
+	case o.cluster == nil, len(in.values.unknown) > 0:
+		return true
+	case o.unit.Ownership == nil:
+		return false
+	}
+	ownership, err := o.unit.Ownership(ctx)
+	return err == nil && len(ownership.Pending) > 0
+}
+
+// previewOffline compares the chart with a rendering of the document that was deployed last. Both are rendered as
+// installations, because charts refuse an upgrade if lookup finds nothing.
+func (o *operation) previewOffline(ctx context.Context, in *intent) error {
+	deployed := &release.Release{Info: &release.Info{Status: status.StatusDeployed,
+		Description: describedAs + string(document.As[result](o.unit.Previous).Release.Chart)}}
+	o.history, in.step = history{deployed}, upgrade
+	next, err := o.render(ctx, install, in.chart, in.values)
+	if err != nil {
+		return err
+	}
+	if o.unit.WithPrevious == nil {
+		return driver.ErrUnsupported
+	}
+	var previous *intent
+	err = o.unit.WithPrevious(ctx, func(u driver.Unit) (err error) {
+		earlier := &operation{Driver: o.Driver, unit: u, spec: decodeSpec(u.Spec)}
+		if previous, err = earlier.decide(ctx); err == nil {
+			previous.rendering, err = earlier.render(ctx, install, previous.chart, previous.values)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if previous.chartID == in.chartID && len(in.values.unknown) == 0 && in.values.equal(previous.values.tree) {
+		in.step = restore
+		return nil
+	}
+	if next.hooks, err = o.hooksOf(next.revision, string(upgrade)); err != nil {
+		return err
+	}
+	deployed.Manifest, in.rendering = previous.rendering.revision.Manifest, next
+	in.effects, err = o.effectsOf(ctx, in)
+	return err
+}
+
+// warnAboutCRDs names the definitions that an upgrade leaves behind the chart.
+func (o *operation) warnAboutCRDs(ctx context.Context, in *intent) {
+	if in.step != upgrade || o.spec.CRDs != "" {
+		return
+	}
+	var outdated []string
+	for _, crd := range in.rendering.crds {
+		live, err := o.cluster.Get(ctx, crd.ID)
+		if err == nil && (live == nil || !holds(live.Object["spec"], crd.Content.Object["spec"])) {
+			outdated = append(outdated, crd.Name)
+		}
+	}
+	if len(outdated) > 0 {
+		o.warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
+			"or to install to keep the definitions", wording.Some(outdated, 5))
+	}
+}
+
+// warnAboutLeftovers names what a step loses or leaves behind, although its changes look harmless.
+func (o *operation) warnAboutLeftovers(in *intent) {
+	last := document.As[result](o.unit.Previous).Release
+	switch {
+	case last.Name != "" && (last.Name != o.spec.ReleaseName || last.Namespace != o.spec.Namespace):
+		o.warn("the release %s/%s is no longer managed and stays installed; remove it with helm uninstall %[2]s --namespace %[1]s", last.Namespace, last.Name)
+	case o.inOtherCluster():
+		o.warn("this is not the cluster of the last deployment; if that still exists, the release stays installed there")
+	}
+	for _, e := range in.effects {
+		generated := func(pointer string) bool { return strings.HasPrefix(pointer, "/data") }
+		if o.cluster != nil && e.IsSecret() && e.stored != nil && e.next != nil && len(in.values.unknown) == 0 && slices.ContainsFunc(e.next.unknown, generated) {
+			o.warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
+		}
+	}
+}
+
+func (o *operation) inOtherCluster() bool {
+	return o.cluster != nil && o.unit.PreviousState != "" && !o.identity.Same(cluster.Identity(o.unit.PreviousState))
+}
+
+// verify reports drift. It renders nothing while the deployed revision is the Unit's, so generated values are no drift.
+func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
+	if err := o.connect(ctx); err != nil {
+		return driver.Drift{}, err
+	}
+	in, err := o.decide(ctx)
+	if err == nil {
+		err = o.preview(ctx, in)
+	}
+	if err != nil {
+		return driver.Drift{}, err
+	}
+	plan := o.report(o.changes(in))
+	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
+}

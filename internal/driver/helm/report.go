@@ -1,0 +1,132 @@
+package helm
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// changes returns the change of the release and those of its objects, without secrets.
+func (o *operation) changes(in *intent) (changes []diff.Change) {
+	if release := o.releaseChange(in); release.Action != diff.None {
+		changes = append(changes, release)
+	}
+	secrets := o.secrets.replacer()
+	for _, e := range in.effects {
+		c := e.Change
+		var unknown, sensitive []string
+		if e.next != nil {
+			unknown, sensitive = e.next.unknown, e.next.sensitive
+		}
+		if c.SetUnknown(unknown); slices.Contains(unknown, "/metadata/name") {
+			c.Name = "* (" + e.next.Template + ")"
+		}
+		if c.Action == diff.None {
+			continue
+		}
+		if !c.IsCRD() { // they are large, and have no secrets
+			c.Hide(func(pointer string) bool {
+				return slices.Contains(sensitive, pointer) && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data")) ||
+					strings.Contains(pointer, "/metadata/annotations/checksum") // often the hash of a Secret
+			})
+			c.Redact(secrets)
+		}
+		changes = append(changes, c)
+	}
+	return changes
+}
+
+func (o *operation) releaseID() manifest.ID {
+	return manifest.ID{APIVersion: "helm.sh/v1", Kind: "Release", Namespace: o.spec.Namespace, Name: o.spec.ReleaseName}
+}
+
+// releaseChange describes the step itself.
+func (o *operation) releaseChange(in *intent) diff.Change {
+	c := diff.Change{ID: o.releaseID(), Action: diff.Update, Notes: []string{"helm " + string(in.step)}}
+	// The files of a path chart are reviewed by their effects, so that two pull requests can be deployed together.
+	published := func(id chartID) *unstructured.Unstructured {
+		if id == "" || o.spec.Chart == nil {
+			return &unstructured.Unstructured{Object: tree{}}
+		}
+		return &unstructured.Unstructured{Object: tree{"chart": string(id)}}
+	}
+	switch in.step {
+	case install:
+		return o.installation(in)
+	case restore:
+		c.Action = diff.None
+	case uninstall:
+		c.Action, c.Notes = diff.Destroy, []string{"helm uninstall"}
+	case upgrade, rollback:
+		c.Before, c.After = published(chartOf(o.history.current())), published(in.chartID)
+		if o.cluster != nil && o.history.owner() != o.self() {
+			c.Notes = append(c.Notes, "takes over the existing release")
+		}
+	}
+	return c
+}
+
+// installation describes a new release by its inputs.
+func (o *operation) installation(in *intent) diff.Change {
+	c := diff.Change{ID: o.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
+		After: &unstructured.Unstructured{Object: tree{"chart": string(in.chartID), "values": in.values.copy()}}}
+	var unknown []string
+	for _, pointer := range in.values.unknown {
+		unknown = append(unknown, "/values"+pointer)
+	}
+	c.SetUnknown(unknown)
+	c.Hide(func(pointer string) bool {
+		return slices.Contains(in.values.secret, strings.TrimPrefix(pointer, "/values"))
+	})
+	return c
+}
+
+// review passes the changes of an intent to the Unit's reviewer.
+//
+// An installation is reviewed by its chart and values instead of its new objects. These depend on the cluster's version and
+// types, which a plan cannot know if the same pull request creates the cluster or installs a definition. also are further
+// outcomes that a plan allows.
+func (o *operation) review(ctx context.Context, in *intent, changes []diff.Change, also ...diff.Change) error {
+	if o.unit.Reviewer == nil {
+		return nil
+	}
+	proposal, err := diff.Proposal(changes)
+	if err != nil {
+		return err
+	}
+	if in.step == install {
+		existing := map[string]bool{o.releaseID().String(): true}
+		for _, e := range in.effects {
+			existing[e.String()] = e.foreign
+		}
+		proposal.Resources = slices.DeleteFunc(proposal.Resources, func(r changeset.Resource) bool {
+			return !existing[r.Address] && !r.Action.Destructive()
+		})
+	}
+	if in.step == uninstall { // the release stands for its objects, which a plan without a cluster cannot list
+		proposal.Resources = proposal.Resources[:1]
+	}
+	alternatives, err := diff.Proposal(also)
+	if err != nil {
+		return err
+	}
+	proposal.Resources = append(proposal.Resources, alternatives.Resources...)
+	return o.unit.Reviewer.Review(ctx, proposal)
+}
+
+// report prints a plan to the transcript and returns it.
+func (o *operation) report(changes []diff.Change) driver.Plan {
+	plan := diff.Plan(changes)
+	if plan.Text != "" {
+		o.log("%s", strings.TrimSuffix(plan.Text, "\n"))
+	}
+	plan.Warnings = o.warnings
+	return plan
+}

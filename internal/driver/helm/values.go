@@ -1,0 +1,203 @@
+package helm
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A tree holds Helm values.
+type tree = map[string]any
+
+// values are the merged values of a Unit. The lists hold JSON Pointers into them.
+type values struct {
+	tree            tree
+	secret, unknown []string
+}
+
+// loadValues merges the values files in order, then the inline values, then the secret values.
+func (o *operation) loadValues(ctx context.Context) (values, error) {
+	v := values{tree: tree{}}
+	for i, name := range o.spec.ValuesFiles {
+		if err := o.mergeFile(ctx, &v, name); err != nil {
+			return v, &driver.Error{Op: "read the values file " + name, Pointer: fmt.Sprintf("/valuesFiles/%d", i), Err: err}
+		}
+	}
+	if o.spec.Values != nil {
+		inline, err := chartloader.LoadValues(bytes.NewReader(document.EncodeYAML(o.spec.Values)))
+		if err != nil {
+			return v, driver.Invalid("/values", err.Error(), "")
+		}
+		v.tree, v.unknown = chartloader.MergeMaps(v.tree, inline), expression.Placeholders(o.spec.Values)
+	}
+	for _, pointer := range o.unit.Unknown {
+		if below, ok := strings.CutPrefix(pointer, "/values/"); ok {
+			v.unknown = append(v.unknown, "/"+below)
+		}
+	}
+	for _, entry := range o.spec.SecretValues {
+		secret := o.unit.Secrets[entry.Value]
+		var value any
+		if secret.Value == nil || json.Unmarshal(document.CanonicalJSON(secret.Value), &value) != nil || !setAt(v.tree, entry.Name, value) {
+			return v, driver.Invalid("/secretValues/"+document.PointerToken(entry.Name), "cannot be set",
+				"point to a key of a mapping, or into a list item that values or valuesFiles define")
+		}
+		if v.secret = append(v.secret, entry.Name); secret.Unknown {
+			v.unknown = append(v.unknown, entry.Name)
+		}
+	}
+	slices.Sort(v.secret)
+	slices.Sort(v.unknown)
+	v.secret, v.unknown = slices.Compact(v.secret), slices.Compact(v.unknown)
+	return v, nil
+}
+
+// mergeFile adds a values file. In a SOPS file, the values that were encrypted are secret.
+func (o *operation) mergeFile(ctx context.Context, v *values, name string) error {
+	source, err := o.source()
+	if err != nil {
+		return err
+	}
+	data, err := source.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	stored, err := chartloader.LoadValues(bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	plain, err := o.unit.Decrypt(ctx, name, data)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(plain, data) {
+		delete(stored, "sops")
+		eachLeaf("", stored, func(pointer string, value any) any {
+			if text, _ := value.(string); driver.HasCiphertext([]byte(text)) {
+				v.secret = append(v.secret, pointer)
+			}
+			return value
+		})
+		if stored, err = chartloader.LoadValues(bytes.NewReader(plain)); err != nil {
+			return &driver.Error{Detail: "its decrypted content is not a YAML mapping"} // err may quote it
+		}
+	}
+	v.tree = chartloader.MergeMaps(v.tree, stored)
+	return nil
+}
+
+// copy returns values that Helm may modify.
+func (v values) copy() tree { return runtime.DeepCopyJSON(v.tree) }
+
+// equal compares with the values that a revision stores.
+func (v values) equal(stored tree) bool {
+	if len(v.tree) == 0 || len(stored) == 0 {
+		return len(v.tree) == len(stored)
+	}
+	ours, ourErr := json.Marshal(v.tree)
+	theirs, theirErr := json.Marshal(stored)
+	return ourErr == nil && theirErr == nil && bytes.Equal(ours, theirs)
+}
+
+// varied returns a copy with other values of the same form below the pointers. Rendering it shows which fields depend on them.
+func (v values) varied(pointers []string) tree {
+	other := v.copy()
+	eachLeaf("", other, func(pointer string, value any) any {
+		if !below(pointer, pointers) {
+			return value
+		}
+		switch value := value.(type) {
+		case string:
+			return strings.Map(nextOfClass, value)
+		case float64:
+			return value + 1
+		}
+		return value // a flag usually decides which objects exist, which a plan cannot leave open
+	})
+	return other
+}
+
+// nextOfClass replaces a letter or digit, so that a string keeps its length and its punctuation.
+func nextOfClass(r rune) rune {
+	for _, class := range [][2]rune{{'a', 'z'}, {'A', 'Z'}, {'0', '9'}} {
+		if first, last := class[0], class[1]; r >= first && r <= last {
+			return first + (r-first+1)%(last-first+1)
+		}
+	}
+	return r
+}
+
+// stringsBelow returns the strings at and below the pointers.
+func stringsBelow(t tree, pointers []string) (found []string) {
+	eachLeaf("", t, func(pointer string, value any) any {
+		if text, ok := value.(string); ok && below(pointer, pointers) {
+			found = append(found, text)
+		}
+		return value
+	})
+	return found
+}
+
+func below(pointer string, parents []string) bool {
+	return slices.ContainsFunc(parents, func(parent string) bool { return pointer == parent || strings.HasPrefix(pointer, parent+"/") })
+}
+
+// eachLeaf replaces every scalar by the result of visit.
+func eachLeaf(pointer string, value any, visit func(pointer string, value any) any) any {
+	switch value := value.(type) {
+	case tree:
+		for key := range value {
+			value[key] = eachLeaf(pointer+"/"+document.PointerToken(key), value[key], visit)
+		}
+	case []any:
+		for i := range value {
+			value[i] = eachLeaf(pointer+"/"+strconv.Itoa(i), value[i], visit)
+		}
+	default:
+		return visit(pointer, value)
+	}
+	return value
+}
+
+// setAt sets a value and creates the mappings that lead to it. It reports false if a scalar or the end of a list is in the way.
+func setAt(root tree, pointer string, value any) bool {
+	tokens, err := document.ParsePointer(pointer)
+	var parent any = root
+	for i, token := range tokens {
+		next := func(existing any) any {
+			switch {
+			case i == len(tokens)-1:
+				return value
+			case existing == nil:
+				return tree{}
+			}
+			return existing
+		}
+		switch container := parent.(type) {
+		case tree:
+			container[token] = next(container[token])
+			parent = container[token]
+		case []any:
+			index, err := strconv.Atoi(token)
+			if err != nil || index < 0 || index >= len(container) {
+				return false
+			}
+			container[index] = next(container[index])
+			parent = container[index]
+		default:
+			return false
+		}
+	}
+	return err == nil
+}

@@ -1,0 +1,57 @@
+package chart
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
+)
+
+// Load reads the chart in Dir with its dependencies. It returns a *MissingError for those that Charts has to supply.
+func (r Request) Load() (*chart.Chart, error) { return load(r) }
+
+// LoadArchive reads a packaged chart that is to be installed.
+func LoadArchive(data []byte) (*chart.Chart, error) {
+	c, err := chartloader.LoadArchive(bytes.NewReader(data))
+	if err == nil && c.Metadata.Type == "library" {
+		return nil, fmt.Errorf("%s is a library chart, which can only be a dependency of another one", c.Name())
+	}
+	return c, err
+}
+
+// ReadFile reads a file of the repository by its path relative to Dir.
+func (r Request) ReadFile(name string) ([]byte, error) {
+	file, err := r.resolve(r.Dir, name)
+	if err != nil {
+		return nil, err
+	}
+	return os.ReadFile(file)
+}
+
+// Digest identifies the files of a loaded chart and of its dependencies.
+func Digest(c *chart.Chart) string {
+	sum := sha256.New()
+	writeFiles(sum, c)
+	return fmt.Sprintf("sha256:%x", sum.Sum(nil))
+}
+
+// writeFiles sorts nothing but the dependencies, which the loader takes from a map.
+func writeFiles(w io.Writer, c *chart.Chart) {
+	for _, f := range c.Raw {
+		_, _ = fmt.Fprintf(w, "%q %d %s", f.Name, len(f.Data), f.Data) // a hash does not fail
+	}
+	var digests []string
+	for _, dependency := range c.Dependencies() {
+		digests = append(digests, Digest(dependency))
+	}
+	slices.Sort(digests)
+	_, _ = fmt.Fprint(w, digests)
+}
+
+// IsExactVersion reports whether a version is complete, and not a range.
+func IsExactVersion(version string) bool { return exactVersion.MatchString(version) }

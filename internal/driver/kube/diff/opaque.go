@@ -1,0 +1,128 @@
+package diff
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// SetUnknown shows the fields at the JSON Pointers as known after apply, which makes an unchanged object an update.
+func (c *Change) SetUnknown(pointers []string) {
+	if len(pointers) == 0 {
+		return
+	}
+	c.After = rewrite(c.After, func(pointer string, value any) (any, bool) {
+		if !slices.Contains(pointers, pointer) {
+			return value, false
+		}
+		if c.unknown = append(c.unknown, pointer); c.Action == None {
+			c.Action = Update
+		}
+		return unknownText, true
+	})
+}
+
+// Hide replaces the sensitive fields of both states, so that one can still see which of them differ. A review accepts any new
+// value for those.
+func (c *Change) Hide(sensitive func(pointer string) bool) {
+	valuesOf := func(o *unstructured.Unstructured) map[string]any {
+		values := map[string]any{}
+		rewrite(o, func(pointer string, value any) (any, bool) {
+			if sensitive(pointer) {
+				values[pointer] = value
+			}
+			return value, sensitive(pointer)
+		})
+		return values
+	}
+	before, after := valuesOf(c.Before), valuesOf(c.After)
+	hide := func(o *unstructured.Unstructured, changed string) *unstructured.Unstructured {
+		return rewrite(o, func(pointer string, value any) (any, bool) {
+			switch {
+			case !sensitive(pointer), value == unknownText:
+				return value, false
+			case reflect.DeepEqual(before[pointer], after[pointer]):
+				return "***", true
+			}
+			return changed, true
+		})
+	}
+	for pointer, value := range after {
+		if !reflect.DeepEqual(before[pointer], value) {
+			c.unknown = append(c.unknown, pointer)
+		}
+	}
+	c.Before, c.After = hide(c.Before, "*** (before)"), hide(c.After, "*** (after)")
+}
+
+// Redact replaces parts of the strings in both states.
+func (c *Change) Redact(secrets *strings.Replacer) {
+	redact := func(pointer string, value any) (any, bool) {
+		if text, ok := value.(string); ok && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data/")) {
+			return secrets.Replace(text), true
+		}
+		return value, false
+	}
+	c.Before, c.After = rewrite(c.Before, redact), rewrite(c.After, redact)
+}
+
+// rewrite returns a copy of an object with the parts that replace chooses. It does not descend into those.
+func rewrite(o *unstructured.Unstructured, replace func(pointer string, value any) (any, bool)) *unstructured.Unstructured {
+	if o == nil {
+		return nil
+	}
+	var visit func(pointer string, value any) any
+	visit = func(pointer string, value any) any {
+		if replacement, ok := replace(pointer, value); ok {
+			return replacement
+		}
+		switch v := value.(type) {
+		case map[string]any:
+			for key := range v {
+				v[key] = visit(pointer+"/"+document.PointerToken(key), v[key])
+			}
+		case []any:
+			for i := range v {
+				v[i] = visit(pointer+"/"+strconv.Itoa(i), v[i])
+			}
+		}
+		return value
+	}
+	fields := authored(o)
+	for key := range fields {
+		fields[key] = visit("/"+document.PointerToken(key), fields[key])
+	}
+	return &unstructured.Unstructured{Object: fields}
+}
+
+// Differing returns the JSON Pointers at which two renderings of an object differ. A mapping with other keys, and a list of
+// another length, differ as a whole.
+func Differing(a, b *unstructured.Unstructured) []string { return differing("", a.Object, b.Object) }
+
+func differing(pointer string, a, b any) (pointers []string) {
+	if reflect.DeepEqual(a, b) {
+		return nil
+	}
+	if first, second := asMap(a), asMap(b); first != nil && second != nil {
+		keys := keysOfBoth(first, second)
+		if pointer == "" || len(keys) == len(first) && len(keys) == len(second) {
+			for _, key := range keys {
+				pointers = append(pointers, differing(pointer+"/"+document.PointerToken(key), first[key], second[key])...)
+			}
+			return pointers
+		}
+	}
+	first, _ := a.([]any)
+	if second, _ := b.([]any); len(first) > 0 && len(first) == len(second) {
+		for i := range first {
+			pointers = append(pointers, differing(pointer+"/"+strconv.Itoa(i), first[i], second[i])...)
+		}
+		return pointers
+	}
+	return []string{pointer}
+}

@@ -1,0 +1,71 @@
+package kube
+
+import (
+	"encoding/base64"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+)
+
+// The chart also puts the secret, and values derived from it, where no Secret hides them.
+func TestReleaseSecretValues(t *testing.T) {
+	const first, second = "first-canary-4711", "second-canary-0815"
+	t.Setenv("HIDDEN", first)
+	r := repositoryOn(connect(t))
+	r.shopChart(doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {password: '{{ .Values.auth.password }}'}") +
+		configMap("app", "x: '"+tagValue+"', url: 'db://user:{{ .Values.auth.password }}@host', hash: '{{ sha256sum .Values.auth.password }}', "+
+			"basic: '{{ print \"user:\" .Values.auth.password | b64enc }}'"))
+	declare := func(tag string) {
+		r.shop("values: {tag: " + tag + ", auth: {user: shop}}, secretValues: {/auth/password: HIDDEN}")
+	}
+	file := filepath.Join(t.TempDir(), "plan.json")
+	var seen string
+	deploy := func() {
+		seen += r.preview(0, "--out", file, "--allow-empty") + r.converge(0, "--reviewed", file, "--allow-empty")
+		plan, err := os.ReadFile(file)
+		check(t, err)
+		seen += string(plan)
+	}
+	declare("one")
+	deploy()
+	r.contains(r.secretValue("db", "password"), first)
+	t.Setenv("HIDDEN", second)
+	seen += r.run(1, "verify", "--environment", "dev")
+	declare("two")
+	deploy()
+	r.contains(r.secretValue("db", "password"), second)
+	r.contains(seen, "+  url: '*** (after)'")
+	r.shop("values: {tag: two, auth: {password: public}}")
+	deploy()
+	r.drop("app")
+	deploy()
+	for _, secret := range []string{first, second} {
+		encode := base64.StdEncoding.EncodeToString
+		r.lacks(seen+r.everythingInGit(), secret, encode([]byte(secret)), encode([]byte("user:"+secret)), document.SHA256Hex([]byte(secret)))
+	}
+}
+
+func TestReleaseWithEncryptedValues(t *testing.T) {
+	const secret = "sops-canary-4711"
+	t.Setenv("TEAM_AGE", "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX") // the test vector of the age specification
+	r := repositoryOn(connect(t))
+	r.shopChart(configMap("app", "x: '"+tagValue+"', hash: '{{ sha256sum .Values.password }}', metadata: '{{ hasKey .Values \"sops\" }}'"))
+	r.write("secrets.yaml", "tag: readable\npassword: "+secret+"\n")
+	out, err := exec.CommandContext(t.Context(), hosttest.Tool(t, "sops"), "--encrypt", "--in-place", "--encrypted-regex", "password",
+		"--age", "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj", filepath.Join(r.dir, "secrets.yaml")).CombinedOutput()
+	if err != nil {
+		t.Fatalf("sops: %v\n%s", err, out)
+	}
+	r.shop("valuesFiles: [../secrets.yaml]")
+	r.contains(r.converge(1), "secrets.yaml")
+	r.wantStatuses("")
+	r.shop("valuesFiles: [../secrets.yaml], secretEnv: {SOPS_AGE_KEY: TEAM_AGE}")
+	plan, hash := r.reviewed(), document.SHA256Hex([]byte(secret))
+	r.contains(plan, "x: readable")
+	r.contains(r.value("app", "hash")+" "+r.value("app", "metadata"), hash+" false")
+	r.lacks(plan+r.everythingInGit(), secret, hash)
+}
