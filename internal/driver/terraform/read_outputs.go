@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -13,12 +15,32 @@ var _ driver.OutputReader = (*Driver)(nil)
 
 // ReadOutputs returns all outputs in the Unit's state. It neither locks nor refreshes it.
 func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	if err := checkStateSelectors(u); err != nil {
+		return nil, err
+	}
 	decrypted, err := decryptFiles(ctx, u, document.As[spec](u.Spec), true) // the consumer's job need not have the producer's keys
 	if err != nil {
 		return nil, err
 	}
 	defer decrypted.remove()
 	return operate(ctx, d, u, operation{[]string{"output"}, inspecting}, (*session).readOutputs)
+}
+
+// checkStateSelectors refuses to read without a secret that selects the state. The job's own variable of that name, or the default,
+// could lead to another state with the same outputs. Missing credentials only make the tool fail.
+func checkStateSelectors(u driver.Unit) error {
+	selectors := []string{"TF_WORKSPACE", "TF_CLI_ARGS", "TF_CLI_ARGS_init"}
+	for _, backend := range backendTypes {
+		for _, s := range slices.Concat(backend.keys, backend.server) {
+			selectors = append(selectors, s.env)
+		}
+	}
+	for _, v := range resource.SettingsOf(u.Spec).SecretEnv {
+		if _, resolved := u.Secrets[v.Value]; !resolved && slices.Contains(selectors, v.Name) {
+			return &driver.Error{Op: "find the state", Detail: "it depends on " + v.Name + ", which this job cannot read"}
+		}
+	}
+	return nil
 }
 
 func (s *session) readOutputs(ctx context.Context) (*document.Node, error) {
