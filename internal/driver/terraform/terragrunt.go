@@ -52,6 +52,9 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 			if err := work(); err != nil {
 				return err
 			}
+			if op.command[0] == "apply" && rendered.HasAfterHook("apply") { // its failure must count even after an empty plan
+				return s.unit.BeginChange(ctx, driver.Change{Step: "terragrunt after_hook"})
+			}
 			return s.planner.copyPlan(planFile)
 		},
 	})
@@ -63,8 +66,10 @@ func (s *session) openTerragrunt(ctx context.Context) (*terragrunt.Unit, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.followTerragrunt(""); err != nil {
-		return nil, err
+	if !s.toolChosen {
+		if err := s.followTerragrunt(predictBinary(tree, dir, c.env)); err != nil {
+			return nil, err
+		}
 	}
 	pin := terragrunt.Pin{Version: s.spec.Terraform.Terragrunt.Version, From: "spec.terraform.terragrunt.version"}
 	if pin.Version == "" {

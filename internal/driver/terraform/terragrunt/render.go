@@ -62,6 +62,13 @@ func (c Config) Excluded() bool {
 	})
 }
 
+// HasAfterHook reports whether a hook runs after a command.
+func (c Config) HasAfterHook(command string) bool {
+	return slices.ContainsFunc(c.root.Path("terraform", "after_hook").Fields(), func(hook document.Field) bool {
+		return slices.Contains(hook.Value.Get("commands").Strs(), command)
+	})
+}
+
 // A dependency is an enabled dependency block.
 type dependency struct {
 	dir   string
