@@ -98,6 +98,7 @@ nav:
       - Commands: cli/gitopsctr.md
       - Drivers:
           - drivers/terraform.md
+          - drivers/terragrunt.md
           - drivers/helm.md
           - drivers/kubernetes.md
           - drivers/ociimages.md
