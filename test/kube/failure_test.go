@@ -30,7 +30,7 @@ func TestServerGoes(t *testing.T) {
 	var patches atomic.Int64
 	kubeconfig := c.behind(func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Method == http.MethodPatch && patches.Add(1) > all/2 {
+			if r.Method == http.MethodPatch && !r.URL.Query().Has("dryRun") && patches.Add(1) > all/2 {
 				panic(http.ErrAbortHandler) // the connection ends
 			}
 			next.ServeHTTP(w, r)
