@@ -1,6 +1,8 @@
 package kube
 
 import (
+	"context"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -53,13 +55,38 @@ func TestRollbackOfPlainDefinitions(t *testing.T) {
 	}
 }
 
+// release is a Unit whose chart has only a definition, labelled with the Unit's name.
+func (c *cluster) release(name string, last driver.Result, definition string) driver.Unit {
+	c.t.Helper()
+	u := c.next(last, strings.NewReplacer("---", "# Source: shop/crds/thing.yaml", "metadata: {", "metadata: {labels: {release: "+name+"}, ").Replace(definition), direct)
+	u.QualifiedName, u.Spec = name, u.Spec.With("materialize", node("{type: helm, releaseName: "+name+", namespace: "+c.namespace+"}"))
+	return u
+}
+
+// A reviewer runs between the dry runs and the first write.
+type reviewer func()
+
+func (r reviewer) Review(context.Context, driver.Proposal) error {
+	r()
+	return nil
+}
+
+func TestConcurrentUnitsKeepTheNewerDefinition(t *testing.T) {
+	c := newCluster(t)
+	for _, versions := range [][]string{{"v1", "v2"}, {"v1", "v2", "v3", "v4"}} { // a creation, then an update
+		older := c.release("a", driver.Result{}, thingCRD("width", versions[:len(versions)-1]...))
+		older.Reviewer = reviewer(func() { c.deliver(c.release("b", driver.Result{}, thingCRD("width", versions...))) })
+		c.deliver(older)
+		c.contains(c.definedThing(), "name:"+versions[len(versions)-1])
+	}
+}
+
 func TestUnitsShareTheDefinitionsOfAChart(t *testing.T) {
 	c := newCluster(t)
 	last := map[string]driver.Result{}
 	deliver := func(name, definition string) {
 		t.Helper()
-		u := c.next(last[name], "# Source: shop/crds/thing.yaml"+definition[len("---"):], direct)
-		u.QualifiedName, u.Spec = name, u.Spec.With("materialize", node("{type: helm, releaseName: "+name+", namespace: "+c.namespace+"}"))
+		u := c.release(name, last[name], definition)
 		last[name] = c.deliver(u)
 		if drift, err := c.driver.Verify(t.Context(), u); err != nil || drift.Drifted {
 			t.Errorf("%s: want no drift, got %v\n%s", name, err, drift.Text)

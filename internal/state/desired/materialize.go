@@ -104,7 +104,10 @@ func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*
 	}
 	payload, err := b.materialize(Rendering{Unit: in.name, Kind: kind.Kind, Spec: resolved, Source: in.source})
 	if errors.As(err, new(renderingError)) && in.blocked == "" {
-		in.refused, in.refusedBy = in.doc.Placed(in.locate(err)), notRendered
+		if errors.As(err, new(*document.Error)) {
+			err = in.doc.Placed(in.locate(err))
+		}
+		in.refused, in.refusedBy = err, notRendered
 		return nil, nil
 	}
 	if err != nil {

@@ -54,7 +54,7 @@ func stageOf(id manifest.ID) stage {
 	return ordinary
 }
 
-func (a *applier) applyAll(ctx context.Context, writes []*write) error {
+func (a *applier) applyAll(ctx context.Context, writes []*write, v *previewer) error {
 	for s := range stages {
 		if s == ordinary {
 			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w) }); err != nil {
@@ -62,14 +62,24 @@ func (a *applier) applyAll(ctx context.Context, writes []*write) error {
 			}
 		}
 		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != s })
-		if err := cluster.Each(ctx, batch, func(w *write) error { return a.write(ctx, w) }); err != nil {
+		err := cluster.Each(ctx, batch, func(w *write) error {
+			if s == definitions && a.spec.Helm() {
+				return a.writeDefinition(ctx, w, v)
+			}
+			return a.write(ctx, w)
+		})
+		if err != nil {
 			return err
 		}
 		if s != definitions {
 			continue
 		}
 		for _, w := range batch {
-			if err := a.waiter.awaitServed(ctx, w.object); err != nil {
+			defined := w.object
+			if w.left {
+				defined.Content = w.live
+			}
+			if err := a.waiter.awaitServed(ctx, defined); err != nil {
 				return err
 			}
 		}

@@ -131,13 +131,13 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 			afterHooks = append(afterHooks, w)
 		}
 	}
-	if err := d.applier.applyAll(ctx, beforeHooks); err != nil {
+	if err := d.applier.applyAll(ctx, beforeHooks, d.previewer); err != nil {
 		return err
 	}
 	if err := d.hookRunner.runHooks(ctx, set.preHooks); err != nil {
 		return err
 	}
-	if err := d.applier.applyAll(ctx, afterHooks); err != nil {
+	if err := d.applier.applyAll(ctx, afterHooks, d.previewer); err != nil {
 		return err
 	}
 	if err := d.awaitConditions(ctx, set, false); err != nil {

@@ -8,12 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -36,11 +38,8 @@ func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
 	added, lost := missingFrom(live, next), missingFrom(next, live)
 	var reason string
 	switch {
-	case result.object != nil && reflect.DeepEqual(result.object.Object["spec"], w.live.Object["spec"]):
-		if !chart || len(result.conflicts) == 0 || v.spec.Delivery.ForceConflicts {
-			return false
-		}
-		// Only labels or annotations differ, as they do between two releases of a chart.
+	case sameDefinition(w, result):
+		return false
 	case len(added) > 0 && len(lost) == 0:
 		w.force = chart
 		return false
@@ -58,11 +57,54 @@ func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
 		w.force = true
 		return false
 	}
-	if reason != "" && p != forVerify {
+	if p != forVerify {
 		v.out.warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
 	}
-	w.Change, w.needed, w.takeover = diff.Change{ID: w.ID}, false, takeover{}
+	w.Change, w.needed, w.takeover, w.left = diff.Change{ID: w.ID}, false, takeover{}, true
 	return true
+}
+
+func sameDefinition(w *write, result outcome) bool {
+	return result.object != nil && reflect.DeepEqual(result.object.Object["spec"], w.live.Object["spec"])
+}
+
+// shareDefinition drops the labels and annotations in which two releases of a chart disagree about an equal definition, so that
+// both own it. It reports whether there were any.
+func (v *previewer) shareDefinition(w *write, result outcome) bool {
+	if !v.spec.Helm() || len(result.conflicts) == 0 || !sameDefinition(w, result) {
+		return false
+	}
+	w.object.Content = w.object.Content.DeepCopy()
+	for _, c := range result.conflicts {
+		if path := ownedPath(w.live, c.Field); path != nil {
+			removeField(w.object.Content, path)
+		}
+	}
+	return true
+}
+
+// writeDefinition writes a chart's definition, and decides again if another Unit or a hook has changed it since the preview.
+func (a *applier) writeDefinition(ctx context.Context, w *write, v *previewer) error {
+	return concurrentWrites.Do(ctx, func() error {
+		attempt := *w
+		if w.force { // only over the definition that was judged
+			attempt.object.Content = w.object.Content.DeepCopy()
+			attempt.object.Content.SetResourceVersion(w.live.GetResourceVersion())
+		}
+		conflict := a.write(ctx, &attempt)
+		if !apierrors.IsConflict(conflict) {
+			return conflict
+		}
+		live, err := a.cluster.Get(ctx, w.ID)
+		if err != nil {
+			return err
+		}
+		*w = write{object: w.object, live: live}
+		if err := v.preview(ctx, w, forApply); err != nil || w.left {
+			return err
+		}
+		return retry.Transient(conflict)
+	})
 }
 
 // markSuperseded records on a live definition that the write's manifest is older.

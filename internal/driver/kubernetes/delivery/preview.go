@@ -45,8 +45,8 @@ type write struct {
 	takeover  takeover
 	// force is set for a chart's CustomResourceDefinition, which no other deployer can claim.
 	force bool
-	// superseded is set for a CustomResourceDefinition that a rollback does not restore.
-	superseded bool
+	// left is set for a CustomResourceDefinition that stays as it is, and superseded if that is because of a rollback.
+	left, superseded bool
 
 	conflict, dryRunErr error
 }
@@ -84,6 +84,9 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
 	v.arbiter.autoscalers.keepReplicas(ctx, w, v.manager)
 	result, err := v.dryRunUpdate(ctx, w)
+	if w.IsCRD() && v.shareDefinition(w, result) {
+		result, err = v.dryRunUpdate(ctx, w)
+	}
 	if w.IsCRD() && (err == nil || cluster.IsInvalid(err)) && v.leaveDefinition(w, result, p) {
 		return nil
 	}
@@ -149,7 +152,9 @@ func (v *previewer) previewReplace(ctx context.Context, w *write, immutable erro
 // applyError explains a failed apply or dry run.
 func applyError(spec *config.Spec, id manifest.ID, err error) error {
 	if conflicts := cluster.Conflicts(err); len(conflicts) > 0 {
-		return conflictError(id, conflicts)
+		e := conflictError(id, conflicts)
+		e.Err = err
+		return e
 	}
 	e := cluster.Error("apply "+id.String(), err)
 	switch {
@@ -164,7 +169,7 @@ func applyError(spec *config.Spec, id manifest.ID, err error) error {
 	return e
 }
 
-func conflictError(id manifest.ID, conflicts []cluster.Conflict) error {
+func conflictError(id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
 	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + describeConflicts(conflicts),
 		Fix: "remove the fields from the manifest, or take them back with gitopsctr reconcile --reapply or delivery.forceConflicts"}
 }
