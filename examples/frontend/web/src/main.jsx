@@ -6,7 +6,7 @@ function Page({ config }) {
     <main>
       <h1>Shop</h1>
       <p>
-        Talks to <code id="api">{config.apiBase}</code>, logs in at <code id="issuer">{config.auth.issuer}</code>.
+        Talks to <code id="api">{config.apiBase}</code>, logs in at <code id="issuer">{config.auth?.issuer}</code>.
       </p>
     </main>
   )
