@@ -173,6 +173,9 @@ func TestTerragruntFailures(t *testing.T) {
 			if c.want == "" && (err != nil || f.resources() != 2) || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("want %q, got %v\n%s", c.want, err, f.Log)
 			}
+			if strings.Contains(f.Log.String(), "relayed-by") {
+				t.Errorf("the log shows the relay's command line:\n%s", f.Log)
+			}
 		})
 	}
 }

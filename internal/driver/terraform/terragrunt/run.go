@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -25,7 +26,7 @@ type Operation struct {
 
 // Run runs an operation inside Terragrunt. An error of the operation is returned even if Terragrunt is configured to ignore it.
 func (u *Unit) Run(ctx context.Context, op Operation) error {
-	r := &run{unit: u, op: op, log: &echoFilter{to: u.options.Log, relay: u.relay.Program}}
+	r := &run{unit: u, op: op, log: &echoFilter{to: u.options.Log, relay: filepath.Base(u.scratch)}}
 	command := driver.Command{Name: "terragrunt " + op.Args[0], Args: u.options.Program.run(append(slices.Clone(op.Args), marker)),
 		Log: r.log, ReadOnly: true} // the tool's own process decides whether an effect is unknown
 	err := u.invoke(ctx, command, func(call relay.Call) relay.Reply { return r.answer(ctx, call) })
@@ -92,7 +93,8 @@ func fromHook(call relay.Call) bool {
 
 // An echoFilter drops the lines in which Terragrunt repeats a failure that the driver reports itself.
 type echoFilter struct {
-	to    io.Writer
+	to io.Writer
+	// relay is the name of the directory with the relay, whose command line would only confuse.
 	relay string
 
 	mu     sync.Mutex
@@ -113,7 +115,7 @@ func (f *echoFilter) Write(line []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	text := strings.TrimSpace(string(line))
-	if f.echoes != nil && (slices.Contains(f.echoes, text) || strings.Contains(text, f.relay) || strings.HasSuffix(text, "error occurred:")) {
+	if slices.Contains(f.echoes, text) || strings.Contains(text, f.relay) && strings.Contains(text, "Failed to execute") || text == "error occurred:" {
 		return len(line), nil
 	}
 	return f.to.Write(line)
