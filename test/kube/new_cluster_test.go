@@ -57,7 +57,7 @@ output "token" {
 }
 `, strings.TrimPrefix(front.URL, "https://"), authority, uid))
 	r.write(unitFile("cluster"), "apiVersion: unit.gitopsctr.io/v1\nkind: Terraform\nmetadata: {name: cluster}\n"+
-		"spec: {source: {path: cluster}, terraform: {backend: {path: '"+state+"'}, observeOutputs: [server, authority]}}\n")
+		"spec: {source: {path: cluster}, terraform: {backend: {path: '"+state+"'}, variables: {}, observeOutputs: [server, authority]}}\n")
 }
 
 func TestOneRunCreatesAClusterAndDeploysToIt(t *testing.T) {

@@ -29,7 +29,7 @@ func (c *cluster) runNode() {
 			return
 		}
 		status := `{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}`
-		finishes, broken := manifest.String(pod, "spec", "restartPolicy") == "Never", strings.Contains(spec(pod), ":broken")
+		finishes, broken := manifest.String(pod, "spec", "restartPolicy") != "Always", strings.Contains(spec(pod), ":broken")
 		switch {
 		case finishes && broken:
 			status = `{"phase": "Failed"}`

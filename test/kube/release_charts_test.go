@@ -141,7 +141,7 @@ func (l *lifecycle) withGitopsctr() stages {
 		func() { l.converge(0, "--reviewed", file) },
 		func() { l.rollBack(first) },
 		func() {
-			l.run(0, "lift-hold", "--environment", "dev", "--yes")
+			l.run(0, "lift-hold", "--environment", "dev")
 			l.drop("app")
 			l.converge(0, "--allow-empty")
 		},

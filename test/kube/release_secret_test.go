@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
@@ -39,6 +41,8 @@ func TestReleaseSecretValues(t *testing.T) {
 	deploy()
 	r.contains(r.secretValue("db", "password"), second)
 	r.contains(seen, "+  url: '*** (after)'")
+	check(t, r.resource(configMaps).Delete(t.Context(), "app", metav1.DeleteOptions{}))
+	seen += r.run(1, "verify", "--environment", "dev") + r.run(0, "reconcile", "--environment", "dev", "--unit", "app", "--reapply", "--yes")
 	r.shop("values: {tag: two, auth: {password: public}}")
 	deploy()
 	r.drop("app")

@@ -59,7 +59,7 @@ func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r.run(0, "verify", "--environment", "dev")
 	r.lacks(out+r.everythingInGit(), password)
 
-	r.run(0, "lift-hold", "--environment", "dev", "--yes")
+	r.run(0, "lift-hold", "--environment", "dev")
 	r.drop("app")
 	r.contains(r.reviewed(), "# Deployment NS/web: destroy", "# ConfigMap NS/kept: forget")
 	r.wantStatuses("")
@@ -192,4 +192,28 @@ func TestReleaseCRDs(t *testing.T) {
 	crd, err := r.client.Resource(crds).Get(t.Context(), r.fill("things.NS.example.test"), metav1.GetOptions{})
 	check(t, err)
 	r.contains(spec(crd), "new:")
+}
+
+func TestReleasePlanWithoutClusterAccess(t *testing.T) {
+	r := newRepository(t)
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r.shopChart(tagged("app") + web(tagValue, "", "") + hookMap("upgraded", "pre-upgrade"))
+	r.shop("values: {tag: one}, wait: false")
+	r.converge(0)
+	r.shop("values: {tag: two}, wait: false")
+	kubeconfig := r.kubeconfig
+	r.kubeconfig = filepath.Join(t.TempDir(), "missing")
+	r.contains(r.preview(0, "--out", file), "the cluster was not asked", "-  x: one", "+  x: two")
+	r.kubeconfig = kubeconfig
+	r.converge(0, "--reviewed", file)
+	r.contains(r.value("app", "x"), "two")
+}
+
+func TestReleasePlanRejectsInvalidObjects(t *testing.T) {
+	r := newRepository(t)
+	r.shopChart(web("one", "replicas: {{ .Values.replicas }} ", ""))
+	r.shop("values: {replicas: -1}")
+	r.contains(r.preview(1), "Deployment NS/web", "must be greater than or equal to 0")
+	r.shopChart(`{{ required "set a host" .Values.host }}`)
+	r.contains(r.preview(1), "set a host")
 }

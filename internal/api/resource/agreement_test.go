@@ -152,7 +152,7 @@ spec:
   desired: {unitBlob: 0123456789abcdef0123456789abcdef01234567}
 status:
   controller: {}
-  result: {release: {name: a, namespace: b, revision: 1, chart: c, appVersion: '', secretValues: [/a]}}
+  result: {release: {name: a, namespace: b, revision: 1, chart: c, appVersion: ''}}
 `, `
 apiVersion: unit.gitopsctr.io/v1
 kind: Command

@@ -18,8 +18,7 @@ var helmRelease = UnitKind{
 				requiredField("namespace", anyText, "Namespace of the release."),
 				requiredField("revision", anyInteger, "Helm's revision that deployed this document. Reapplying the document does not change it."),
 				requiredField("chart", anyText, "NAME-VERSION@DIGEST of the chart's archive, or source@DIGEST of the files at source.path."),
-				requiredField("appVersion", anyText, "The chart's appVersion."),
-				omittedField("secretValues", anyTexts, "JSON Pointers of the values that were secret.")), "The deployed release.")),
+				requiredField("appVersion", anyText, "The chart's appVersion.")), "The deployed release.")),
 	},
 	templates: []templatePlace{
 		{path: []string{"chart"}, typed: helmChart(referenceOrText)},

@@ -148,7 +148,11 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 		}
 	}
 	joined := schemaNode{root: s.root, node: node}
-	if s.when != "" && other.when != "" {
+	switch {
+	case s.when == "" || other.when == "":
+	case slices.Contains(strings.Split(s.when, " or "), other.when): // variants within one variant
+		joined.when = s.when
+	default:
 		joined.when = s.when + " or " + other.when
 	}
 	return joined

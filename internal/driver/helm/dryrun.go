@@ -124,7 +124,7 @@ func (in *intent) conflicts() error {
 // may remove its cause.
 func (o *operation) validate(ctx context.Context, in *intent) error {
 	prepares := slices.ContainsFunc(in.effects, func(e effect) bool { return e.IsCRD() })
-	hooks := len(in.rendering.hooks) > 0
+	hooks := len(in.rendering.hooksOf(in.step)) > 0
 	return cluster.Each(ctx, in.effects, func(candidate effect) error {
 		e := &candidate
 		if e.next == nil || e.next.hook != "" || e.shared {

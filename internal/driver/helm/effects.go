@@ -24,6 +24,8 @@ type effect struct {
 	// next is the new manifest, and stored that of the deployed revision. Either may be absent.
 	next, stored *object
 	live         *unstructured.Unstructured
+	// sensitive lists the fields that depend on a secret in any of these states.
+	sensitive []string
 	// shared marks an object that Helm applies without owning it: the namespace, or a definition from crds/.
 	shared bool
 	// foreign marks an existing object that does not belong to the release yet.
@@ -66,7 +68,7 @@ func (o *operation) candidates(in *intent) (all []*effect, _ error) {
 	byKey := map[manifest.Key]*effect{}
 	add := func(objects []object, shared bool) {
 		for _, b := range objects {
-			e := &effect{Change: diff.Change{ID: b.ID}, next: &b, shared: shared}
+			e := &effect{Change: diff.Change{ID: b.ID}, next: &b, shared: shared, sensitive: b.sensitive}
 			if all = append(all, e); b.hook == "" {
 				byKey[b.Key()] = e
 			}
@@ -83,19 +85,19 @@ func (o *operation) candidates(in *intent) (all []*effect, _ error) {
 		add(in.rendering.crds, true)
 	}
 	add(in.rendering.objects, false)
-	add(in.rendering.hooks, false)
+	add(in.rendering.hooksOf(in.step), false)
 	for _, revision := range slices.Backward(o.history.live()) {
-		objects, err := o.objectsOf(revision.Manifest)
+		stored, err := o.read(revision)
 		if err != nil {
 			return nil, err
 		}
-		for _, b := range objects {
+		for _, b := range stored.objects {
 			e := byKey[b.Key()]
 			if e == nil {
 				e = &effect{Change: diff.Change{ID: b.ID}}
 				all, byKey[b.Key()] = append(all, e), e
 			}
-			if e.next == nil {
+			if e.sensitive = slices.Concat(e.sensitive, b.sensitive); e.next == nil {
 				e.Before = b.Body()
 			}
 			if revision == o.history.current() {

@@ -108,6 +108,8 @@ type operation struct {
 	spec    spec
 	parser  parser
 	secrets generatedSecrets
+	// unattended is set for a deployment without a review, which need not find the generated fields.
+	unattended bool
 
 	// These are set by connect.
 	cluster  *cluster.Cluster

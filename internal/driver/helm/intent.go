@@ -6,8 +6,6 @@ import (
 
 	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // A step is the Helm action that a Unit needs. Its name is that of the action's hooks.
@@ -42,7 +40,7 @@ func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 	if in.values, err = o.loadValues(ctx); err != nil {
 		return nil, err
 	}
-	o.maskStoredValues(in.values)
+	o.maskStoredValues(in.values.secret)
 	if o.spec.Chart == nil {
 		if in.chart, err = o.readChart(ctx); err != nil {
 			return nil, err
@@ -79,21 +77,12 @@ func (o *operation) loadChart(ctx context.Context, in *intent) (err error) {
 	return nil
 }
 
-// maskStoredValues redacts the earlier values of secrets, which the stored manifests still contain.
-func (o *operation) maskStoredValues(v values) {
-	pointers := slices.Concat(v.secret, document.As[result](o.unit.Previous).Release.SecretValues)
-	for _, revision := range o.history.live() {
-		o.options.Mask.Add(stringsBelow(revision.Config, pointers)...)
-	}
-}
-
 // preview finds the objects of an intent and its effects on the cluster.
 func (o *operation) preview(ctx context.Context, in *intent) (err error) {
 	if in.target != nil {
-		in.rendering = &rendering{}
-		err = o.readRevision(in.rendering, in.target, in.step)
-	} else if in.rendering, err = o.render(ctx, in.step, in.chart, in.values); err != nil {
-		return err
+		in.rendering, err = o.read(in.target)
+	} else {
+		in.rendering, err = o.render(ctx, in.step, in.chart, in.values)
 	}
 	if err == nil {
 		in.effects, err = o.effectsOf(ctx, in)

@@ -15,7 +15,7 @@ import (
 // An object is a manifest of a revision, with the namespace that it will have.
 type object struct {
 	manifest.Object
-	// hook lists the phases in which it runs, if it is a hook.
+	// hook lists the phases in which the step runs it, if it is a hook.
 	hook string
 	// unknown and sensitive are the JSON Pointers of fields that will differ at the apply, and that depend on secret values.
 	unknown, sensitive []string
@@ -69,28 +69,44 @@ func (o *operation) objectsOf(text string) ([]object, error) {
 	return objects, err
 }
 
-// hooksOf returns the hooks of a revision that run before or after an action, such as "upgrade".
-func (o *operation) hooksOf(revision *release.Release, action string) (hooks []object, _ error) {
+// A rendering holds the objects of a revision, which is stored or comes from a dry run.
+type rendering struct {
+	revision             *release.Release
+	objects, hooks, crds []object
+}
+
+// read parses a revision.
+func (o *operation) read(revision *release.Release) (*rendering, error) {
+	objects, err := o.objectsOf(revision.Manifest)
+	if err != nil {
+		return nil, err
+	}
+	r := &rendering{revision: revision, objects: objects}
 	for _, hook := range revision.Hooks {
-		var phases []string
-		for _, event := range hook.Events {
-			if phase := event.String(); phase == "pre-"+action || phase == "post-"+action {
-				phases = append(phases, phase)
-			}
-		}
-		if phases == nil {
+		if slices.Equal(hook.Events, []release.HookEvent{release.HookTest}) {
 			continue
 		}
-		objects, err := o.objectsOf("---\n# Source: " + hook.Path + "\n" + hook.Manifest)
+		hooks, err := o.objectsOf("---\n# Source: " + hook.Path + "\n" + hook.Manifest)
 		if err != nil {
 			return nil, err
 		}
-		for _, b := range objects {
-			b.hook = strings.Join(phases, " and ")
+		r.hooks = append(r.hooks, hooks...)
+	}
+	secrets := secrecyOf(revision)
+	secrets.mark(r.objects)
+	secrets.mark(r.hooks)
+	return r, nil
+}
+
+// hooksOf returns the hooks that run before or after a step.
+func (r *rendering) hooksOf(s step) (hooks []object) {
+	for _, b := range r.hooks {
+		phases := slices.DeleteFunc([]string{"pre-" + string(s), "post-" + string(s)}, func(phase string) bool { return !b.RunsIn(manifest.Phase(phase)) })
+		if b.hook = strings.Join(phases, " and "); b.hook != "" {
 			hooks = append(hooks, b)
 		}
 	}
-	return hooks, nil
+	return hooks
 }
 
 // clusterScoped are the built-in kinds without a namespace that charts commonly have, for plans without a cluster.

@@ -118,10 +118,10 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 		in.step = restore
 		return nil
 	}
-	if next.hooks, err = o.hooksOf(next.revision, string(upgrade)); err != nil {
+	deployed.Manifest, deployed.Chart, in.rendering = previous.rendering.revision.Manifest, previous.rendering.revision.Chart, next
+	if err := previous.rendering.annotate(deployed.Chart, previous.values); err != nil {
 		return err
 	}
-	deployed.Manifest, in.rendering = previous.rendering.revision.Manifest, next
 	in.effects, err = o.effectsOf(ctx, in)
 	return err
 }

@@ -20,6 +20,7 @@ import (
 
 // reconcile previews the step, has it reviewed and runs it.
 func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
+	o.unattended = o.unit.Reviewer == nil
 	in, err := o.prepare(ctx)
 	if err != nil {
 		return driver.Result{Warnings: o.warnings}, err
@@ -34,7 +35,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	}
 	var recorded result
 	r := &recorded.Release
-	r.Name, r.Namespace, r.Chart, r.SecretValues = o.spec.ReleaseName, o.spec.Namespace, in.chartID, in.values.secret
+	r.Name, r.Namespace, r.Chart = o.spec.ReleaseName, o.spec.Namespace, in.chartID
 	r.Revision, r.AppVersion = o.recordedRevision(ctx, in), in.rendering.revision.Chart.AppVersion()
 	done := diff.Plan(changes)
 	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.warnings}, nil
@@ -122,6 +123,9 @@ func (o *operation) runAction(ctx context.Context, in *intent) error {
 		return a.Run(o.spec.ReleaseName)
 	}
 	loaded, err := in.chart.load()
+	if err == nil {
+		err = in.rendering.annotate(loaded, in.values)
+	}
 	if err != nil {
 		return err
 	}

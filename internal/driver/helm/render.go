@@ -26,12 +26,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A rendering is the outcome of a dry run of one action.
-type rendering struct {
-	revision             *release.Release
-	objects, hooks, crds []object
-}
-
 // A variant is one dry run. Comparing variants shows which fields depend on what, whatever the templates do with it.
 type variant struct {
 	values tree
@@ -44,7 +38,10 @@ type variant struct {
 // render previews an installation or upgrade. It marks the fields that are generated or depend on unknown values, and those
 // that depend on secret values.
 func (o *operation) render(ctx context.Context, s step, c *loadedChart, v values) (*rendering, error) {
-	variants := []variant{{values: v.copy(), lenient: len(v.unknown) > 0}, {values: v.varied(v.unknown), later: true, lenient: true}}
+	variants := []variant{{values: v.copy(), lenient: len(v.unknown) > 0}}
+	if !o.unattended || len(v.secret) > 0 {
+		variants = append(variants, variant{values: v.varied(v.unknown), later: true, lenient: true})
+	}
 	if len(v.secret) > 0 {
 		variants = append(variants, variant{values: v.varied(v.secret), lenient: true})
 	}
@@ -56,12 +53,17 @@ func (o *operation) render(ctx context.Context, s step, c *loadedChart, v values
 	if group.Wait(); failures[0] != nil {
 		return nil, &driver.Error{Op: "render the chart", Detail: o.secrets.redact(failures[0].Error()), Err: failures[0]}
 	}
+	if len(variants) == 1 {
+		return results[0], nil
+	}
 	if failures[1] != nil { // the chart checks its values
 		results[1], _ = o.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true}) // nil marks nothing
 	}
 	results[0].compare(results[1], func(b *object, pointers []string) { b.unknown = pointers })
 	if len(results) > 2 {
-		results[0].compare(results[2], func(b *object, pointers []string) { b.sensitive = pointers })
+		results[0].compare(results[2], func(b *object, pointers []string) {
+			b.sensitive = slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })
+		})
 	}
 	return results[0], nil
 }
@@ -112,12 +114,12 @@ func (o *operation) renderVariant(ctx context.Context, s step, c *loadedChart, v
 		const shift = 400*24*time.Hour + time.Hour + time.Minute + time.Second // changes every part of a date
 		revision, config.CustomTemplateFuncs = revision+1, template.FuncMap{"now": func() time.Time { return time.Now().Add(shift) }}
 	}
-	r := &rendering{}
-	if r.crds, err = o.crdsOf(c, loaded, v.values); err != nil {
+	crds, err := o.crdsOf(c, loaded, v.values)
+	if err != nil {
 		return nil, err
 	}
 	if o.appliesCRDs(s) {
-		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(r.crds)...)
+		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(crds)...)
 	}
 	var rendered releaser.Releaser
 	if s == install {
@@ -137,16 +139,11 @@ func (o *operation) renderVariant(ctx context.Context, s step, c *loadedChart, v
 	if !ok {
 		return nil, fmt.Errorf("the release has the unsupported format %T", rendered)
 	}
-	return r, o.readRevision(r, next, s)
-}
-
-// readRevision adds the objects of a revision, and the hooks that a step runs.
-func (o *operation) readRevision(r *rendering, revision *release.Release, s step) (err error) {
-	r.revision = revision
-	if r.objects, err = o.objectsOf(revision.Manifest); err == nil {
-		r.hooks, err = o.hooksOf(revision, string(s))
+	r, err := o.read(next)
+	if err == nil {
+		r.crds = crds
 	}
-	return err
+	return r, err
 }
 
 func (o *operation) capabilities() (*common.Capabilities, error) {

@@ -21,19 +21,17 @@ func (o *operation) changes(in *intent) (changes []diff.Change) {
 	secrets := o.secrets.replacer()
 	for _, e := range in.effects {
 		c := e.Change
-		var unknown, sensitive []string
 		if e.next != nil {
-			unknown, sensitive = e.next.unknown, e.next.sensitive
-		}
-		if c.SetUnknown(unknown); slices.Contains(unknown, "/metadata/name") {
-			c.Name = "* (" + e.next.Template + ")"
+			if c.SetUnknown(e.next.unknown); e.next.hasGeneratedName() {
+				c.Name = e.next.generatedName()
+			}
 		}
 		if c.Action == diff.None {
 			continue
 		}
 		if !c.IsCRD() { // they are large, and have no secrets
 			c.Hide(func(pointer string) bool {
-				return slices.Contains(sensitive, pointer) && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data")) ||
+				return slices.Contains(e.sensitive, pointer) && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data")) ||
 					strings.Contains(pointer, "/metadata/annotations/checksum") // often the hash of a Secret
 			})
 			c.Redact(secrets)

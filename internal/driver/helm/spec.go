@@ -63,12 +63,11 @@ const (
 // A result is the result in a Receipt.
 type result struct {
 	Release struct {
-		Name         string   `json:"name"`
-		Namespace    string   `json:"namespace"`
-		Revision     int      `json:"revision"`
-		Chart        chartID  `json:"chart"`
-		AppVersion   string   `json:"appVersion"`
-		SecretValues []string `json:"secretValues,omitzero"`
+		Name       string  `json:"name"`
+		Namespace  string  `json:"namespace"`
+		Revision   int     `json:"revision"`
+		Chart      chartID `json:"chart"`
+		AppVersion string  `json:"appVersion"`
 	} `json:"release"`
 }
 

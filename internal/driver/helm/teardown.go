@@ -89,11 +89,13 @@ func (o *operation) previewTeardown(ctx context.Context) (*intent, error) {
 			return nil, fmt.Errorf("%w: Unit %s may continue %s, and waits for its cluster or namespace", driver.ErrPostponed, peer.Name, o.spec)
 		}
 	}
-	in := &intent{step: uninstall, rendering: &rendering{}}
-	o.maskStoredValues(values{})
-	if in.rendering.hooks, err = o.hooksOf(o.history.last(), string(uninstall)); err == nil {
-		in.effects, err = o.effectsOf(ctx, in)
+	o.maskStoredValues(nil)
+	last, err := o.read(o.history.last())
+	if err != nil {
+		return nil, err
 	}
+	in := &intent{step: uninstall, rendering: &rendering{hooks: last.hooks}}
+	in.effects, err = o.effectsOf(ctx, in)
 	return in, err
 }
 
