@@ -8,6 +8,7 @@ cd "$(dirname "$0")/.."
 
 need git git
 need_terraform
+need_sops
 
 read -ra packages <<<"${PACKAGES:-./test/kube ./test/releases}"
 if [ -z "${GITOPSCTR_TEST_KUBECONFIG:-}" ]; then
