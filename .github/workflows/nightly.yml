@@ -43,6 +43,8 @@ jobs:
               need_newest opentofu
               need_newest terragrunt
               bash hack/test.sh ./internal/driver/terraform/... ./test/scripts
+          - name: first-converge
+            run: go test -v -run - -bench FirstConverge -benchtime 1x -timeout 80m ./test/bench
           - name: estate
             run: bash hack/estate.sh
           - name: fuzz
