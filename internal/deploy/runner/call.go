@@ -113,7 +113,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	var files *checkout.Checkout
 	if src != nil {
-		ctx, files, err = w.checkouts.Begin(ctx, checkout.Call{Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp, Warn: w.sourceWarnings(t)})
+		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp, Warn: w.sourceWarnings(t)})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}

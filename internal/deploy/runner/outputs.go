@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -126,20 +127,20 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
-	dir, release, err := w.checkouts.Open(ctx, d, src)
+	ctx, files, err := w.checkouts.Open(ctx, checkout.Call{Kind: producer.Unit.Kind, Spec: producer.Unit.Spec, Source: src, TempDir: temp})
 	if err != nil {
 		return nil, fmt.Errorf("check out its source: %w", err)
 	}
-	defer release()
+	defer files.Close()
 	u := driver.Unit{Environment: r.environment, Name: producer.Unit.Metadata.Name, QualifiedName: name, Kind: producer.Unit.Kind,
 		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
-		Previous: producer.Receipt.Result, SourceDir: dir, TempDir: temp, Log: io.Discard}
+		Previous: producer.Receipt.Result, SourceDir: files.Dir(), TempDir: temp, Log: io.Discard}
 	r.consumers = append(slices.Clip(r.consumers), id)
 	// The lock is taken after this step, which may read further producers.
 	unresolved := e.Secrets.Resolve(ctx, &u, r.read)
 	return cached.load(func() (outputs *document.Node, err error) {
 		_, _ = fmt.Fprintln(r.log, "READ    the outputs of "+id)
-		if err = w.checkouts.Prepare(ctx, producer.Unit, &u); err == nil {
+		if err = files.Prepare(ctx, producer.Unit, &u); err == nil {
 			outputs, err = reader.ReadOutputs(ctx, u)
 		}
 		if err != nil {

@@ -88,7 +88,7 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ dri
 		task.Env, _ = driver.ResolveOverrides(resource.SettingsOf(request.Spec), e.Env, e.Masker)
 	}
 	if src := request.Source; src != nil {
-		_, files, err := r.sources.Begin(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
+		_, files, err := r.sources.Open(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
 			Warn: func(message string) {
 				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message})
 			}})

@@ -64,9 +64,9 @@ type Checkout struct {
 	prepared []string
 }
 
-// Begin returns a private copy of the repository at the Unit's source revision. The call must use the returned context, and
+// Open returns a private copy of the repository at the Unit's source revision. The call must use the returned context, and
 // close the checkout.
-func (s *Sources) Begin(ctx context.Context, call Call) (context.Context, *Checkout, error) {
+func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checkout, error) {
 	index, err := s.Index(ctx, call.Source.Revision)
 	if err != nil {
 		return ctx, nil, err
