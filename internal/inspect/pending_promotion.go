@@ -106,7 +106,10 @@ func (c *comparison) values(u *observed.Unit) (changes []report.PromotedChange) 
 	for _, input := range u.ResolvedInputs().Get("promotions").Fields() {
 		name, pointer, _ := strings.Cut(input.Key, "#")
 		var before, now *document.Node // nil for a value that is gone or not available
-		if theirs := c.source.State.Unit(name); theirs != nil {
+		if artifact, within, _ := strings.Cut(pointer, "/"); artifact != "" {
+			artifacts, _ := observed.ArtifactsOf(c.source.State).Last(name) // unreadable ones count as missing
+			now, _ = artifacts[artifact].At("/" + within)
+		} else if theirs := c.source.State.Unit(name); theirs != nil {
 			now, _ = theirs.Spec.At(pointer)
 			if old := unitOfBlob(c.source.Desired, theirs.Path, input.Value.Str()); old != nil {
 				before, _ = old.Spec.At(pointer)

@@ -31,7 +31,7 @@ const (
 var fieldsOf = map[Kind][]string{
 	FromReceipt:     {"environment", "unit", "pointer", "dryFallback"},
 	FromArtifact:    {"environment", "unit", "name", "apiVersion", "kind", "pointer", "dryFallback"},
-	FromPromotion:   {"unit", "pointer", "dryFallback"},
+	FromPromotion:   {"unit", "artifact", "pointer", "dryFallback"},
 	FromEnvironment: {"pointer"},
 	FromParameter:   {"name"},
 }
@@ -48,7 +48,8 @@ type Reference struct {
 	// Unit is the producer's qualified name, or ENVIRONMENT:NAME for a Unit of another environment. It is empty for a
 	// fromPromotion that reads the Unit of the same name.
 	Unit string
-	// Name, APIVersion and ArtifactKind select an artifact; Name is also the parameter of fromParameter.
+	// Name, APIVersion and ArtifactKind select an artifact. Name is also the parameter of fromParameter, and the optional
+	// artifact of fromPromotion.
 	Name, APIVersion, ArtifactKind string
 	// Pointer selects a part of the value. HasPointer distinguishes an empty pointer from an absent one, which fromPromotion infers from
 	// the reference's position.
@@ -77,6 +78,9 @@ func (r *Reference) String() string {
 		if r.Unit != "" {
 			parts = append(parts, r.Unit)
 		}
+		if r.Name != "" {
+			parts = append(parts, "artifact", r.Name)
+		}
 	}
 	if r.Pointer != "" {
 		parts = append(parts, r.Pointer)
@@ -103,6 +107,9 @@ func (r *Reference) Origin(own, below string) string {
 		FromEnvironment: "the Environment document",
 		FromParameter:   "the parameter " + r.Name,
 	}[r.Kind]
+	if r.Kind == FromPromotion && r.Name != "" {
+		what = "the artifact " + r.Name + " of " + what
+	}
 	if pointer+below == "" {
 		return what
 	}
@@ -146,6 +153,9 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 			return nil, errorAt(targetAt, orElse(target, n), fmt.Sprintf("%s needs the field %q", kind, name), "")
 		}
 	}
+	if target.Has("artifact") && !ref.HasPointer {
+		return nil, errorAt(targetAt, target, `fromPromotion with an artifact needs the field "pointer"`, "add it, for example /images/main/uri")
+	}
 	ref.Unit = resource.ExternalName(target.Get("environment").Str(), ref.Unit)
 	return ref, nil
 }
@@ -187,7 +197,7 @@ func (r *Reference) set(at string, f document.Field) error {
 			return errorAt(at, f.Value, fmt.Sprintf("%q is not a Unit name", text),
 				"use lower-case letters, digits and '-', with '/' between a Stack and its Unit")
 		}
-	case "name":
+	case "name", "artifact":
 		r.Name = text
 		if resource.CheckQualifiedName(text) != nil {
 			return errorAt(at, f.Value, fmt.Sprintf("%q is not a name", text), "use lower-case letters, digits and '-'")
@@ -256,7 +266,7 @@ func Normal(n *document.Node, typed bool) (*document.Node, error) {
 
 func (r *Reference) normal(typed bool) (*document.Node, error) {
 	target := document.NewMap()
-	text := map[string]string{"name": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
+	text := map[string]string{"name": r.Name, "artifact": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
 	text["environment"], text["unit"] = resource.SplitExternal(r.Unit)
 	for _, name := range fieldsOf[r.Kind] {
 		switch {
@@ -270,7 +280,7 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 			}
 			continue
 		case r.Kind == FromPromotion && name == "pointer" && !r.HasPointer,
-			(name == "unit" || name == "environment") && text[name] == "",
+			(name == "unit" || name == "environment" || name == "artifact") && text[name] == "",
 			r.Kind != FromPromotion && name == "pointer" && r.Pointer == "" && !typed:
 			continue
 		}

@@ -26,6 +26,8 @@ type Evidence struct {
 	Fingerprint string
 	// Imported is the evidence object of an artifact that a Stack imports, nil for an artifact of this environment.
 	Imported *document.Node
+	// Artifact, for a promoted Unit, returns one of the artifacts that it had in the promoted state.
+	Artifact func(name string) (Evidence, error)
 	// Planned is set if Document holds only planned outputs. A pointer waits unless it reaches a value without placeholders.
 	Planned bool
 	// KeepPartial makes a reference to a partly known value wait for an Assumer instead of taking its dryFallback.
@@ -218,10 +220,13 @@ func (r *resolver) read(at string, ref *Reference) (*document.Node, error) {
 			pointer = at
 		}
 		e, err := r.lookup.Promotion(unit, !ref.HasPointer)
+		if err == nil && ref.Name != "" {
+			e, err = e.Artifact(ref.Name)
+		}
 		if err != nil {
 			return nil, err
 		}
-		return r.valueOf(e, pointer, &r.inputs.Promotions, unit+"#"+pointer, e.Fingerprint)
+		return r.valueOf(e, pointer, &r.inputs.Promotions, unit+"#"+ref.Name+pointer, e.Fingerprint)
 	case FromEnvironment:
 		return valueAt(r.lookup.Environment(), ref.Pointer)
 	}

@@ -19,6 +19,7 @@ var ociImages = UnitKind{
 			optionalField("publish", authoredImagePublish, "Where the image is published."),
 			optionalField("environment", anyText, "Kept for old documents; it only enters the input hash."),
 			imagePrepareField(),
+			imageCopyField(either(anyText, unitReference)),
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
@@ -28,12 +29,14 @@ var ociImages = UnitKind{
 			desiredInputsField(),
 			resolvedInputsField(),
 			imagePrepareField(),
+			imageCopyField(anyText),
 		),
 		result: noMembers,
 	},
 	templates: []templatePlace{
 		{path: []string{"build", "args"}},
 		{path: []string{"publish"}, typed: authoredImagePublish},
+		{path: []string{"copy"}},
 	},
 	checkArtifact: func(spec *document.Node, pointer string, tokens []string) error {
 		if tokens[0] != "images" {
@@ -98,4 +101,31 @@ func imagePrepareField() field {
 	f := prepareField()
 	f.doc = "Shell commands that run in source.path before a build, for example to compile a program that the Dockerfile copies."
 	return f
+}
+
+func imageCopyField(uri *shape) field {
+	return addedField("copy", uri,
+		"An image to publish instead of building one: REPOSITORY@sha256:DIGEST, usually a fromPromotion reference. Excludes build.")
+}
+
+// RebuildsImage reports whether promoted builds again the image that tested has, although it could copy it. Its spec may be
+// authored or desired.
+func RebuildsImage(tested, promoted *Unit) bool {
+	build := promoted.Spec.Get("build")
+	if tested.Kind != ociImages.Kind || promoted.Kind != ociImages.Kind || build.IsNull() {
+		return false
+	}
+	if tested.Spec.Has("copy") {
+		return tested.Metadata.Name == promoted.Metadata.Name
+	}
+	for _, field := range []string{"dockerfile", "context", "target", "args", "platform", "platforms"} {
+		if a, b := tested.Spec.Path("build", field), build.Get(field); (!a.IsNull() || !b.IsNull()) && !document.Equal(a, b) {
+			return false // it is meant to be another image
+		}
+	}
+	shared := slices.ContainsFunc(promoted.Spec.Path("publish", "targets").Fields(), func(target document.Field) bool {
+		repository := target.Value.Get("repository").Str()
+		return repository != "" && repository == tested.Spec.Path("publish", "targets", target.Key, "repository").Str()
+	})
+	return !shared || tested.Source().InputHash != promoted.Source().InputHash
 }

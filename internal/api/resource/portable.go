@@ -47,14 +47,14 @@ func (c *checker) portable(s *shape, n *document.Node) {
 	if s == nil || n.IsNull() {
 		return
 	}
-	if s.reference != nil && hasReferenceKey(n) {
-		s = s.reference
-	}
 	if s.original != nil {
 		if hasParameter(n) || c.fitsOriginal(s, n) {
 			c.portable(widened(nil, s), n) // its references may have added fields
 		}
 		return
+	}
+	if s.reference != nil && hasReferenceKey(n) {
+		s = s.reference
 	}
 	switch s.kind {
 	case bindingsShape, templateShape:

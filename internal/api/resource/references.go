@@ -72,6 +72,7 @@ func newReference(parameters bool) *shape {
 		variant{"fromPromotion", object("A value from the source environment of a promotion.",
 			requiredField("fromPromotion", object("",
 				omittedField("unit", text(qualifiedName), "The Unit of the source environment; this Unit when absent."),
+				addedField("artifact", text(qualifiedName), "Reads this artifact of the Unit, for example containers, instead of its spec."),
 				omittedField("pointer", text(jsonPointer),
 					"JSON Pointer into its spec; the place of this reference when absent."), fallback),
 				"Reads a Unit in the source environment of a promotion."))},

@@ -1,6 +1,7 @@
 package ociimages
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -64,11 +65,7 @@ func (s *session) state(ctx context.Context, i *image, digest string) error {
 		return nil
 	}
 	if i.from != nil {
-		all := func(registry.Attached) bool { return true }
-		err := s.access.EachAttached(ctx, *i.from, digest, all, func(a registry.Attached) bool {
-			i.referrers, i.statedAs = append(i.referrers, referrer{digest, a}), []string{"the attestations of the original"}
-			return true
-		})
+		err := s.readReferrers(ctx, i, digest)
 		if err != nil && !policy.Signs() && !policy.Requires() {
 			s.logf("NOTE    only the image is copied: %v", err)
 			return nil
@@ -97,6 +94,30 @@ func (s *session) state(ctx context.Context, i *image, digest string) error {
 	}
 	if policy.Signs() {
 		return add("a signature", digest, attestation.Signature, nil)
+	}
+	return nil
+}
+
+// readReferrers reads the documents of a copied image. An SBOM belongs to the image of one platform.
+func (s *session) readReferrers(ctx context.Context, i *image, digest string) error {
+	subjects := []string{digest}
+	if described, ok := i.content.(*remote.Descriptor); ok && described.MediaType.IsIndex() {
+		index, err := v1.ParseIndexManifest(bytes.NewReader(described.Manifest))
+		if err != nil {
+			return &driver.Error{Op: "read " + i.from.At(digest), Detail: s.redact(err.Error()), Err: err}
+		}
+		for _, platform := range index.Manifests {
+			subjects = append(subjects, platform.Digest.String())
+		}
+	}
+	all := func(registry.Attached) bool { return true }
+	for _, subject := range subjects {
+		if err := s.access.EachAttached(ctx, *i.from, subject, all, func(a registry.Attached) bool {
+			i.referrers, i.statedAs = append(i.referrers, referrer{subject, a}), []string{"the attestations of the original"}
+			return true
+		}); err != nil {
+			return err
+		}
 	}
 	return nil
 }

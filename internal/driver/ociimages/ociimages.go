@@ -81,7 +81,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	s := d.open(u, spec)
-	if spec.pending("/build") || spec.pending("/publish") {
+	if spec.pending("/build") || spec.pending("/copy") || spec.pending("/publish") {
 		return s.planPending(), nil
 	}
 	notes, bases, err := s.readSource()
@@ -96,7 +96,16 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err := errors.Join(agree(found), s.checkRecorded(found)); err != nil {
 		return driver.Plan{}, err
 	}
-	p := planOf(spec, found, s.reusable(ctx, found))
+	source, unreadable := s.reusable(ctx, found), ""
+	if spec.original != nil {
+		if source, err = s.findOriginal(ctx, found); errors.Is(err, errOriginalGone) {
+			return driver.Plan{}, err
+		} else if err != nil {
+			source, unreadable = spec.original, fmt.Sprintf("  this job cannot read the image, and one that copies it needs access: %s\n", err)
+		}
+	}
+	p := planOf(spec, found, source)
+	p.text += unreadable
 	p.addTags(s.staleTags(ctx, found, s.tags()))
 	if p.build {
 		if _, err := s.prepare(ctx); err != nil {
@@ -157,7 +166,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.checkSigned(ctx, found); err != nil {
 		return driver.Result{}, err
 	}
-	p := planOf(spec, found, nil)
+	p := planOf(spec, found, spec.original)
 	stale := s.staleTags(ctx, found, s.tags())
 	p.addTags(stale)
 	changes := p.changes

@@ -13,6 +13,8 @@ type planned struct {
 	text    string
 	// build reports that no registry has the image.
 	build bool
+	// digest is that of the image, or "" before a build.
+	digest string
 }
 
 // planOf plans a copy of source, if it is not nil and no target has the image.
@@ -23,6 +25,9 @@ func planOf(spec spec, found []lookup, source *pin) planned {
 	lacking := false
 	var lines []string
 	p := planned{}
+	if source != nil {
+		p.digest = source.digest
+	}
 	add := func(address, line string) {
 		p.changes.Create++
 		p.changes.Resources = append(p.changes.Resources, driver.ResourceChange{Address: address, Action: "create"})
@@ -58,6 +63,9 @@ func planOf(spec spec, found []lookup, source *pin) planned {
 
 func (p *planned) addTags(stale []staleTag) {
 	for _, t := range stale {
+		if t.digest != "" && t.digest == p.digest {
+			continue
+		}
 		change := driver.ResourceChange{Address: t.String(), Action: "create"}
 		if t.digest == "" {
 			p.changes.Create++

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -90,6 +91,9 @@ func (s *session) publish(ctx context.Context, found []lookup) error {
 
 // image returns the tagged image, else the recorded one, else a new build. If another run publishes during the build, its image wins.
 func (s *session) image(ctx context.Context, found []lookup) (*image, error) {
+	if s.spec.original != nil {
+		return s.copyOriginal(ctx, found)
+	}
 	if from := existing(found); from != nil {
 		i, err := s.copyOf(ctx, from.target.Repository, from.digest)
 		if err != nil {
@@ -159,7 +163,7 @@ func (p pin) String() string { return p.repository.At(p.digest) }
 // reusable returns the image of an older document that differs only in targets and tags. It returns nil if no registry has one, or
 // if a target has the image already.
 func (s *session) reusable(ctx context.Context, found []lookup) *pin {
-	if s.unit.Earlier == nil || existing(found) != nil {
+	if s.unit.Earlier == nil || s.spec.original != nil || existing(found) != nil {
 		return nil
 	}
 	for _, f := range document.As[containers](s.unit.Earlier(ctx)["containers"]).Images {
@@ -219,6 +223,9 @@ func (s *session) writeArchive(i *image) error {
 
 // platform is the Unit's platform as an option for reading from a registry, none for several platforms.
 func (s *session) platform() []remote.Option {
+	if s.spec.Build == nil {
+		return []remote.Option{remote.WithPlatform(v1.Platform{OS: "linux", Architecture: runtime.GOARCH})} // for a local cluster
+	}
 	p, err := v1.ParsePlatform(s.spec.Build.Platform)
 	if err != nil || strings.Contains(s.spec.Build.Platform, ",") {
 		return nil

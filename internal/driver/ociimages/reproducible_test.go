@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
@@ -155,4 +156,42 @@ func main() {
 		t.Fatal(err)
 	}
 	return content
+}
+
+// A changing build argument would invalidate BuildKit's cache with every commit.
+func TestTheCommitTimeGoesOnlyToTheExporter(t *testing.T) {
+	t.Parallel()
+	image, _ := randomImage(t)
+	f, s := newFixture(t, image), newServer(t, nil)
+	f.buildx()
+	f.answer("buildx-inspect", "Driver: docker-container\nBuildKit version: v0.13.0\n")
+	u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
+	u.SourceTime = time.Unix(1700000000, 0)
+	f.uris(u)
+	if calls := strings.Join(f.calls(u), "\n"); !strings.Contains(calls, ",rewrite-timestamp=true,source-date-epoch=1700000000,") {
+		t.Errorf("want the time of the commit in %s", calls)
+	}
+	if given, err := os.ReadFile(filepath.Join(f.bin, "env")); err != nil || !strings.Contains(string(given), "SOURCE_DATE_EPOCH=315619200\n") {
+		t.Errorf("want a fixed SOURCE_DATE_EPOCH (%v)", err)
+	}
+}
+
+func TestALostImageOfAnOlderReleaseIsRebuiltWithItsDate(t *testing.T) {
+	t.Parallel()
+	image, _ := randomImage(t)
+	f, before, after := newFixture(t, image), newServer(t, nil), newServer(t, nil)
+	result, err := f.reconcile(f.with("{app: {type: registry, repository: " + before.Host + "/app}}")) // without a commit time
+	if err != nil {
+		t.Fatal(err)
+	}
+	uri := strings.Replace(result.Artifacts["containers"].Path("images", "app", "uri").Str(), before.Host, after.Host, 1)
+	recorded, err := document.Decode("containers.yaml", []byte("images: {app: {uri: '"+uri+"'}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	u := f.with("{app: {type: registry, repository: " + after.Host + "/app}}")
+	u.SourceTime, u.Recorded = time.Unix(1700000000, 0), map[string]*document.Node{"containers": recorded}
+	if got := f.uris(u); got[0] != "app="+uri || !strings.Contains(f.Log.String(), "trying the date 1980-01-02") {
+		t.Errorf("want %s from a second build, got %v:\n%s", uri, got, f.Log)
+	}
 }

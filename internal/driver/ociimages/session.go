@@ -45,6 +45,9 @@ func (s *session) env() []string { return s.unit.Env.Apply(s.driver.options.Env)
 
 // readSource reads the build settings and analyzes the Dockerfile.
 func (s *session) readSource() (notes, bases []string, err error) {
+	if s.spec.Build == nil {
+		return nil, nil, nil
+	}
 	root, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
 		return nil, nil, &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
@@ -89,6 +92,9 @@ func (s *session) lookupAll(ctx context.Context) []lookup {
 // lookup looks up the tag. A recorded image is also found under the tag without external inputs.
 func (s *session) lookup(ctx context.Context, r registry.Repository, recorded string) (digest string, err error) {
 	digest, err = s.access.Head(ctx, r, s.spec.Tag)
+	if original := s.spec.original; original != nil && digest != original.digest {
+		return "", err
+	}
 	if err == nil && digest == "" && recorded != "" && registry.HashTag(s.spec.Source) != s.spec.Tag {
 		if before, err := s.access.Head(ctx, r, registry.HashTag(s.spec.Source)); err == nil && before == recorded {
 			return before, nil

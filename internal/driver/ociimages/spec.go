@@ -23,6 +23,11 @@ type spec struct {
 		Tags        []string                    `json:"tags"`
 	} `json:"publish"`
 
+	// Copy is the URI of an image to publish instead of building one.
+	Copy string `json:"copy"`
+
+	// original is the parsed Copy, or nil. check sets it.
+	original *pin
 	// node is the spec as it was decoded.
 	node *document.Node
 	// Tag names the image in registries, and Local in the engine and in local clusters. parseSpec sets them.
@@ -91,6 +96,9 @@ func (s *spec) pending(pointer string) bool {
 // parseSpec returns the spec of a Unit that can be built.
 func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	s = decodeSpec(u.Spec)
+	if !s.node.Get("copy").IsNull() {
+		return s, s.parseCopy(u.Name)
+	}
 	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
 	case err != nil:
 		return s, err
@@ -110,6 +118,9 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 
 // check validates the parts of the spec that are present.
 func (s *spec) check() error {
+	if err := s.checkCopy(); err != nil {
+		return err
+	}
 	if err := s.checkBuild(); err != nil || s.Publish == nil {
 		return err
 	}

@@ -109,6 +109,11 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	for _, text := range t.unproven {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.SourceUnproven{Environment: r.From, Finding: text}))
 	}
+	for _, text := range t.rebuilt {
+		problem := report.Problem{Severity: report.Warning, Message: text}
+		svc.Report.Emit(problem)
+		run.Problems = append(run.Problems, problem)
+	}
 	run.DesiredRevision = view.Desired.Revision()
 	if run.Units, err = a.Results(view, candidate); err != nil {
 		return operation.Outcome{}, err

@@ -62,6 +62,8 @@ type target struct {
 	source   *promotion.Source
 	// unproven describes the candidate's source files that the source environment has not run.
 	unproven []string
+	// rebuilt describes the images that the target builds although the source environment has them.
+	rebuilt []string
 }
 
 // openPromotionTarget reads both environments from the specification revision, not from the checkout
@@ -168,8 +170,12 @@ func (t *target) applier(ctx context.Context, r Request) (*apply.Applier, error)
 	return svc.Apply.New(t.scope, request, in, purpose), nil
 }
 
-// checkProven finds source files that the source environment has not run, and refuses them on request.
+// checkProven finds source files that the source environment has not run, and refuses them on request. It also finds
+// the images that would be built again.
 func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidate) (err error) {
+	if t.rebuilt, err = t.source.Rebuilt(c); err != nil {
+		return err
+	}
 	if t.unproven, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope)); err == nil &&
 		r.RequireProvenSource && len(t.unproven) > 0 {
 		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
@@ -213,11 +219,15 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 	if observedRevision == "" {
 		observedRevision = "none"
 	}
+	brought := "the source files"
+	if len(t.rebuilt) > 0 {
+		brought = "the images and source files"
+	}
 	return fmt.Sprintf("Promote %s to %s", t.from.Name, t.scope.Environment), report.Proposal{
 		Lead: fmt.Sprintf("This updates the desired state of %s from its documents, with values promoted from %s. All Units of %s were reconciled at the source revision below.",
 			t.scope.Environment, t.from.Name, t.from.Name),
-		Warning: fmt.Sprintf("%s has not run all of the source files that this brings to %s.", t.from.Name,
-			t.scope.Environment), Warned: t.unproven,
+		Warning: fmt.Sprintf("%s has not run all of %s that this brings to %s.", t.from.Name, brought,
+			t.scope.Environment), Warned: slices.Concat(t.unproven, t.rebuilt),
 		Facts: []report.Fact{
 			{Name: "Source desired revision", Value: t.source.Desired.Revision()},
 			{Name: "Source observed revision", Value: observedRevision},

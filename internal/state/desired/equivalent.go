@@ -29,8 +29,8 @@ func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 		if r.Kind != expression.FromPromotion {
 			return nil
 		}
-		_, x, errX := ours.unit(cmp.Or(r.Unit, d.Unit))
-		_, y, errY := theirs.unit(cmp.Or(r.Unit, d.Unit))
+		x, errX := ours.fingerprint(r, d.Unit)
+		y, errY := theirs.fingerprint(r, d.Unit)
 		same = same && x == y
 		return cmp.Or(errX, errY)
 	})
@@ -44,8 +44,8 @@ func (d *Declaration) SamePromoted(current *resource.Unit, p *Promotion) bool {
 		if r.Kind != expression.FromPromotion {
 			return nil
 		}
-		evidence, err := unitLookup{promotion: p}.Promotion(cmp.Or(r.Unit, d.Name()), false)
-		same = same && slices.ContainsFunc(recorded, func(f document.Field) bool { return f.Value.Str() == evidence.Fingerprint })
+		fingerprint, err := p.fingerprint(r, d.Name())
+		same = same && slices.ContainsFunc(recorded, func(f document.Field) bool { return f.Value.Str() == fingerprint })
 		return err
 	})
 	return same && err == nil

@@ -81,7 +81,7 @@ func CheckPromotionReferences(u *resource.AuthoredUnit,
 		if unit == "" {
 			unit = u.Name
 		}
-		if err := inAnySpec(u.Kind, pointer); err != nil {
+		if err := inAnySpec(u.Kind, pointer); err != nil && r.Name == "" {
 			e := &document.Error{File: u.File, Pointer: "/spec" + r.At, Message: fmt.Sprintf("%s can never be resolved: %s", r, err),
 				Fix: "the pointer starts at the promoted Unit's spec"}
 			e.Line, e.Column = r.Node.Line, r.Node.Column
@@ -107,7 +107,7 @@ func unresolvable(u *resource.AuthoredUnit, r *expression.Reference, unit, point
 		if from == nil {
 			continue
 		}
-		err := resource.CheckSpecPointer(from.Kind, pointer)
+		err := checkPromoted(from, r.Name, pointer)
 		switch {
 		case !r.HasPointer && from.Kind != u.Kind:
 			reason = fmt.Sprintf("the Unit %q of environment %s is a %s, this one is a %s; give the pointer into its spec",
@@ -119,6 +119,19 @@ func unresolvable(u *resource.AuthoredUnit, r *expression.Reference, unit, point
 		}
 	}
 	return reason
+}
+
+// checkPromoted checks a pointer into a Unit's spec, or into its artifact unless that is "".
+func checkPromoted(from *resource.AuthoredUnit, artifact, pointer string) error {
+	if artifact == "" {
+		return resource.CheckSpecPointer(from.Kind, pointer)
+	}
+	kind, _ := resource.UnitKindOf(from.Kind)
+	gvk, declared := kind.Artifacts[artifact]
+	if !declared {
+		return fmt.Errorf("a %s has no artifact %q", from.Kind, artifact)
+	}
+	return resource.CheckArtifactPointer(gvk, from.Kind, from.Spec, pointer)
 }
 
 // inAnySpec checks that some kind's spec can hold the pointer. The error describes the given kind.

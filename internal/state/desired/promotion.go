@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -96,5 +97,38 @@ func (l unitLookup) Promotion(unit string, inferred bool) (expression.Evidence, 
 		return expression.Evidence{}, fmt.Errorf("in environment %s the Unit %q is a %s, this one is a %s, and their fields may differ in meaning; give the pointer into its spec",
 			l.promotion.Environment, unit, u.Kind, l.kind)
 	}
-	return expression.Evidence{Document: u.Spec, Fingerprint: blob}, nil
+	return expression.Evidence{Document: u.Spec, Fingerprint: blob,
+		Artifact: func(name string) (expression.Evidence, error) { return l.promotion.artifactOf(unit, name) }}, nil
+}
+
+// artifactOf returns an artifact that the Receipt of a promoted Unit recorded. A missing one is an error, as a missing Unit is.
+func (p *Promotion) artifactOf(unit, name string) (expression.Evidence, error) {
+	state, err := p.state()
+	if err != nil {
+		return expression.Evidence{}, err
+	}
+	producer := state.Unit(unit)
+	if producer == nil {
+		return expression.Evidence{}, fmt.Errorf("the promoted state of environment %s has no Unit %q", p.Environment, unit)
+	}
+	kind, _ := resource.UnitKindOf(producer.Kind)
+	gvk, declared := kind.Artifacts[name]
+	if !declared {
+		return expression.Evidence{}, fmt.Errorf("in environment %s the Unit %q is a %s, which has no artifact %q", p.Environment, unit, producer.Kind, name)
+	}
+	found, err := evidenceOf(state, producer).Artifact(&expression.Reference{Kind: expression.FromArtifact, Unit: unit, Name: name,
+		APIVersion: gvk.APIVersion, ArtifactKind: gvk.Kind})
+	if err != nil {
+		return expression.Evidence{}, fmt.Errorf("the promoted state of environment %s: %s", p.Environment, err.Error())
+	}
+	return found, nil
+}
+
+// fingerprint identifies the promoted document that a fromPromotion of the Unit own reads.
+func (p *Promotion) fingerprint(r *expression.Reference, own string) (string, error) {
+	evidence, err := unitLookup{promotion: p}.Promotion(cmp.Or(r.Unit, own), false)
+	if err == nil && r.Name != "" {
+		evidence, err = evidence.Artifact(r.Name)
+	}
+	return evidence.Fingerprint, err
 }

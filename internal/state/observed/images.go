@@ -37,7 +37,8 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 		return nil
 	}
 	var pins []ImagePin
-	eachText(u.Spec, func(text string) {
+	// The driver checks the original of a copy. It is not needed once the copy exists.
+	eachText(u.Spec.Without("copy"), func(text string) {
 		if pinnedImage.MatchString(text) && !slices.ContainsFunc(pins, func(p ImagePin) bool { return p.URI == text }) {
 			pins = append(pins, ImagePin{URI: text})
 		}

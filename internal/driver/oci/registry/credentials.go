@@ -33,7 +33,7 @@ func (c *Client) keychain(ecr bool) *keychain {
 // login returns the first credentials that apply: from AWS if the Unit selects it, the Docker configuration, Options.Logins, or a
 // Google service account. Otherwise access is anonymous.
 func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
-	if k.ecr {
+	if _, isECR := ECRRegion(r.Host); k.ecr && isECR { // a base image or the original of a copy may be elsewhere
 		if l, ok := k.byHost[r.Host]; ok {
 			return l, nil
 		}

@@ -1,0 +1,42 @@
+package promotion
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Rebuilt describes the Units that a promotion makes build an image which the source environment has already built and tested.
+func (s *Source) Rebuilt(c *desired.Candidate) ([]string, error) {
+	state, err := s.load(s.Observed, observed.NewCache())
+	if err != nil {
+		return nil, err
+	}
+	var out []string
+	changed, names := c.ChangedUnits(), state.Names()
+	for _, d := range c.Decisions {
+		promoted := c.Unit(d.Unit)
+		switch {
+		case d.Declaration == nil || d.Declaration.Unit == nil || d.Source == nil || !d.Declaration.Unit.Spec.Has("build"):
+			continue
+		case len(d.Waits) > 0:
+			promoted = &resource.Unit{Kind: d.Declaration.Kind(), Metadata: resource.Metadata{Name: d.Declaration.LocalName()},
+				Spec: d.Declaration.Unit.Spec.With("source", d.Source.Node())}
+		case promoted == nil || !slices.Contains(changed, d.Unit):
+			continue
+		}
+		if at := slices.IndexFunc(names, func(name string) bool { return resource.RebuildsImage(state.Unit(name).Unit, promoted) }); at >= 0 {
+			tested := state.Unit(names[at])
+			unit := ""
+			if tested.Name != d.Unit {
+				unit = "unit: " + tested.Name + ", "
+			}
+			out = append(out, fmt.Sprintf("%s builds its own image, which is not the one that %s tested; "+
+				"replace its build with copy: {fromPromotion: {%sartifact: containers, pointer: /images/TARGET/uri}}", d.Unit, s.Environment.Name, unit))
+		}
+	}
+	return out, nil
+}
