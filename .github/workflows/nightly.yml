@@ -55,6 +55,8 @@ jobs:
           # The script rewrites the expected manifests with helm, so a difference shows as a changed file.
           - name: helm-charts
             run: bash hack/helm-charts.sh && git diff --exit-code
+          - name: helm-releases
+            run: bash hack/helm-releases.sh
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
