@@ -98,8 +98,9 @@ func ancestry(dir string) []string {
 }
 
 func (index directoryIndex) siblings(dir string) (dirs []string) {
+	parent, _ := path.Split(dir)
 	for other := range index {
-		if other != dir && path.Dir(other) == path.Dir(dir) {
+		if name, ok := strings.CutPrefix(other, parent); ok && other != dir && !strings.Contains(name, "/") {
 			dirs = append(dirs, other)
 		}
 	}

@@ -242,6 +242,7 @@ func (f *file) merged() cty.Value {
 		values := fields(result)
 		for name, inherited := range fields(without(included.value, "locals")) {
 			switch own, ok := values[name]; {
+			case name == "skip": // a root file sets it to keep itself out of run --all
 			case !ok:
 				values[name] = inherited
 			case name == "dependencies":

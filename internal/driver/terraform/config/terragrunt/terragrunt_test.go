@@ -141,6 +141,25 @@ func TestBackend(t *testing.T) {
 	}
 }
 
+func TestExcluded(t *testing.T) {
+	t.Parallel()
+	const exclude = "exclude {\nif = true\nactions = [\"all\"]\n}"
+	for _, c := range []struct {
+		unit, root string
+		want       bool
+	}{
+		{unit: "skip = true", want: true},
+		{root: "skip = true"},
+		{root: exclude, want: true},
+		{unit: strings.Replace(exclude, "all", "destroy", 1)},
+		{unit: strings.Replace(exclude, "true", "later()", 1)},
+	} {
+		if got := read(t, c.unit, c.root, nil).Excluded; got != c.want {
+			t.Errorf("unit %q, root %q: want %t, got %t", c.unit, c.root, c.want, got)
+		}
+	}
+}
+
 func TestDiscover(t *testing.T) {
 	t.Parallel()
 	const remote = `terraform { source = "tfr:///a/b/c" }`
