@@ -83,6 +83,7 @@ func (s *session) openAWS(ctx context.Context) (err error) {
 	s.s3 = s3.NewFromConfig(s.aws, func(o *s3.Options) {
 		// Servers other than Amazon's rarely have a host name for each bucket.
 		o.UsePathStyle = o.BaseEndpoint != nil
+		o.DisableLogOutputChecksumValidationSkipped = true // the SDK would write to stderr
 	})
 	return nil
 }

@@ -83,7 +83,7 @@ func (c *Connector) Open(u driver.Unit, pointer string) (*Cluster, error) {
 		return c.Connect(a.KubeContext, pointer+"/kubeContext")
 	}
 	config := &rest.Config{BearerToken: secret(a.Token), ExecProvider: a.Exec.config()}
-	config.CAData, config.CertData, config.KeyData = pem(a.CertificateAuthority), pem(secret(a.ClientCertificate)), pem(secret(a.ClientKey))
+	config.CAData, config.CertData, config.KeyData = pemBytes(a.CertificateAuthority), pemBytes(secret(a.ClientCertificate)), pemBytes(secret(a.ClientKey))
 	if config.Host = a.Server; !strings.Contains(a.Server, "://") { // GKE reports only an address
 		config.Host = "https://" + a.Server
 	}
@@ -111,8 +111,8 @@ func (e *Exec) config() *clientcmdapi.ExecConfig {
 	return config
 }
 
-// pem accepts PEM text, or the base64 of it that cloud providers report.
-func pem(text string) []byte {
+// pemBytes accepts PEM text, or the base64 of it that cloud providers report.
+func pemBytes(text string) []byte {
 	if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
 		return decoded
 	}

@@ -65,15 +65,15 @@ func open(config *rest.Config, name, namespace string) (*Cluster, error) {
 		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
 }
 
-// ToRESTConfig, ToDiscoveryClient and ToRESTMapper give other clients, such as Helm's, the same credentials and cached types.
+// ToRESTConfig gives other clients, such as Helm's, the same credentials.
 func (c *Cluster) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(c.config), nil }
 
-// ToDiscoveryClient is described at ToRESTConfig.
+// ToDiscoveryClient shares the cached API discovery.
 func (c *Cluster) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error) {
 	return c.discovery, nil
 }
 
-// ToRESTMapper is described at ToRESTConfig.
+// ToRESTMapper shares the cached resource types.
 func (c *Cluster) ToRESTMapper() (meta.RESTMapper, error) { return c.mapper, nil }
 
 // inCluster selects the cluster that runs this pod. It is never a fallback: a job whose login step is missing

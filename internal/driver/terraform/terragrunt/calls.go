@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha1" //nolint:gosec // Terragrunt's name for a cache directory
+	"crypto/sha1"
 	"encoding/base64"
 	"io/fs"
 	"os"
@@ -88,7 +88,7 @@ func (u *Unit) owner(dir string) string {
 // belongsTo reports whether a result of owner stands for the unit in dir. In a download_dir, each unit has a directory that is
 // named after the digest of its path.
 func belongsTo(owner, dir string) bool {
-	digest := sha1.Sum([]byte(filepath.ToSlash(dir))) //nolint:gosec // see the import
+	digest := sha1.Sum([]byte(filepath.ToSlash(dir))) // Terragrunt's name for a cache directory
 	return owner == dir || strings.Contains(owner, base64.RawURLEncoding.EncodeToString(digest[:]))
 }
 
