@@ -87,6 +87,19 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: bash hack/kube.sh -v
 
+  shop:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
+      - run: bash hack/shop.sh -v
+
   forge:
     runs-on: ubuntu-latest
     timeout-minutes: 45

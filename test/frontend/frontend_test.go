@@ -43,7 +43,7 @@ type shop struct {
 func newShop(t *testing.T) *shop {
 	t.Helper()
 	s := &shop{world: newWorld(t), clone: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t), sites: map[string]string{}}
-	if err := os.CopyFS(s.clone, os.DirFS("../../examples/frontend")); err != nil {
+	if err := os.CopyFS(s.clone, os.DirFS("testdata/react")); err != nil {
 		t.Fatal(err)
 	}
 	s.replace("deployment/environments/dev/units/frontend.yaml", "registry.example.com", s.registry)

@@ -83,7 +83,7 @@ func (s *shop) writeLayout(name string) string {
 	url := s.newSite("site", "E1")
 	files := map[string]string{dev + "units/site.yaml": layoutSite + url + "\n", ".gitignore": "node_modules\n.yarn/*.gz\n"}
 	for _, name := range []string{"gitopsctr.yaml", dev + "environment.yaml"} {
-		data, err := os.ReadFile("../../examples/frontend/" + name)
+		data, err := os.ReadFile("testdata/react/" + name)
 		if err != nil {
 			s.t.Fatal(err)
 		}

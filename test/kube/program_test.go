@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 func TestExample(t *testing.T) {
 	c := newCluster(t)
 	clone, remote := filepath.Join(t.TempDir(), "shop"), gittest.Bare(t)
-	check(t, os.CopyFS(clone, os.DirFS("../../examples/kubernetes")))
+	check(t, os.CopyFS(clone, os.DirFS("testdata/image-and-chart")))
 	run := (&repository{cluster: c, dir: clone}).run
 	gittest.Clone(t, clone, remote)
 	run(0, "validate")

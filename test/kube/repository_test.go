@@ -27,7 +27,7 @@ func repositoryOn(c *cluster) *repository {
 	t.Helper()
 	r := &repository{cluster: c, dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
 	for _, name := range []string{"gitopsctr.yaml", "deployment/environments/dev/environment.yaml"} {
-		text, err := os.ReadFile("../../examples/kubernetes/" + name)
+		text, err := os.ReadFile("testdata/image-and-chart/" + name)
 		check(t, err)
 		r.write(name, string(text))
 	}

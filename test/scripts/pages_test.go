@@ -86,7 +86,7 @@ func allBlocks() ([]block, error) {
 		case err != nil:
 			return err
 		case entry.IsDir() && (strings.HasPrefix(name, ".") && path != root ||
-			slices.Contains([]string{"docs/spec", "internal", "test", "examples/frontend/web/node_modules"}, name)):
+			slices.Contains([]string{"docs/spec", "internal", "test", "examples/shop/web/node_modules"}, name)):
 			return fs.SkipDir
 		case filepath.Ext(name) != ".md":
 			return nil

@@ -1,0 +1,4 @@
+FROM scratch
+COPY api /api
+USER 65534
+ENTRYPOINT ["/api"]

@@ -1,0 +1,7 @@
+image: ""
+host: ""
+subnets: []
+replicas: 1
+database:
+  url: ""
+  password: ""

@@ -1,0 +1,4 @@
+apiVersion: gitopsctr.io/v1
+kind: Environment
+metadata: {name: shared}
+spec: {}

@@ -1,0 +1,5 @@
+apiVersion: gitopsctr.io/v1
+kind: Project
+metadata: {name: shop}
+spec:
+  effectLease: null

@@ -1,0 +1,215 @@
+// Package shop takes examples/shop through the life of an application, and checks the live systems after each step.
+//
+// hack/shop.sh starts PostgreSQL, a registry, Docker, a Kubernetes control plane and moto. The kubelet, the load balancer and the
+// CDN are stand-ins in this package.
+package shop
+
+import (
+	"encoding/base64"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// asProgram makes the test binary run as gitopsctr.
+const asProgram = "SHOP_AS_PROGRAM"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asProgram) == "1" {
+		os.Exit(app.Main())
+	}
+	os.Exit(m.Run())
+}
+
+type shop struct {
+	*repository
+	live *systems
+	// sites are the URLs by environment.
+	sites map[string]string
+	// firstRelease is the desired revision of dev after its first deployment, and firstImage its image.
+	firstRelease, firstImage string
+	passwords                []string
+}
+
+func TestShop(t *testing.T) {
+	s := newShop(t)
+	for _, step := range []struct {
+		name string
+		run  func()
+	}{
+		{"first deployment", s.deployFirst},
+		{"reviewed change", s.deployReviewedChange},
+		{"promotion", s.promote},
+		{"password rotation", s.rotatePassword},
+		{"failed migration", s.failMigration},
+		{"rollback", s.rollBack},
+		{"drift", s.repairDrift},
+		{"teardown", s.tearDown},
+		{"secrets", s.findNoSecret},
+	} {
+		t.Log("==> " + step.name)
+		step.run()
+	}
+}
+
+func newShop(t *testing.T) *shop {
+	t.Helper()
+	live := connect(t)
+	_, err := live.s3.CreateBucket(t.Context(), &s3.CreateBucketInput{Bucket: aws.String("acme-state")})
+	check(t, err)
+	node := startNode(t, live.cluster)
+	s := &shop{live: live, sites: map[string]string{"dev": live.cdn("acme-shop-dev"), "production": live.cdn("acme-shop-production")}}
+	s.repository = newRepository(t, strings.NewReplacer(
+		"db.example.com:5432", live.postgres,
+		"registry.example.com", live.registry,
+		"kubeContext: shop", "kubeContext: admin",
+		"https://www.dev.example.com", s.sites["dev"],
+		"https://www.example.com", s.sites["production"],
+		"https://api.dev.example.com", node.loadBalancer(t, "shop-dev"),
+		"https://api.example.com", node.loadBalancer(t, "shop-production")))
+	return s
+}
+
+func (s *shop) equal(subject, want, got string) {
+	s.t.Helper()
+	if got != want {
+		s.t.Fatalf("%s: want %q, got %q", subject, want, got)
+	}
+}
+
+// shows opens the site, which asks the API, which reads the database.
+func (s *shop) shows(environment, text string) {
+	s.t.Helper()
+	s.equal("the site of "+environment, text, s.live.browse(s.sites[environment]))
+}
+
+func (s *shop) deployFirst() {
+	s.job(0, "validate")
+	s.job(0, "converge -e shared --yes", "CLEAN: 1/1")
+	deploy := s.review("8 to change")
+	s.equal("databases after the plan", "", s.live.sql("postgres", "SELECT datname FROM pg_database WHERE datname LIKE 'shop%'"))
+	s.job(0, deploy, "CLEAN: 8/8")
+	s.shows("dev", "Shop Coffee Tea API 1.0")
+
+	ingress, err := s.live.cluster.NetworkingV1().Ingresses("shop-dev").Get(s.t.Context(), "api", meta.GetOptions{})
+	check(s.t, err)
+	sorted := func(ids []string) string { return strings.Join(slices.Sorted(slices.Values(ids)), ",") }
+	s.equal("the subnets of the Ingress", sorted(s.live.subnets()),
+		sorted(strings.Split(ingress.Annotations["alb.ingress.kubernetes.io/subnets"], ",")))
+
+	s.job(0, "converge -e dev --yes", "nothing to do, 8 units clean")
+	s.firstRelease, s.firstImage = gittest.Run(s.t, s.remote, "rev-parse", "gitopsctr/desired/dev"), s.live.image("dev")
+	s.passwords = append(s.passwords, s.live.password("dev"))
+}
+
+func (s *shop) deployReviewedChange() {
+	s.write("migrations/002-cocoa.sql", "INSERT INTO products VALUES ('Cocoa');\n")
+	s.replace("api/main.go", `"1.0"`, `"2.0"`)
+	s.replace("web/index.html", "<h1>Shop", "<h1>New shop")
+	s.push("Sell cocoa")
+	s.job(1, "converge -e dev --yes", "--approve")
+	s.shows("dev", "Shop Coffee Tea API 1.0")
+	s.job(0, s.review("002-cocoa.sql"), "CLEAN: 8/8")
+	s.shows("dev", "New shop Cocoa Coffee Tea API 2.0")
+}
+
+func (s *shop) promote() {
+	s.job(0, "promote --from-environment dev --to-environment production --authored")
+	if log := s.job(0, "converge -e production --yes", "CLEAN: 7/7"); strings.Contains(log, "docker build") || strings.Contains(log, "npm") {
+		s.t.Fatalf("the promotion was built again:\n%s", log)
+	}
+	s.equal("the image of production", strings.Replace(s.live.image("dev"), "/dev/", "/production/", 1), s.live.image("production"))
+	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
+	s.passwords = append(s.passwords, s.live.password("production"))
+}
+
+func (s *shop) rotatePassword() {
+	old := s.live.password("dev")
+	s.replace("deployment/environments/dev/units/db.yaml", "password_version: 1", "password_version: 2")
+	s.push("Rotate the password")
+	s.job(0, s.review(), "CLEAN: 8/8")
+	if out, err := s.live.psql("shop_dev", old, "shop_dev", "SELECT 1"); err == nil || !strings.Contains(out, "authentication failed") {
+		s.t.Fatalf("want the old password to be refused, got %v: %s", err, out)
+	}
+	s.shows("dev", "New shop Cocoa Coffee Tea API 2.0")
+	s.passwords = append(s.passwords, s.live.password("dev"))
+}
+
+func (s *shop) failMigration() {
+	s.write("migrations/003-more.sql", "INSERT INTO products VALUES ('Juice');\nINSERT INTO products VALUES ('Tea');\n")
+	s.replace("api/main.go", `"2.0"`, `"3.0"`)
+	s.push("Sell more")
+	s.job(1, s.review("003-more.sql"), "duplicate key value", "FAILED: migrate")
+	s.shows("dev", "New shop Cocoa Coffee Tea API 2.0")
+	s.job(1, "promote --from-environment dev --to-environment production --authored", "FAILED.*(migrate|api)")
+}
+
+func (s *shop) rollBack() {
+	s.job(0, "rollback -e dev --reason migration --to-desired-revision "+s.firstRelease)
+	s.job(0, "converge -e dev --authored=false --yes", "rollbackPolicy is skip", "CLEAN: 8/8")
+	s.equal("the image of dev", s.firstImage, s.live.image("dev"))
+	s.shows("dev", "Shop Cocoa Coffee Tea API 1.0") // the schema and the data stay
+	s.passwords = append(s.passwords, s.live.password("dev"))
+}
+
+func (s *shop) repairDrift() {
+	check(s.t, s.live.cluster.CoreV1().Services("shop-production").Delete(s.t.Context(), "api", meta.DeleteOptions{}))
+	_, err := s.live.s3.PutObject(s.t.Context(), &s3.PutObjectInput{Bucket: aws.String("acme-shop-production"),
+		Key: aws.String("index.html"), ContentType: aws.String("text/html"), Body: strings.NewReader("<p>Closed")})
+	check(s.t, err)
+	s.shows("production", "Closed")
+	s.job(3, "verify -e production --exit-code", "DRIFT: api, site$")
+	s.job(0, "reconcile -e production --unit api --reapply --yes")
+	s.job(0, "reconcile -e production --unit site --reapply --yes")
+	_, err = s.live.cluster.CoreV1().Services("shop-production").Get(s.t.Context(), "api", meta.GetOptions{})
+	check(s.t, err)
+	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
+	s.job(0, "verify -e production --exit-code --unit api --unit site")
+}
+
+func (s *shop) tearDown() {
+	// Deletions are not pull requests here, so dev stops requiring reviewed plans.
+	s.replace("deployment/environments/dev/environment.yaml", "reviewedPlan: require", "reviewedPlan: warn")
+	s.push("Close the shop")
+	units := []string{"smoke", "site", "api", "migrate", "image", "bucket", "db"}
+	s.deleteUnits("production", units...)
+	s.shows("dev", "Shop Cocoa Coffee Tea API 1.0")
+	s.job(0, "delete unit web -e dev --keep-resources --yes") // a bundle stays in its registry
+	s.deleteUnits("dev", units...)
+	s.deleteUnits("shared", "network")
+
+	s.equal("databases and roles", "", s.live.sql("postgres",
+		"SELECT datname FROM pg_database WHERE datname LIKE 'shop%' UNION SELECT rolname FROM pg_roles WHERE rolname LIKE 'shop%'"))
+	s.equal("buckets", "acme-state", strings.Join(s.live.buckets(), " "))
+	s.equal("subnets", "", strings.Join(s.live.subnets(), " "))
+	deployments, err := s.live.cluster.AppsV1().Deployments("").List(s.t.Context(), meta.ListOptions{})
+	check(s.t, err)
+	for _, d := range deployments.Items {
+		s.t.Errorf("the Deployment %s/%s still exists", d.Namespace, d.Name)
+	}
+}
+
+func (s *shop) deleteUnits(environment string, units ...string) {
+	s.t.Helper()
+	for _, unit := range units {
+		s.job(0, "delete unit "+unit+" -e "+environment+" --yes")
+	}
+	s.job(0, "converge -e "+environment+" --authored=false --yes")
+}
+
+func (s *shop) findNoSecret() {
+	published := s.objects() + s.logs.String()
+	for i, password := range append(s.passwords, os.Getenv("DB_ADMIN_PASSWORD")) {
+		if strings.Contains(published, password) || strings.Contains(published, base64.RawStdEncoding.EncodeToString([]byte(password))) {
+			s.t.Errorf("password %d is in Git or in a log", i)
+		}
+	}
+}
