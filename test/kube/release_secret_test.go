@@ -53,6 +53,26 @@ func TestReleaseSecretValues(t *testing.T) {
 	}
 }
 
+// The chart fails or omits the object when the secret is replaced, so no comparison finds the fields that depend on it.
+func TestReleaseThatParsesItsSecret(t *testing.T) {
+	const password = "parsed-canary-4711"
+	t.Setenv("HIDDEN", `{"password": "`+password+`"}`)
+	for name, template := range map[string]string{
+		"fails": configMap("app", `x: '{{ (fromJson .Values.login).password | required "no password" | sha256sum }}'`),
+		"omits": "{{ with (fromJson .Values.login).password }}\n" + configMap("app", "x: '{{ sha256sum . }}'") + "\n{{ end }}\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := repositoryOn(connect(t))
+			r.shopChart(template)
+			r.shop("secretValues: {/login: HIDDEN}")
+			plan, hash := r.reviewed(), document.SHA256Hex([]byte(password))
+			r.contains(r.value("app", "x"), hash)
+			r.lacks(plan+r.everythingInGit(), password, hash)
+			r.contains(plan, "data: '*** (after)'")
+		})
+	}
+}
+
 func TestReleaseWithEncryptedValues(t *testing.T) {
 	const secret = "sops-canary-4711"
 	t.Setenv("TEAM_AGE", "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX") // the test vector of the age specification

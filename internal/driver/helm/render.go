@@ -1,9 +1,11 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"sync"
 	"text/template"
@@ -20,6 +22,7 @@ import (
 	"helm.sh/helm/v4/pkg/storage"
 	helmstorage "helm.sh/helm/v4/pkg/storage/driver"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -61,18 +64,35 @@ func (o *operation) render(ctx context.Context, s step, c *loadedChart, v values
 	}
 	results[0].compare(results[1], func(b *object, pointers []string) { b.unknown = pointers })
 	if len(results) > 2 {
-		results[0].compare(results[2], func(b *object, pointers []string) {
-			b.sensitive = slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })
-		})
+		o.markSensitive(results[0], results[2])
 	}
 	return results[0], nil
 }
 
-// compare passes each object and the fields that differ in another rendering to mark.
-func (r *rendering) compare(other *rendering, mark func(*object, []string)) {
-	if other == nil {
-		return
+// markSensitive marks the fields that differ in a rendering with other secret values. Where that rendering failed or lacks an
+// object, any field may come from a secret.
+func (o *operation) markSensitive(r, varied *rendering) {
+	absent := r.compare(varied, func(b *object, pointers []string) {
+		b.sensitive = slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })
+	})
+	for _, b := range absent {
+		b.sensitive = []string{"/metadata/annotations"}
+		for _, key := range slices.Sorted(maps.Keys(b.Body().Object)) {
+			if !slices.Contains([]string{"apiVersion", "kind", "metadata"}, key) {
+				b.sensitive = append(b.sensitive, "/"+key)
+			}
+		}
 	}
+	if len(absent) > 0 && !o.unattended {
+		o.warn("the content of %s is hidden and is not compared in a review, because the chart parses or checks a secret value; "+
+			"pass each secret as a value of its own, and encrypt no other settings", wording.Count(len(absent), "object"))
+	}
+}
+
+// compare passes each object and the fields that differ in another rendering to mark. It returns the objects that the other
+// rendering lacks: all, if that is nil.
+func (r *rendering) compare(other *rendering, mark func(*object, []string)) (absent []*object) {
+	other = cmp.Or(other, &rendering{})
 	for _, pair := range [][2][]object{{r.objects, other.objects}, {r.hooks, other.hooks}} {
 		ours, unmatched := pair[0], slices.Clone(pair[1])
 		matched := make([]bool, len(ours))
@@ -91,7 +111,13 @@ func (r *rendering) compare(other *rendering, mark func(*object, []string)) {
 				matched[i], unmatched = true, slices.Delete(unmatched, at, at+1)
 			}
 		}
+		for i := range ours {
+			if !matched[i] {
+				absent = append(absent, &ours[i])
+			}
+		}
 	}
+	return absent
 }
 
 // renderVariant runs Helm's action as a dry run. Only lookup reaches the cluster: the objects are checked later, because their
