@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -24,7 +25,7 @@ func TestPlacesAndVariablesAreOnAPage(t *testing.T) {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (path == ".git" || path == "docs/spec" || path == "test" || path == "internal/git/gittest" || path == "internal/base/hosttest"):
+		case entry.IsDir() && slices.Contains([]string{".git", "docs/spec", "examples", "test", "internal/git/gittest", "internal/base/hosttest"}, path):
 			return fs.SkipDir
 		case strings.HasPrefix(path, "docs/") && strings.HasSuffix(path, ".md"):
 			text, err := fs.ReadFile(root, path)

@@ -43,7 +43,9 @@ func TestCheckTypesFindsEveryDisagreement(t *testing.T) {
 	slices.Sort(r.errors)
 	want := []string{
 		"/spec/build: the schema declares fields, so use a struct",
+		"/spec/copy: not in the struct",
 		"/spec/publish/credentialProvider: not in the struct",
+		"/spec/publish/tags: not in the struct",
 		`/spec/publish/targets/*/cluster: int cannot hold ["string"]`,
 		"/spec/publish/targets/*/repo: not in the schema",
 		"/spec/publish/targets/*/repository: not in the struct",
