@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,7 +46,8 @@ type WrittenFile struct {
 
 // Init writes the Project, Environments, Units and workflow for the root modules in the worktree. It overwrites nothing.
 // The result holds notes even if there is an error.
-func (co *Checkout) Init(r InitRequest) (InitResult, error) {
+func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
+	co := e.Checkout
 	layout := scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
 	if p, err := environment.LoadProject(co.work); err == nil {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
@@ -64,13 +66,13 @@ func (co *Checkout) Init(r InitRequest) (InitResult, error) {
 		return result, &UsageError{Message: "no root module can be adopted yet; see the LOOK AT lines"}
 	case empty:
 		return result, &UsageError{Message: "no Terraform root module found: no directory has a backend or a terragrunt.hcl, or configures a provider; " +
-			"use gitopsctr create for single documents, or gitopsctr demo for an example"}
+			"use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
 	}
 	if result.Files, err = co.proposedFiles(r, proposal, layout); err != nil {
 		return result, err
 	}
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
-		if err := co.addWorkflow(&result, r.Workflow, proposal.Stages); err != nil {
+		if err := e.addWorkflow(ctx, &result, r.Workflow, proposal.Stages); err != nil {
 			return result, err
 		}
 	}

@@ -1,31 +1,55 @@
 package engine
 
 import (
+	"context"
 	"io/fs"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// addWorkflow adds the workflow to the result, unless the file exists.
-func (co *Checkout) addWorkflow(result *InitResult, dir string, stages [][]string) (err error) {
-	file := WrittenFile{Path: path.Join(dir, "gitopsctr.yml")}
-	if _, missing := fs.Stat(co.work, file.Path); missing != nil {
-		selfHosted := path.Dir(dir) != ".github" || isSelfHosted(co.store.Remote.URL())
-		file.Data, err = scaffold.Workflow{Branch: co.trunk(), Stages: stages, SelfHosted: selfHosted}.YAML()
+// addWorkflow adds the workflow to the result, unless the file exists. stages order the adopted environments.
+func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, dir string, stages [][]string) (err error) {
+	file := WrittenFile{Path: path.Join(dir, workflowFile)}
+	if _, missing := fs.Stat(e.work, file.Path); missing != nil {
+		w := e.newWorkflow(dir, withProposed(e.workflowEnvironments(ctx), result.Files))
+		// Adoption knows dependencies that no reference shows, but not the environments that were written by hand.
+		if !slices.ContainsFunc(slices.Concat(w.Stages...), func(name string) bool { return !slices.Contains(result.Environments, name) }) {
+			w.Stages = stages
+		}
+		file.Data, err = w.YAML()
 	} else {
 		file.Kept = true
 		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
 			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path},
-				Text: "add the new environments to this workflow, or delete it and run init again"})
+				Text: "add the new environments to this workflow; gitopsctr create workflow --dry-run prints the current one"})
 		}
 	}
 	result.Files = append(result.Files, file)
 	return err
+}
+
+// withProposed adds the Units that Init is about to write to the existing environments.
+func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFile) []scaffold.WorkflowEnvironment {
+	for _, f := range files {
+		u, err := resource.DecodeAuthoredUnit(f.Path, f.Data)
+		if err != nil {
+			continue // another kind of document, or one that exists
+		}
+		name := path.Base(path.Dir(path.Dir(f.Path)))
+		i := slices.IndexFunc(environments, func(env scaffold.WorkflowEnvironment) bool { return env.Name == name })
+		if i < 0 {
+			i, environments = len(environments), append(environments, scaffold.WorkflowEnvironment{Name: name, Units: map[string]scaffold.WorkflowUnit{}})
+		}
+		environments[i].Units[u.Name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: desired.ExternalProducers(u)}
+	}
+	return environments
 }
 
 var (

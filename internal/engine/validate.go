@@ -19,6 +19,10 @@ func (e *InvalidError) Error() string {
 	return fmt.Sprintf("%d errors", e.Count)
 }
 
+func (e *Engine) validator() validation.Validator {
+	return validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources}
+}
+
 // Validate checks the documents in the worktree (docs/spec/a-documents.md, section 9). It reads branches from the clone and never
 // contacts the remote.
 func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, error) {
@@ -26,8 +30,7 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, e
 	for i, file := range r.Files {
 		r.Files[i] = e.Checkout.fromRoot(file)
 	}
-	validator := validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources}
-	found := validator.Validate(ctx, r)
+	found := e.validator().Validate(ctx, r)
 	run := report.Run{Operation: "validate", Problems: found.Problems, Result: report.RunClean}
 	for _, group := range report.GroupProblems(found.Problems) {
 		if group.First.Severity != report.Error {

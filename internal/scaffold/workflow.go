@@ -17,6 +17,8 @@ type Workflow struct {
 	Branch string
 	// Stages group the environments in the order of deployment. An environment may appear in several.
 	Stages [][]string
+	// Needs are keyed by environment.
+	Needs map[string]Needs
 	// SelfHosted is true for GitHub Enterprise Server, Gitea and Forgejo.
 	SelfHosted bool
 }
@@ -53,17 +55,65 @@ func (w workflowData) Environments() (names []string) {
 	return names
 }
 
+// needs combines the needs of environments.
+func (w Workflow) needs(environments ...string) (n Needs) {
+	for _, name := range environments {
+		n = n.with(w.Needs[name])
+	}
+	return n
+}
+
+// Action returns the variant of the Action. All jobs use the same, so that plans and deployments run the same tools.
+func (w workflowData) Action() string {
+	if w.needs(w.Environments()...).Host {
+		return "gitopsctr/gitopsctr/host@v1"
+	}
+	return "gitopsctr/gitopsctr@v1"
+}
+
+// A jobSetup prepares a job for the Units of its environments.
+type jobSetup struct {
+	Host bool
+	// Steps are YAML flow mappings.
+	Steps []string
+	// Secrets maps variables to the names of repository secrets.
+	Secrets map[string]string
+}
+
+// Setup returns the setup of a job that serves the environments.
+func (w workflowData) Setup(environments []string) jobSetup {
+	needs := w.needs(environments...)
+	setup := jobSetup{Host: w.needs(w.Environments()...).Host, Secrets: map[string]string{}}
+	if setup.Host {
+		setup.Steps = setupSteps(needs.Toolchains)
+	}
+	for _, variable := range needs.Secrets {
+		setup.Secrets[variable] = secretName(variable)
+	}
+	return setup
+}
+
+// secretName returns the repository secret for a variable. Forges allow neither hyphens nor their own prefix in its name.
+func secretName(variable string) string {
+	name := strings.ReplaceAll(variable, "-", "_")
+	if rest, reserved := strings.CutPrefix(name, "GITHUB_"); reserved && rest != "TOKEN" {
+		return "GH_" + rest
+	}
+	return name
+}
+
 // A deployJob deploys one stage. Environment is a name, or an expression if the job has a Matrix.
 type deployJob struct {
 	ID, Needs, Environment string
 	Matrix                 []string
+	Setup                  jobSetup
 }
 
 // Jobs returns one job per stage, each of which needs the previous one.
 func (w workflowData) Jobs() (jobs []deployJob) {
 	previous := ""
 	for i, stage := range w.Stages {
-		job := deployJob{ID: "deploy-" + strings.ReplaceAll(stage[0], ".", "-"), Needs: previous, Environment: stage[0]}
+		job := deployJob{ID: "deploy-" + strings.ReplaceAll(stage[0], ".", "-"), Needs: previous, Environment: stage[0], Setup: w.Setup(stage)}
 		if len(stage) > 1 {
 			job.Environment, job.Matrix = "${{ matrix.environment }}", stage
 		}

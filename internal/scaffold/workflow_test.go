@@ -3,43 +3,27 @@ package scaffold
 import (
 	"flag"
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 )
 
-var update = flag.Bool("update", false, "rewrite the example workflows")
+var update = flag.Bool("update", false, "rewrite the example workflow")
 
 func TestExampleWorkflowIsCurrent(t *testing.T) {
 	t.Parallel()
-	const checkout = "      - {uses: actions/checkout@v7, with: {persist-credentials: false}}\n"
-	for file, example := range map[string]struct {
-		stages [][]string
-		edits  []string
-	}{
-		"workflows/gitopsctr.yml": {stages: [][]string{{"dev"}, {"staging"}, {"production"}}},
-		// The shop's README lists these edits.
-		"shop/.github/workflows/gitopsctr.yml": {stages: [][]string{{"shared"}, {"dev"}, {"production"}}, edits: []string{
-			"gitopsctr/gitopsctr@", "gitopsctr/gitopsctr/host@",
-			checkout, checkout + "      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}\n",
-			"\njobs:\n", "\nenv:\n  DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}\n\njobs:\n",
-		}},
-	} {
-		file = "../../examples/" + file
-		generated, err := Workflow{Branch: "main", Stages: example.stages}.YAML()
-		want := strings.NewReplacer(example.edits...).Replace(string(generated))
-		if err == nil && *update {
-			err = os.WriteFile(file, []byte(want), 0o644)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := os.ReadFile(file)
-		if diff := cmp.Diff(want, string(got)); err != nil || diff != "" {
-			t.Errorf("%s: run this test with -update: %v (-want +got):\n%s", file, err, diff)
-		}
+	const file = "../../examples/workflows/gitopsctr.yml"
+	want, err := Workflow{Branch: "main", Stages: [][]string{{"dev"}, {"staging"}, {"production"}}}.YAML()
+	if err == nil && *update {
+		err = os.WriteFile(file, want, 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := os.ReadFile(file)
+	if diff := cmp.Diff(string(want), string(got)); err != nil || diff != "" {
+		t.Errorf("run this test with -update: %v (-want +got):\n%s", err, diff)
 	}
 }
 

@@ -20,10 +20,11 @@ the path. The document names its schema, for editor completion. Nothing is
 committed.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return syntaxError(c, "specify a kind to create: project, environment, unit, stack or stacktemplate")
+			return syntaxError(c, "specify a kind to create: project, environment, unit, stack, stacktemplate or workflow")
 		},
 	}
-	c.AddCommand(newCreateProject(o), newCreateEnvironment(o), newCreateUnit(o), newCreateStack(o), newCreateStackTemplate(o))
+	c.AddCommand(newCreateProject(o), newCreateEnvironment(o), newCreateUnit(o), newCreateStack(o), newCreateStackTemplate(o),
+		newCreateWorkflow(o))
 	return c
 }
 
@@ -50,13 +51,18 @@ func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
 		if err != nil {
 			return err
 		}
-		if r.Dry {
-			_, err = o.io.Out.Write(data)
-			return err
-		}
-		_, err = fmt.Fprintln(o.io.Out, file)
-		return err
+		return o.printCreated(file, data, r.Dry)
 	})
+}
+
+// printCreated prints the path of a new file, or its text in a dry run.
+func (o *globalOptions) printCreated(file string, data []byte, dry bool) (err error) {
+	if dry {
+		_, err = o.io.Out.Write(data)
+	} else {
+		_, err = fmt.Fprintln(o.io.Out, file)
+	}
+	return err
 }
 
 func newCreateProject(o *globalOptions) *cobra.Command {

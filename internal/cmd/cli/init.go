@@ -47,7 +47,7 @@ root.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.offline = true // it reads no ref
-			return o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
+			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 				if r.Project == "" {
 					r.Project = projectName(e.Checkout.Root())
 				}
@@ -57,7 +57,7 @@ root.`,
 				if !noWorkflow {
 					r.Workflow = e.Checkout.WorkflowsOf()
 				}
-				result, err := e.Checkout.Init(r)
+				result, err := e.Init(ctx, r)
 				if err != nil {
 					o.printNotes(result.Notes)
 					return err

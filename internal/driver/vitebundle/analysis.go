@@ -33,3 +33,13 @@ func needs(file driver.LocalFile) driver.Need {
 	}
 	return driver.Unneeded
 }
+
+// Programs implements driver.ProgramLister.
+func (*Driver) Programs(s driver.Subject) driver.Programs {
+	spec := document.As[spec](s.Spec)
+	programs := driver.Programs{Scripts: spec.Build.Commands}
+	if spec.Build.Commands == nil || spec.nodeVersion() != "" {
+		programs.Named = []driver.Program{{Name: "node", Version: spec.nodeVersion()}}
+	}
+	return programs
+}

@@ -20,9 +20,6 @@ on:
 # For the state branches, the comments, and taking over the leases of killed runs.
 permissions: {contents: write, pull-requests: write, actions: read}
 
-env:
-  DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
-
 jobs:
   check:
     if: github.event_name != 'push' && github.event_name != 'workflow_dispatch'
@@ -30,9 +27,14 @@ jobs:
     strategy: {fail-fast: false, matrix: {environment: [shared, dev, production]}}
     permissions: {contents: read, pull-requests: write, issues: write}
     concurrency: gitopsctr-check-${{ matrix.environment }}-${{ github.ref }}
+    env: # empty for pull requests from forks
+      DB_ADMIN_PASSWORD: ${{ (github.event_name == 'schedule' || github.event.pull_request.head.repo.full_name == github.repository) && secrets.DB_ADMIN_PASSWORD || '' }}
     steps:
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}
+      - {uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}
+      - {uses: actions/setup-go@v6, with: {go-version-file: api/go.mod, cache: false}}
+      - {uses: actions/setup-node@v6, with: {node-version: "24", package-manager-cache: false}}
+      # Install programs that your Units run and the runner lacks here.
       # Log in to your cloud here, with a read-only role. Forks and Dependabot get no secrets: skip the login for them.
       - uses: gitopsctr/gitopsctr/host@v1
         with:
@@ -46,9 +48,14 @@ jobs:
     runs-on: ubuntu-latest
     # Only a converge joins the environment's queue, where a later push would cancel a rollback.
     concurrency: gitopsctr-${{ inputs.operation == 'converge' && inputs.environment || github.run_id }}
+    env:
+      DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}
+      - {uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}
+      - {uses: actions/setup-go@v6, with: {go-version-file: api/go.mod, cache: false}}
+      - {uses: actions/setup-node@v6, with: {node-version: "24", package-manager-cache: false}}
+      # Install programs that your Units run and the runner lacks here.
       # Log in to your cloud here.
       - if: inputs.operation == 'promote'
         id: promote
@@ -87,7 +94,8 @@ jobs:
     concurrency: gitopsctr-shared
     steps:
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}
+      - {uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}
+      # Install programs that your Units run and the runner lacks here.
       # Log in to your cloud here.
       - uses: gitopsctr/gitopsctr/host@v1
         with: {environment: shared, fail-on: "failed,unpublished,stuck,stale"}
@@ -103,9 +111,14 @@ jobs:
     needs: deploy-shared
     runs-on: ubuntu-latest
     concurrency: gitopsctr-dev
+    env:
+      DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}
+      - {uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}
+      - {uses: actions/setup-go@v6, with: {go-version-file: api/go.mod, cache: false}}
+      - {uses: actions/setup-node@v6, with: {node-version: "24", package-manager-cache: false}}
+      # Install programs that your Units run and the runner lacks here.
       # Log in to your cloud here.
       - uses: gitopsctr/gitopsctr/host@v1
         with: {environment: dev, fail-on: "failed,unpublished,stuck,stale"}
@@ -121,9 +134,12 @@ jobs:
     needs: deploy-dev
     runs-on: ubuntu-latest
     concurrency: gitopsctr-production
+    env:
+      DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}
+      - {uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}
+      # Install programs that your Units run and the runner lacks here.
       # Log in to your cloud here.
       - uses: gitopsctr/gitopsctr/host@v1
         with: {environment: production, fail-on: "failed,unpublished,stuck,stale"}

@@ -1,4 +1,4 @@
-package adopt
+package scaffold
 
 import (
 	"fmt"
@@ -20,16 +20,17 @@ func TestStages(t *testing.T) {
 		"shared dev<shared prod<shared shared/b<prod":         "[[shared] [dev] [prod] [shared]]",
 		"prod shared/a<prod shared/b<shared/a dev/a<shared/b": "[[prod] [shared] [dev]]",
 		"a b a/2<b b/2<a":                                     "[[a b] [a b]]",
+		"dev/a<dev/a prod":                                    "[[prod] [dev]]",
 	} {
-		byName := map[string]*instance{}
+		byName := map[string]*UnitNode{}
 		for unit := range strings.FieldsSeq(units) {
 			name, producer, reads := strings.Cut(unit, "<")
 			environment, _, _ := strings.Cut(name, "/")
-			if byName[name] = (&instance{environment: environment}); reads {
-				byName[name].dependencies = []*dependency{{producer: byName[producer]}}
+			if byName[name] = (&UnitNode{Environment: environment}); reads {
+				byName[name].Producers = []*UnitNode{byName[producer]}
 			}
 		}
-		if got := fmt.Sprint(stages(slices.Collect(maps.Values(byName)))); got != want {
+		if got := fmt.Sprint(Stages(slices.Collect(maps.Values(byName)))); got != want {
 			t.Errorf("%s: want %s, got %s", units, want, got)
 		}
 	}

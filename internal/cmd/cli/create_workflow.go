@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+)
+
+func newCreateWorkflow(o *globalOptions) *cobra.Command {
+	var r engine.CreateRequest
+	c := &cobra.Command{
+		Use:   "workflow",
+		Short: "Write the CI workflow for the Project's documents",
+		Long: `Create workflow writes the workflow that plans pull requests and deploys all
+environments in order. The Units decide which variant of the Action it uses,
+which toolchains it installs and which repository secrets it passes.
+
+Run it again after adding environments or Units. It replaces a different file
+only with --force.`,
+		Example: `  gitopsctr create workflow
+  gitopsctr create workflow --dry-run`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			o.offline = true // it reads no ref
+			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
+				file, warnings, err := e.CreateWorkflow(ctx, r)
+				if err != nil {
+					return err
+				}
+				for _, warning := range warnings {
+					_, _ = fmt.Fprintf(o.io.Err, "    WARN     %s\n", warning)
+				}
+				return o.printCreated(file.Path, file.Data, r.Dry)
+			})
+		},
+	}
+	createFlags(c, &r, "force")
+	return c
+}

@@ -1,0 +1,24 @@
+package ociimages
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Programs implements driver.ProgramLister. Every job has Docker, but its default builder makes images for one platform only.
+func (*Driver) Programs(s driver.Subject) (programs driver.Programs) {
+	spec := decodeSpec(s.Spec)
+	if spec.Build != nil && strings.Contains(spec.Build.Platform, ",") {
+		programs.Named = append(programs.Named, driver.Program{Name: "buildx"})
+	}
+	if spec.Publish == nil {
+		return programs
+	}
+	for _, target := range spec.Publish.Targets {
+		if target.Value.Type != "registry" {
+			programs.Named = append(programs.Named, driver.Program{Name: target.Value.Type})
+		}
+	}
+	return programs
+}

@@ -1,0 +1,134 @@
+package scaffold
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Needs are what the Units of an environment expect from their job.
+type Needs struct {
+	// Host reports that a Unit runs programs or reads files of the runner, which the container does not have.
+	Host bool
+	// Toolchains may repeat.
+	Toolchains []Toolchain
+	// Secrets are the job variables that secret sources name. They may repeat.
+	Secrets []string
+}
+
+func (n Needs) with(other Needs) Needs {
+	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets)}
+}
+
+// A WorkflowEnvironment is an environment as its documents describe it.
+type WorkflowEnvironment struct {
+	Name string
+	// PlanCheck is the policy's command, or "".
+	PlanCheck string
+	// Units are keyed by qualified name.
+	Units map[string]WorkflowUnit
+}
+
+// A WorkflowUnit is a Unit and the resource.ExternalName of each Unit that it waits for.
+type WorkflowUnit struct {
+	*resource.AuthoredUnit
+	Producers []string
+}
+
+// NewWorkflow returns the stages and needs of environments whose sources are in tree.
+func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []WorkflowEnvironment) Workflow {
+	nodes, own := map[string]*UnitNode{}, map[*UnitNode]Needs{}
+	for _, env := range environments {
+		// This node stands for the environment itself, which may have no Unit yet.
+		nodes[env.Name] = &UnitNode{Environment: env.Name}
+		if env.PlanCheck != "" {
+			own[nodes[env.Name]] = Needs{Host: true, Toolchains: toolchainsIn(tree, ".", env.PlanCheck)}
+		}
+		for name, u := range env.Units {
+			node := &UnitNode{Environment: env.Name}
+			nodes[resource.ExternalName(env.Name, name)], own[node] = node, needsOf(tree, drivers, u.AuthoredUnit)
+		}
+	}
+	for _, env := range environments {
+		for name, u := range env.Units {
+			node := nodes[resource.ExternalName(env.Name, name)]
+			for _, producer := range u.Producers {
+				if nodes[producer] != nil {
+					node.Producers = append(node.Producers, nodes[producer])
+				}
+			}
+		}
+	}
+	w := Workflow{Stages: Stages(slices.Collect(maps.Values(nodes))), Needs: map[string]Needs{}}
+	for _, name := range slices.Sorted(maps.Keys(nodes)) {
+		node := nodes[name]
+		w.Needs[node.Environment] = w.Needs[node.Environment].with(own[node])
+	}
+	for _, env := range environments {
+		for _, name := range slices.Sorted(maps.Keys(env.Units)) {
+			// The consumer's job opens the state of a fromOutput producer.
+			for _, producer := range resource.OutputProducers(env.Units[name].Kind, env.Units[name].Spec) {
+				if resource.IsExternal(producer) {
+					w.Needs[env.Name] = w.Needs[env.Name].with(own[nodes[producer]])
+				}
+			}
+		}
+	}
+	return w
+}
+
+func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit) (n Needs) {
+	var programs driver.Programs
+	if lister, ok := drivers[u.Kind].(driver.ProgramLister); ok {
+		programs = lister.Programs(driver.Subject{Spec: u.Spec, Tree: tree})
+	}
+	dir := path.Clean(u.Spec.Path("source", "path").Str())
+	n.Host = programs.ReadsHome
+	for _, p := range programs.Named {
+		// The image has OpenTofu. Terraform should be pinned, and is then downloaded.
+		n.Host = n.Host || p.Name != string(openTofuTool) && p.Name != string(terraformTool)
+		n.Toolchains = append(n.Toolchains, toolchainsOf(tree, dir, p)...)
+	}
+	for _, script := range slices.Concat(resource.SettingsOf(u.Spec).Prepare, programs.Scripts) {
+		n.Host, n.Toolchains = true, append(n.Toolchains, toolchainsIn(tree, dir, script)...)
+	}
+	for _, use := range resource.SecretsOf(u.Kind, u.Spec) {
+		if use.Variable != "" {
+			n.Secrets = append(n.Secrets, use.Variable)
+		}
+	}
+	return n
+}
+
+// toolchainsIn returns the toolchains that a script names, directly or in a shell script of the repository that it names.
+func toolchainsIn(tree fs.FS, dir, script string) (found []Toolchain) {
+	words := wordsOf(script)
+	for _, word := range words {
+		if data, err := fs.ReadFile(tree, path.Join(dir, word)); err == nil && isShellScript(word, string(data)) {
+			words = append(words, wordsOf(string(data))...)
+		}
+	}
+	for _, word := range words {
+		found = append(found, toolchainsOf(tree, dir, driver.Program{Name: word})...)
+	}
+	return found
+}
+
+func isShellScript(name, text string) bool {
+	first, _, _ := strings.Cut(text, "\n")
+	return path.Ext(name) == ".sh" || strings.HasPrefix(first, "#!") && strings.Contains(first, "sh")
+}
+
+// wordsOf splits shell text roughly. A wrong word costs at most an unneeded setup step.
+func wordsOf(script string) (words []string) {
+	for line := range strings.Lines(script) {
+		line, _, _ = strings.Cut(" "+strings.TrimSpace(line), " #")
+		words = append(words, strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t;&|()`", r) })...)
+	}
+	return words
+}

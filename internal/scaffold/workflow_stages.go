@@ -1,0 +1,124 @@
+package scaffold
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A tier is the position of an environment on the way to production.
+type tier int
+
+const (
+	sharedTier tier = iota
+	developmentTier
+	testTier
+	stagingTier
+	unknownTier
+	productionTier
+)
+
+// tierNames are tried in order, so pre-prod is not production, and shared-prod is.
+var tierNames = []struct {
+	tier  tier
+	words *regexp.Regexp
+}{
+	{stagingTier, anyWord("(pre|non)-?(prod|production|prd)")},
+	{productionTier, anyWord("prod", "production", "prd")},
+	{stagingTier, anyWord("stage", "staging", "stg", "uat", "demo")},
+	{testTier, anyWord("test", "testing", "qa", "int", "integration")},
+	{developmentTier, anyWord("dev", "develop", "development", "sandbox", "preview")},
+	{sharedTier, anyWord("common", "bootstrap", "global", "shared", "mgmt", "management")},
+	{productionTier, anyWord("live")},
+}
+
+func anyWord(patterns ...string) *regexp.Regexp {
+	return regexp.MustCompile(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
+}
+
+// tierOf judges an environment by its name. One with an unknown name is shared if other environments read it.
+func tierOf(environment string, read bool) tier {
+	for _, name := range tierNames {
+		if name.words.MatchString(environment) {
+			return name.tier
+		}
+	}
+	if read {
+		return sharedTier
+	}
+	return unknownTier
+}
+
+// A UnitNode is a Unit in the graph that orders the environments.
+type UnitNode struct {
+	Environment string
+	Producers   []*UnitNode
+}
+
+// Stages groups the environments in the order of deployment: producers before their consumers, and otherwise by tier. An
+// environment appears again if some of its Units had to wait for a later one. The last stage has those with a cycle.
+func Stages(units []*UnitNode) (groups [][]string) {
+	pending, exported := map[*UnitNode]bool{}, map[*UnitNode]bool{}
+	for _, u := range units {
+		pending[u] = true
+		for _, p := range u.Producers {
+			exported[p] = exported[p] || p.Environment != u.Environment
+		}
+	}
+	for len(pending) > 0 {
+		ready := deployable(pending)
+		stage := nextStage(ready, exported)
+		if len(stage) == 0 {
+			for u := range pending {
+				stage = append(stage, u.Environment)
+			}
+			return append(groups, slices.Compact(slices.Sorted(slices.Values(stage))))
+		}
+		maps.DeleteFunc(pending, func(u *UnitNode, _ bool) bool { return ready[u] && slices.Contains(stage, u.Environment) })
+		groups = append(groups, stage)
+	}
+	return groups
+}
+
+// deployable reports for each pending Unit whether a run of its environment alone would deploy it.
+func deployable(pending map[*UnitNode]bool) map[*UnitNode]bool {
+	ready := map[*UnitNode]bool{}
+	var visit func(u *UnitNode) bool
+	visit = func(u *UnitNode) bool {
+		if _, known := ready[u]; !known {
+			ready[u] = false // ends a cycle
+			ready[u] = !slices.ContainsFunc(u.Producers, func(p *UnitNode) bool {
+				return pending[p] && (p.Environment != u.Environment || !visit(p))
+			})
+		}
+		return ready[u]
+	}
+	for u := range pending {
+		visit(u)
+	}
+	return ready
+}
+
+// nextStage returns the environments of the lowest tier that can be deployed in full or, failing that, far enough to unblock another.
+func nextStage(ready, exported map[*UnitNode]bool) []string {
+	waits, unblocks := map[string]bool{}, map[string]bool{}
+	for u, ok := range ready {
+		waits[u.Environment] = waits[u.Environment] || !ok
+		unblocks[u.Environment] = unblocks[u.Environment] || ok && exported[u]
+	}
+	byTier := map[tier][]string{}
+	for _, name := range slices.Sorted(maps.Keys(waits)) {
+		if t := tierOf(name, unblocks[name]); !waits[name] || unblocks[name] {
+			byTier[t] = append(byTier[t], name)
+		}
+	}
+	if len(byTier) == 0 {
+		return nil
+	}
+	lowest := byTier[slices.Min(slices.Collect(maps.Keys(byTier)))]
+	if complete := slices.DeleteFunc(slices.Clone(lowest), func(name string) bool { return waits[name] }); len(complete) > 0 {
+		return complete
+	}
+	return lowest
+}

@@ -1,0 +1,137 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A Toolchain is a tool that a setup step installs. At most one of Version and VersionFile is set.
+type Toolchain struct {
+	tool                 tool
+	version, versionFile string
+}
+
+// A tool is named after its main program.
+type tool string
+
+const (
+	bunTool       tool = "bun"
+	buildxTool    tool = "buildx"
+	corepackTool  tool = "corepack"
+	goTool        tool = "go"
+	nodeTool      tool = "node"
+	openTofuTool  tool = "tofu"
+	pythonTool    tool = "python"
+	terraformTool tool = "terraform"
+	uvTool        tool = "uv"
+)
+
+// A setup says how a workflow installs a tool.
+type setup struct {
+	tool tool
+	// programs need the tool.
+	programs []string
+	// steps are YAML flow mappings. %s stands for the input that selects the version.
+	steps []string
+	// versionFiles are searched from source.path upwards. Without one, the version is latest.
+	versionFiles []string
+	latest       string
+}
+
+// setups are in the order of their steps.
+var setups = []setup{
+	{tool: terraformTool, programs: []string{"terraform"}, steps: []string{"{uses: hashicorp/setup-terraform@v3, with: {terraform_wrapper: false}}"}},
+	{tool: openTofuTool, programs: []string{"tofu"}, steps: []string{"{uses: opentofu/setup-opentofu@v1, with: {tofu_wrapper: false}}"}},
+	{tool: goTool, programs: []string{"go"}, steps: []string{"{uses: actions/setup-go@v6, with: {%s, cache: false}}"},
+		versionFiles: []string{"go.mod"}, latest: "stable"},
+	{tool: nodeTool, programs: []string{"node", "npm", "npx", "pnpm", "yarn", "corepack"},
+		steps:        []string{"{uses: actions/setup-node@v6, with: {%s, package-manager-cache: false}}"},
+		versionFiles: []string{".nvmrc", ".node-version"}, latest: "24"},
+	{tool: corepackTool, programs: []string{"pnpm", "yarn", "corepack"}, steps: []string{"{run: npm install --global --force corepack}"}},
+	{tool: bunTool, programs: []string{"bun", "bunx"}, steps: []string{"{uses: oven-sh/setup-bun@v2, with: {%s}}"},
+		versionFiles: []string{".bun-version"}, latest: "latest"},
+	{tool: pythonTool, programs: []string{"python", "python3", "pip", "pip3"}, steps: []string{"{uses: actions/setup-python@v6, with: {%s}}"},
+		versionFiles: []string{".python-version"}, latest: "3.x"},
+	{tool: uvTool, programs: []string{"uv", "uvx"}, steps: []string{"{uses: astral-sh/setup-uv@v7}"}},
+	{tool: buildxTool, programs: []string{"buildx"}, steps: []string{"{uses: docker/setup-qemu-action@v3}", "{uses: docker/setup-buildx-action@v4}"}},
+}
+
+// toolchainsOf returns the toolchains of a program that runs in dir.
+func toolchainsOf(tree fs.FS, dir string, p driver.Program) (found []Toolchain) {
+	for _, s := range setups {
+		if !slices.Contains(s.programs, p.Name) {
+			continue
+		}
+		t := Toolchain{tool: s.tool, version: p.Version}
+		if t.version == "" {
+			t.versionFile = nearest(tree, dir, s.versionFiles)
+		}
+		found = append(found, t)
+	}
+	return found
+}
+
+// nearest returns the first of the files that dir or a parent has, or "".
+func nearest(tree fs.FS, dir string, names []string) string {
+	for at := dir; fs.ValidPath(at); at = path.Join(at, "..") {
+		for _, name := range names {
+			// A workflow would evaluate an expression in the path.
+			if _, err := fs.Stat(tree, path.Join(at, name)); err == nil && !strings.Contains(at, "${{") {
+				return path.Join(at, name)
+			}
+		}
+	}
+	return ""
+}
+
+// setupSteps returns the steps that install the toolchains, each tool once. A required version wins over a version file.
+func setupSteps(toolchains []Toolchain) (steps []string) {
+	for _, s := range setups {
+		var version, file string
+		needed := false
+		for _, t := range toolchains {
+			if t.tool == s.tool {
+				needed, version, file = true, cmp.Or(version, t.version), cmp.Or(file, t.versionFile)
+			}
+		}
+		if !needed {
+			continue
+		}
+		input := fmt.Sprintf("%s-version: %s", s.tool, strconv.Quote(cmp.Or(version, s.latest)))
+		if version == "" && file != "" {
+			input = fmt.Sprintf("%s-version-file: %s", s.tool, flowItem(file))
+		}
+		for _, step := range s.steps {
+			steps = append(steps, strings.Replace(step, "%s", input, 1))
+		}
+	}
+	return steps
+}
+
+// Warnings lists the choices that the documents leave open.
+func (w Workflow) Warnings() (warnings []string) {
+	all := w.needs(slices.Sorted(maps.Keys(w.Needs))...)
+	versions := map[string]bool{}
+	for _, t := range all.Toolchains {
+		if t.tool == nodeTool && t.version != "" {
+			versions[t.version] = true
+		}
+	}
+	if len(versions) > 1 {
+		warnings = append(warnings, "Units require the Node.js versions "+strings.Join(slices.Sorted(maps.Keys(versions)), ", ")+
+			", but a job installs only one; use the same build.nodeVersion in all of them")
+	}
+	if slices.Contains(all.Toolchains, Toolchain{tool: terraformTool}) {
+		warnings = append(warnings, "Units run Terraform without a version, so the container variant has none and the host variant "+
+			"installs the latest; write the version to .terraform-version")
+	}
+	return warnings
+}
