@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // SetUnknown shows the fields at the JSON Pointers as known after apply, which makes an unchanged object an update.
@@ -72,31 +73,12 @@ func (c *Change) Redact(secrets *strings.Replacer) {
 }
 
 // rewrite returns a copy of an object with the parts that replace chooses. It does not descend into those.
-func rewrite(o *unstructured.Unstructured, replace func(pointer string, value any) (any, bool)) *unstructured.Unstructured {
+func rewrite(o *unstructured.Unstructured, replace manifest.Replacer) *unstructured.Unstructured {
 	if o == nil {
 		return nil
 	}
-	var visit func(pointer string, value any) any
-	visit = func(pointer string, value any) any {
-		if replacement, ok := replace(pointer, value); ok {
-			return replacement
-		}
-		switch v := value.(type) {
-		case map[string]any:
-			for key := range v {
-				v[key] = visit(pointer+"/"+document.PointerToken(key), v[key])
-			}
-		case []any:
-			for i := range v {
-				v[i] = visit(pointer+"/"+strconv.Itoa(i), v[i])
-			}
-		}
-		return value
-	}
 	fields := authored(o)
-	for key := range fields {
-		fields[key] = visit("/"+document.PointerToken(key), fields[key])
-	}
+	manifest.Rewrite(fields, replace)
 	return &unstructured.Unstructured{Object: fields}
 }
 

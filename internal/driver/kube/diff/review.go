@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -95,34 +94,18 @@ func MarkUnknown(changes []*Change, placeholders []string) {
 
 // mark replaces the matching strings of After, except those that identify the object.
 func (c *Change) mark(matches func(pointer, text string) bool) {
-	if c.After == nil {
-		return
-	}
 	identity := []string{"/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"}
-	var visit func(pointer string, value any) any
-	visit = func(pointer string, value any) any {
-		switch v := value.(type) {
-		case map[string]any:
-			for key := range v {
-				v[key] = visit(pointer+"/"+document.PointerToken(key), v[key])
-			}
-		case []any:
-			for i := range v {
-				v[i] = visit(pointer+"/"+strconv.Itoa(i), v[i])
-			}
-		case string:
-			if !slices.Contains(identity, pointer) && matches(pointer, v) {
-				c.unknown = append(c.unknown, pointer)
-				return unknownText
-			}
+	after := rewrite(c.After, func(pointer string, value any) (any, bool) {
+		if text, ok := value.(string); !ok || slices.Contains(identity, pointer) || !matches(pointer, text) {
+			return value, false
 		}
-		return value
-	}
-	after := authored(c.After)
-	if visit("", after); len(c.unknown) == 0 {
+		c.unknown = append(c.unknown, pointer)
+		return unknownText, true
+	})
+	if after == nil || len(c.unknown) == 0 {
 		return
 	}
-	c.After = &unstructured.Unstructured{Object: after}
+	c.After = after
 	if c.Action == None {
 		c.Action = Update
 	}
