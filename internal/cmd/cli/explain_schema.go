@@ -168,7 +168,7 @@ func (s schemaNode) values() []any {
 	return values
 }
 
-// requires reports whether a field is required in every variant that has it.
+// requires reports whether a field is required in every variant that has it, and no other field can take its place.
 func (s schemaNode) requires(name string) bool {
 	variants := s.variants()
 	if _, of := s.fields(); of != "" {
@@ -187,11 +187,18 @@ func (s schemaNode) requires(name string) bool {
 		if i == 0 && has {
 			return true
 		}
-		if properties, _ := v.node["properties"].(map[string]any); properties[name] != nil {
-			always = always && has
+		if v.declares(name) {
+			always = always && has && !slices.ContainsFunc(variants, func(other schemaNode) bool {
+				return other.when == v.when && other.node["additionalProperties"] == false && !other.declares(name)
+			})
 		}
 	}
 	return always
+}
+
+func (s schemaNode) declares(name string) bool {
+	properties, _ := s.node["properties"].(map[string]any)
+	return properties[name] != nil
 }
 
 func (s schemaNode) explain(name string, required bool) explainedField {
