@@ -69,6 +69,7 @@ func (c *providerCaches) of(env []string) *providerCache {
 // An installation is the init of one root module.
 type installation struct {
 	dir     string // the root module
+	dataDir string // its .terraform directory
 	id      string // equal for the same tool, module and commit
 	private string // a directory that no other Unit uses
 	// init runs the tool with additional environment variables.
@@ -83,18 +84,27 @@ func (c *providerCache) install(ctx context.Context, in installation) error {
 	if err := os.MkdirAll(c.dir, c.mode); err != nil {
 		return &driver.Error{Op: "create the provider cache", Err: err}
 	}
-	keys := []string{in.id, lockDigest(in.dir)}
-	if packages, warm := c.lookup(keys); warm {
+	lock := lockDigest(in.dir)
+	keys := []string{in.id, lock}
+	packages, warm := c.lookup(keys)
+	if !warm {
+		if err := c.filling.Acquire(ctx, 1); err != nil {
+			return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
+		}
+		if packages, warm = c.lookup(keys); warm {
+			c.filling.Release(1)
+		} else {
+			defer c.filling.Release(1)
+		}
+	}
+	if lock != "" {
+		// The tool checks an installed package against the lock file once, and a cached one three times. That takes a second each
+		// for a large provider.
+		linkPackages(filepath.Join(in.dataDir, "providers"), packages)
+	}
+	if warm {
 		return initWithPrivateCache(in.private, packages, in.init)
 	}
-	if err := c.filling.Acquire(ctx, 1); err != nil {
-		return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
-	}
-	if packages, warm := c.lookup(keys); warm {
-		c.filling.Release(1)
-		return initWithPrivateCache(in.private, packages, in.init)
-	}
-	defer c.filling.Release(1)
 	if err := in.init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
 		return err
 	}
@@ -131,13 +141,18 @@ func initWithPrivateCache(dir string, packages map[string]string, init func(env 
 	if err := os.MkdirAll(dir, privateDir); err != nil {
 		return &driver.Error{Op: "create the provider cache", Err: err}
 	}
+	linkPackages(dir, packages)
+	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
+}
+
+// linkPackages ignores errors, because init installs a package that has no link.
+func linkPackages(dir string, packages map[string]string) {
 	for name, target := range packages {
 		link := filepath.Join(dir, name)
 		if os.MkdirAll(filepath.Dir(link), privateDir) == nil {
-			_ = os.Symlink(target, link) // without the link, init downloads the package
+			_ = os.Symlink(target, link)
 		}
 	}
-	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
 }
 
 // lockDigest identifies the lock file in dir. It returns "" if there is none.
