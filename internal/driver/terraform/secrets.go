@@ -3,6 +3,7 @@ package terraform
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -122,6 +123,23 @@ func (c *cli) maskVariables() {
 		}
 	}
 	c.options.Mask.Add(hidden.values...)
+}
+
+// exposedVariables warns about variables that get a secret from fromOutput or fromSops and are not sensitive. Variables of the job
+// also carry settings that are not secret.
+func (c *cli) exposedVariables() (warnings []string) {
+	for _, entry := range c.spec.SecretEnv {
+		name, isVariable := strings.CutPrefix(entry.Name, "TF_VAR_")
+		v, declared := c.module.Variable(name)
+		if !isVariable || !declared || v.Secret || v.Ephemeral || entry.Value.Variable != "" {
+			continue
+		}
+		if value := c.unit.Secrets[entry.Value].Text(); c.options.Mask.String(value) != value {
+			warnings = append(warnings, fmt.Sprintf("The variable %q gets a secret but is not sensitive, so plans and logs show values "+
+				"that are computed from it. Set `sensitive = true` in its declaration.", name))
+		}
+	}
+	return warnings
 }
 
 // Secrets returns the strings of the sensitive outputs that the source allows a Receipt to record.

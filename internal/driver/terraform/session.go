@@ -56,6 +56,7 @@ func (s *session) begin() error {
 		return err
 	}
 	c := s.cli
+	s.warned.add(c.exposedVariables()...)
 	s.planner = &planner{cli: c, options: c.options, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
 		backend: s.state.backend, planFile: filepath.Join(s.unit.TempDir, planName)}
 	s.observer = &observer{cli: c, options: c.options, names: s.spec.Terraform.Observe, sourcePath: s.spec.Source.Path, warned: &s.warned}

@@ -47,8 +47,8 @@ type Variable struct {
 	Name string
 	// Type is the type constraint as written, or "".
 	Type string
-	// Required reports that it has no default, and Secret that it is sensitive.
-	Required, Secret bool
+	// Required reports that it has no default, Secret that it is sensitive, and Ephemeral that plans do not store it.
+	Required, Secret, Ephemeral bool
 }
 
 // An Output is an output value. Secret reports that it is sensitive.

@@ -23,12 +23,12 @@ func (m *Module) addFile(name string, data []byte) {
 			m.Broken = fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
 		}
 	}
-	m.readBlocks(file.Body)
 	declared := tfconfig.NewModule("")
 	if tfconfig.LoadModuleFromFile(file, declared).HasErrors() || diagnostics.HasErrors() || !understood(file.Body) {
 		m.Complete = false
 	}
 	m.merge(declared)
+	m.readBlocks(file.Body)
 	if native, ok := file.Body.(*hclsyntax.Body); ok {
 		m.Providers = m.Providers || slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })
 		m.readExpressions(native)
@@ -74,7 +74,12 @@ func (m *Module) readBlocks(body hcl.Body) {
 			Attributes: []hcl.AttributeSchema{{Name: "ephemeral"}, {Name: "const"}},
 			Blocks:     []hcl.BlockHeaderSchema{{Type: "encryption"}},
 		})
-		m.Ephemeral = m.Ephemeral || content.Attributes["ephemeral"] != nil
+		if content.Attributes["ephemeral"] != nil && block.Type == "variable" {
+			m.Ephemeral = true
+			if i, found := slices.BinarySearchFunc(m.Variables, block.Labels[0], Variable.compare); found {
+				m.Variables[i].Ephemeral = true
+			}
+		}
 		m.Constants = m.Constants || content.Attributes["const"] != nil
 		m.Encryption = m.Encryption || len(content.Blocks) > 0
 		if block.Type == "terraform" {
