@@ -3,14 +3,12 @@ package kube
 import (
 	"encoding/base64"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // The chart also puts the secret, and values derived from it, where no Secret hides them.
@@ -75,15 +73,10 @@ func TestReleaseThatParsesItsSecret(t *testing.T) {
 
 func TestReleaseWithEncryptedValues(t *testing.T) {
 	const secret = "sops-canary-4711"
-	t.Setenv("TEAM_AGE", "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX") // the test vector of the age specification
+	t.Setenv("TEAM_AGE", ageKey)
 	r := repositoryOn(connect(t))
 	r.shopChart(configMap("app", "x: '"+tagValue+"', hash: '{{ sha256sum .Values.password }}', metadata: '{{ hasKey .Values \"sops\" }}'"))
-	r.write("secrets.yaml", "tag: readable\npassword: "+secret+"\n")
-	out, err := exec.CommandContext(t.Context(), hosttest.Tool(t, "sops"), "--encrypt", "--in-place", "--encrypted-regex", "password",
-		"--age", "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj", filepath.Join(r.dir, "secrets.yaml")).CombinedOutput()
-	if err != nil {
-		t.Fatalf("sops: %v\n%s", err, out)
-	}
+	r.writeEncrypted("secrets.yaml", "tag: readable\npassword: "+secret+"\n", "--encrypted-regex", "password")
 	r.shop("valuesFiles: [../secrets.yaml]")
 	r.contains(r.converge(1), "secrets.yaml")
 	r.wantStatuses("")
