@@ -10,6 +10,8 @@ need git git
 need curl curl
 need_node
 need_terraform
+need_terragrunt
+need_sops
 need_go act github.com/nektos/act "$ACT_VERSION"
 
 bash hack/with-docker.sh bash -c '
