@@ -77,6 +77,8 @@ type Unit struct {
 	AcceptNewResult bool
 	// ExternalInputs returns a hash of the Unit's external inputs, or "" if it has none. It is nil without a source.
 	ExternalInputs func(ctx context.Context) (string, error)
+	// Incidental adds to FileUsage.Incidental the paths that only the run reveals. It is nil without a source.
+	Incidental func(paths []string)
 	// Rebuild forces a build with fresh base images. For a stateful driver it allows an empty state despite a Receipt.
 	Rebuild bool
 	// Replace lists the addresses of resources to replace even if they have not changed.

@@ -36,8 +36,21 @@ type TerraformUnit struct {
 
 // Terragrunt holds the settings of a Unit that runs through Terragrunt.
 type Terragrunt struct {
-	Version      string
-	Dependencies []TerragruntDependency
+	// Unit is the directory that the stack in SourcePath generates, or "".
+	Unit, Version string
+	Dependencies  []TerragruntDependency
+}
+
+// settings returns the value of terraform.terragrunt.
+func (t Terragrunt) settings() string {
+	var fields []string
+	if t.Unit != "" {
+		fields = append(fields, "unit: "+flowItem(t.Unit))
+	}
+	if t.Version != "" {
+		fields = append(fields, "version: "+scalar(t.Version))
+	}
+	return "{" + strings.Join(fields, ", ") + "}"
 }
 
 // A TerragruntDependency is a Unit that a dependency or dependencies block names.
@@ -96,12 +109,8 @@ func (u TerraformUnit) YAML() string {
 	writeList(&b, "  dependsOn", u.DependsOn)
 	u.producers(&b)
 	b.WriteString("  terraform:\n")
-	switch {
-	case u.Terragrunt == nil:
-	case u.Terragrunt.Version == "":
-		b.WriteString("    terragrunt: {}\n")
-	default:
-		b.WriteString("    terragrunt: {version: " + scalar(u.Terragrunt.Version) + "}\n")
+	if u.Terragrunt != nil {
+		b.WriteString("    terragrunt: " + u.Terragrunt.settings() + "\n")
 	}
 	writeString(&b, "    tool", u.Tool)
 	writeString(&b, "    version", u.Version)

@@ -1,6 +1,10 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
 
 // terraform is the kind of docs/spec/g-drivers.md, section 2.
 var terraform = UnitKind{
@@ -78,9 +82,21 @@ func terraformSettings(variables *shape) *shape {
 		addedField("tool", oneOf("terraform", "opentofu"), "The program that runs this Unit."),
 		addedField("version", text(toolVersion), "The exact version of the tool, downloaded if it is not on PATH. Requires tool."),
 		addedField("terragrunt", object("How Terragrunt runs.",
-			omittedField("version", text(toolVersion), "The exact version of Terragrunt, downloaded if it is not on PATH.")),
-			"Runs the tool through Terragrunt; source.path is the directory with terragrunt.hcl. May be empty."),
+			omittedField("version", text(toolVersion), "The exact version of Terragrunt, downloaded if it is not on PATH."),
+			addedField("unit", text(moduleRelativePath),
+				"The directory that the terragrunt.stack.hcl in source.path generates for this Unit, such as .terragrunt-stack/db.")),
+			"Runs the tool through Terragrunt; source.path is the directory with terragrunt.hcl or terragrunt.stack.hcl. May be empty."),
 	)
+}
+
+// AppliedPath returns the directory that a Unit's spec deploys, which a Terraform Receipt records as applied.path. It is
+// source.path, except for a unit that a Terragrunt stack generates.
+func AppliedPath(spec *document.Node) string {
+	dir := spec.Path("source", "path").Str()
+	if unit := spec.Path("terraform", "terragrunt", "unit").Str(); unit != "" {
+		return path.Join(dir, unit)
+	}
+	return dir
 }
 
 var (

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -48,7 +49,7 @@ func (c *cli) runInit(ctx context.Context, cache *providerCache, extra []string)
 		return err
 	}
 	err := cache.install(ctx, installation{
-		dir: c.dir, dataDir: c.dataDir(), id: c.tool.Path + " " + c.spec.Source.Revision + " " + c.spec.Source.Path,
+		dir: c.dir, dataDir: c.dataDir(), id: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 		private: filepath.Join(c.unit.TempDir, "provider-links"), init: init,
 	})
 	if err != nil && cache != nil && ctx.Err() == nil && checksumMismatch.MatchString(output.String()) {

@@ -16,7 +16,7 @@ import (
 // externalInputs returns the Unit's configuration files, and the local modules and files outside its directory that it uses.
 func (a *analyzer) externalInputs() []driver.Part {
 	tree, dir := a.subject.Tree, a.dir
-	parts := a.spec.Terraform.inputs(tree, dir)
+	parts := a.spec.Terraform.inputs(tree, dir, dir)
 	if !a.module(dir).Complete {
 		return parts
 	}
@@ -55,15 +55,16 @@ func (a *analyzer) externalInputs() []driver.Part {
 	return parts
 }
 
-// inputs returns the files that configure the Unit. They count as inputs even if source.inputs leaves them out.
-func (s settings) inputs(tree fs.FS, dir string) []driver.Part {
+// inputs returns the files that configure the Unit. They count as inputs even if source.inputs leaves them out. dir is
+// source.path, and own the directory whose version file is an input already.
+func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	var parts []driver.Part
 	for _, name := range slices.Concat(s.VarFiles, s.BackendFiles) {
 		if at := path.Join(dir, name); fs.ValidPath(at) {
 			parts = append(parts, driver.Part{Path: at, Name: "file " + name})
 		}
 	}
-	if p, err := findVersionFile(tree, dir, productNamed(s.Tool)); err == nil && s.Version == "" && p.version != "" && path.Dir(p.from) != dir {
+	if p, err := findVersionFile(tree, dir, productNamed(s.Tool)); err == nil && s.Version == "" && p.version != "" && path.Dir(p.from) != own {
 		parts = append(parts, driver.Part{Path: p.from, Name: "file " + p.from, Relevant: func(tree driver.Tree) string {
 			selected, _ := findVersionFile(tree, dir, productNamed(s.Tool)) // an invalid file selects nothing
 			return string(selected.product) + " " + selected.version

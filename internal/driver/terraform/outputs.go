@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
 // An observer reads the outputs that a Receipt records, and refuses those that it must not record.
@@ -43,7 +44,7 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 	}
 	var names []string
 	for _, e := range entries {
-		if !e.Type().IsRegular() || !config.IsNativeFile(e.Name()) && e.Name() != "terragrunt.hcl" {
+		if !e.Type().IsRegular() || !config.IsNativeFile(e.Name()) && e.Name() != static.ConfigFile && e.Name() != static.StackFile {
 			continue
 		}
 		data, err := fs.ReadFile(source, path.Join(dir, e.Name()))
@@ -67,8 +68,10 @@ func (ob *observer) checkObservable(p *plan) error {
 		return &driver.Error{Op: "read the Terraform source", Err: err}
 	}
 	optInFile := "a .tf file"
-	if ob.cli.spec.Terraform.Terragrunt != nil {
-		optInFile = "terragrunt.hcl"
+	if settings := ob.cli.spec.Terraform; settings.generatedUnit() != "" {
+		optInFile = static.StackFile
+	} else if settings.Terragrunt != nil {
+		optInFile = static.ConfigFile
 	}
 	for i, name := range ob.names {
 		if _, ok := p.declared[name]; !ok {

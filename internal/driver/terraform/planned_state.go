@@ -16,7 +16,7 @@ import (
 // plannedState carries a producer's planned outputs to the plans that read its state.
 type plannedState struct {
 	state config.PlannedState
-	// terragruntDir is the source.path of a Terragrunt unit, by which dependency blocks name it, or "".
+	// terragruntDir is the directory of a Terragrunt unit, by which dependency blocks name it, or "".
 	terragruntDir string
 }
 
@@ -37,7 +37,7 @@ func (p *plan) plannedState(st state, unit spec) driver.PlannedState {
 		}
 	}
 	if unit.Terraform.Terragrunt != nil {
-		return plannedState{planned, unit.Source.Path}
+		return plannedState{planned, path.Join(unit.Source.Path, unit.Terraform.Terragrunt.Unit)}
 	}
 	return plannedState{state: planned}
 }

@@ -116,6 +116,9 @@ func (c *cli) pushCommand(path string) string {
 		b.WriteString("export TF_WORKSPACE=" + shellWord(workspace) + " && ")
 	}
 	fmt.Fprintf(&b, "git checkout %s && cd %s && ", c.spec.Source.Revision, shellWord(c.spec.Source.Path))
+	if unit := c.spec.Terraform.generatedUnit(); unit != "" {
+		b.WriteString("terragrunt stack generate && cd " + shellWord(unit) + " && ")
+	}
 	if c.spec.Terraform.Terragrunt != nil {
 		return b.String() + "TG_TF_PATH=" + c.tool.Name + " terragrunt state push " + shellWord(path)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
 // spec is the spec of a Terraform Unit (docs/spec/g-drivers.md, section 2.1).
@@ -33,12 +32,14 @@ type settings struct {
 	BackendFiles []string `json:"backendFiles"`
 	Tool         string   `json:"tool"`
 	Version      string   `json:"version"`
-	// Terragrunt is set if source.path is a Terragrunt unit.
+	// Terragrunt is set if source.path is a Terragrunt unit or stack.
 	Terragrunt *terragruntSettings `json:"terragrunt"`
 }
 
 type terragruntSettings struct {
 	Version string `json:"version"`
+	// Unit is the generated directory, relative to source.path, if that is a stack.
+	Unit string `json:"unit"`
 }
 
 // A check requests the URL in an observed output, followed by Path.
@@ -152,8 +153,8 @@ func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Erro
 		checkFile(pointer, name)
 	}
 	if s.Terragrunt != nil {
-		if complete && !terragrunt.IsUnit(tree, dir) {
-			add("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
+		if problem := s.Terragrunt.checkDir(tree, dir, complete); problem != nil {
+			problems = append(problems, problem)
 		}
 		if len(s.Backend)+len(s.BackendFiles) > 0 {
 			add("/terraform/backend", "has settings or files, but Terragrunt configures the backend",

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -169,7 +170,7 @@ func (s *session) reconcile(ctx context.Context) (deployment, error) {
 		return deployment{}, err
 	}
 	checks := &checker{options: s.cli.options, log: s.cli.note}
-	recorded := result{Applied: appliedSource{s.spec.Source.Revision, s.spec.Source.Path}, Outputs: outputs.values(s.spec.Terraform.Observe)}
+	recorded := result{Applied: appliedSource{s.spec.Source.Revision, resource.AppliedPath(s.unit.Spec)}, Outputs: outputs.values(s.spec.Terraform.Observe)}
 	return deployment{
 		result: driver.Result{Result: document.From(recorded), State: p.stateAfter(s.unit.PreviousState), Deferred: p.deferred(s.unit.Clean),
 			Changes: p.changes, Text: p.actions(), Warnings: s.warned},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,11 +20,18 @@ import (
 // throughTerragrunt starts Terragrunt, and initializes the session and runs work where Terragrunt would run terraform.
 func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) (err error) {
 	c := s.cli
-	unit, err := s.openTerragrunt(ctx)
+	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
+	if err != nil {
+		return err
+	}
+	unit, err := s.openTerragrunt(ctx, dir)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, unit.Close()) }()
+	if err := s.generateStacks(ctx, unit, dir); err != nil {
+		return err
+	}
 	rendered, err := unit.Render(ctx)
 	if err != nil {
 		return err
@@ -31,7 +39,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	if err := s.followTerragrunt(rendered.Binary()); err != nil {
 		return err
 	}
-	s.warned.add(c.tool.lockFileWarning(c.sourceDir))
+	s.warned.add(c.tool.lockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
 	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
 		return err
 	}
@@ -60,14 +68,11 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	})
 }
 
-func (s *session) openTerragrunt(ctx context.Context) (*terragrunt.Unit, error) {
+func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.Unit, error) {
 	c, tree := s.cli, os.DirFS(s.unit.SourceDir)
-	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
-	if err != nil {
-		return nil, err
-	}
+	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	if !s.toolChosen {
-		if err := s.followTerragrunt(predictBinary(tree, dir, c.env)); err != nil {
+		if err := s.followTerragrunt(predictBinary(tree, dir, own, c.env)); err != nil {
 			return nil, err
 		}
 	}
@@ -79,7 +84,7 @@ func (s *session) openTerragrunt(ctx context.Context) (*terragrunt.Unit, error) 
 	if err != nil {
 		return nil, err
 	}
-	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: dir,
+	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: own,
 		Revision: s.spec.Source.Revision, Repository: s.unit.Repository, TempDir: s.unit.TempDir,
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
 }
@@ -93,10 +98,10 @@ func (s *session) followTerragrunt(binary string) error {
 	current, _ := driver.Lookup(s.cli.env, "TG_TF_PATH")
 	former, _ := driver.Lookup(s.cli.env, "TERRAGRUNT_TFPATH")
 	name := cmp.Or(current, former, binary)
-	path, err := driver.LookPath(s.cli.env, cmp.Or(name, string(OpenTofu)))
+	found, err := driver.LookPath(s.cli.env, cmp.Or(name, string(OpenTofu)))
 	switch {
 	case err == nil:
-		s.cli.tool = toolAt(s.cli.env, absolute(s.cli.sourceDir, path))
+		s.cli.tool = toolAt(s.cli.env, absolute(s.cli.sourceDir, found))
 	case name != "":
 		return specError("/terraform/tool", "Terragrunt is configured to run "+name+", which was not found in PATH",
 			"install it, or set terraform.tool and terraform.version to download a tool")
@@ -104,11 +109,11 @@ func (s *session) followTerragrunt(binary string) error {
 	return nil
 }
 
-func absolute(dir, path string) string {
-	if filepath.IsAbs(path) {
-		return path
+func absolute(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return name
 	}
-	return filepath.Join(dir, path)
+	return filepath.Join(dir, name)
 }
 
 // enter moves the session to the directory and environment of a call.

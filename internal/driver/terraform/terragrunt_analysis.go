@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -22,6 +23,8 @@ type terragruntAnalyzer struct {
 	*analyzer
 	// env holds the Unit's own variables. Those of the job are left out, so that all jobs get the same result.
 	env map[string]string
+	// own is the unit's directory. It is below dir if that is a stack.
+	own string
 
 	mu     sync.Mutex
 	reader *static.Reader
@@ -29,7 +32,11 @@ type terragruntAnalyzer struct {
 
 func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	out := driver.Analysis{Errors: missingFields(a.subject.Spec), StateFiles: []string{static.ConfigFile},
-		Loads: func(name string) bool { return loads(name) || slices.Contains(terragrunt.ConfigFiles(), name) }}
+		Loads: func(name string) bool { return loads(name) || static.IsConfigFile(name) }}
+	generated := a.spec.Terraform.generatedUnit()
+	if generated != "" {
+		out.Loads = func(name string) bool { return name == static.StackFile }
+	}
 	if a.dir = path.Clean(a.spec.Source.Path); a.subject.Tree == nil || !fs.ValidPath(a.dir) {
 		return out
 	}
@@ -38,14 +45,27 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 		return out
 	}
 	a.dir = dir
-	t := &terragruntAnalyzer{analyzer: a, env: map[string]string{}, reader: static.NewReader(a.subject.Tree, &a.driver.modules)}
+	t := &terragruntAnalyzer{analyzer: a, env: map[string]string{}, own: path.Join(dir, generated),
+		reader: static.NewReader(a.subject.Tree, &a.driver.modules)}
 	for _, v := range a.spec.Env {
 		t.env[v.Name] = v.Value
 	}
-	unit := t.read(a.dir, t.env)
-	out.Errors = append(out.Errors, a.spec.Terraform.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)...)
+	problems := a.spec.Terraform.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)
+	if out.Errors = append(out.Errors, problems...); !fs.ValidPath(t.own) {
+		return out
+	}
+	if generated != "" && len(problems) == 0 && a.spec.Prepare == nil {
+		if units, all := t.reader.GeneratedUnits(dir, t.env); all && !slices.Contains(units, t.own) {
+			out.Errors = append(out.Errors, notGenerated(dir, t.own, units))
+		}
+	}
+	unit := t.read(t.dir, t.own, t.env)
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
-	out.Files = func() driver.FileUsage { return driver.FileUsage{Incidental: t.dependencyFiles(unit), Needs: a.needs} }
+	out.Files = func() driver.FileUsage {
+		template := *a
+		template.dir = cmp.Or(unit.Template, t.own)
+		return driver.FileUsage{Incidental: t.incidentalFiles(unit), Needs: template.needs}
+	}
 	if out.Claim = t.backendClaim(unit); out.Claim == nil {
 		out.Claim = t.directoryClaim()
 	}
@@ -53,48 +73,50 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 }
 
 // read returns an empty description of a unit that cannot be read. Terragrunt reports why, if it agrees.
-func (t *terragruntAnalyzer) read(dir string, env map[string]string) *static.Unit {
+func (t *terragruntAnalyzer) read(source, dir string, env map[string]string) *static.Unit {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if unit, err := t.reader.Read(dir, env); err == nil {
+	if unit, err := readUnit(t.reader, source, dir, env); err == nil {
 		return unit
 	}
 	return &static.Unit{Dir: dir}
 }
 
+// readUnit reads the unit in dir. source is the stack that generates it, or else dir itself.
+func readUnit(reader *static.Reader, source, dir string, env map[string]string) (*static.Unit, error) {
+	if source == dir {
+		return reader.Read(dir, env)
+	}
+	return reader.ReadGenerated(source, dir, env)
+}
+
 // externalInputs returns the includes, modules, data files and version pins outside the unit's directory.
 func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 	tree := t.subject.Tree
-	parts := t.spec.Terraform.inputs(tree, t.dir)
-	for _, name := range t.expand(unit.Files) {
+	parts := t.spec.Terraform.inputs(tree, t.dir, t.own)
+	for _, name := range expand(tree, unit.Files) {
 		parts = append(parts, driver.Part{Path: name, Name: name})
 	}
-	if pin := terragrunt.FindPin(tree, t.dir); t.spec.Terraform.Terragrunt.Version == "" && pin.Version != "" && path.Dir(pin.From) != t.dir {
+	if pin := terragrunt.FindPin(tree, t.dir); t.spec.Terraform.Terragrunt.Version == "" && pin.Version != "" && path.Dir(pin.From) != t.own {
 		parts = append(parts, driver.Part{Path: pin.From, Name: "the Terragrunt version in " + pin.From,
 			Relevant: func(tree driver.Tree) string { return terragrunt.FindPin(tree, t.dir).Version }})
 	}
 	return parts
 }
 
-func (t *terragruntAnalyzer) expand(patterns []string) (names []string) {
+func expand(tree fs.FS, patterns []string) (names []string) {
 	for _, pattern := range patterns {
-		matches, _ := fs.Glob(t.subject.Tree, pattern) // the reader writes valid patterns
+		matches, _ := fs.Glob(tree, pattern) // the reader writes valid patterns
 		names = append(names, matches...)
 	}
 	return names
 }
 
-// dependencyFiles returns the files of the direct and indirect dependencies, which Terragrunt reads only to find their outputs.
-func (t *terragruntAnalyzer) dependencyFiles(unit *static.Unit) (names []string) {
-	seen := map[string]bool{unit.Dir: true}
-	for pending := slices.Clone(unit.Dependencies); len(pending) > 0; pending = pending[1:] {
-		if dir := pending[0]; !seen[dir] {
-			seen[dir] = true
-			dependency := t.read(dir, t.env)
-			names, pending = slices.Concat(names, []string{dir}, t.expand(dependency.Files)), append(pending, dependency.Dependencies...)
-		}
-	}
-	return names
+func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	dependencies := append(linkedUnits(t.subject.Tree, t.subject.Spec), unit.Dependencies...)
+	return unitGraph{t.subject.Tree, t.reader, t.env}.files(t.own, dependencies, map[string]bool{t.dir: t.own != t.dir})
 }
 
 // selectsWorkspace matches a hook or a variable that may select a workspace, but not the backend's settings for them.
@@ -103,10 +125,10 @@ var selectsWorkspace = regexp.MustCompile(`(?i)workspace\b`)
 // backendClaim predicts the state. It returns nil unless the repository and the Unit alone determine it.
 func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
 	b := unit.Backend
-	if b == nil || unit.LocalState || b.Settings["endpoints"] != "" || b.Settings["workspaces"] != "" { // nested settings are not evaluated
+	if b == nil || unit.LocalState || unit.Assumed || b.Settings["endpoints"] != "" || b.Settings["workspaces"] != "" { // nested settings are not evaluated
 		return nil
 	}
-	for _, file := range append([]string{path.Join(t.dir, static.ConfigFile)}, unit.Includes...) {
+	for _, file := range append([]string{unit.Config}, unit.Includes...) {
 		if text, err := t.subject.Tree.ReadFile(file); err != nil || selectsWorkspace.Match(text) {
 			return nil
 		}
@@ -121,7 +143,7 @@ func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
 	if claim == nil || maps.Equal(unknown, t.env) {
 		return claim
 	}
-	if other := t.claimOf(t.read(t.dir, unknown).Backend); other == nil || other.Key != claim.Key {
+	if other := t.claimOf(t.read(t.dir, t.own, unknown).Backend); other == nil || other.Key != claim.Key {
 		return nil
 	}
 	return claim
@@ -143,8 +165,8 @@ func (t *terragruntAnalyzer) claimOf(b *config.Backend) *driver.Claim {
 // directoryClaim stands for a state that only Terragrunt can locate: equal settings in one directory lead to the same one.
 func (t *terragruntAnalyzer) directoryClaim() *driver.Claim {
 	env := slices.Sorted(slices.Values(t.spec.Terraform.withWorkspace(t.unitEnvironment())))
-	return &driver.Claim{Key: fmt.Sprintf("terragrunt %q %q %q", t.subject.Environment, t.dir, env),
-		Shown: "the state of the Terragrunt unit " + t.dir, Pointer: "/source/path"}
+	return &driver.Claim{Key: fmt.Sprintf("terragrunt %q %q %q", t.subject.Environment, t.own, env),
+		Shown: "the state of the Terragrunt unit " + t.own, Pointer: "/source/path"}
 }
 
 // A checkoutTree lets the static reader read a checkout.
@@ -155,15 +177,19 @@ func (t checkoutTree) ReadFile(name string) ([]byte, error)       { return fs.Re
 func (checkoutTree) ID(string) string                             { return "" }
 
 // predictBinary returns terraform_binary if it is known without Terragrunt, which needs a tool to evaluate the configuration.
-func predictBinary(checkout fs.FS, dir string, env []string) string {
+func predictBinary(checkout fs.FS, source, dir string, env []string) string {
+	unit, err := readUnit(static.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, variablesOf(env))
+	if err != nil || strings.Contains(unit.Binary, config.Unknown) {
+		return ""
+	}
+	return unit.Binary
+}
+
+func variablesOf(env []string) map[string]string {
 	variables := map[string]string{}
 	for _, entry := range env {
 		name, value, _ := strings.Cut(entry, "=")
 		variables[name] = value
 	}
-	unit, err := static.NewReader(checkoutTree{checkout}, &config.Reader{}).Read(dir, variables)
-	if err != nil || strings.Contains(unit.Binary, config.Unknown) {
-		return ""
-	}
-	return unit.Binary
+	return variables
 }

@@ -63,8 +63,8 @@ func (p *planning) carry(t runner.Task) {
 // withAppliedPath adds the source path to the predicted result of a plan that changes resources but no output. Units that read
 // the producer's state may refer to nothing else, and could not be carried while it is unknown.
 func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Plan) *document.Node {
-	path := u.Spec.Path("source", "path")
-	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" || path.IsNull() ||
+	path := resource.AppliedPath(u.Spec)
+	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" || path == "" ||
 		resource.CheckResultPointer(u.Kind, nil, "/applied/path") != nil {
 		return predicted
 	}
@@ -72,7 +72,7 @@ func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Pla
 		predicted = document.NewMap()
 	}
 	return predicted.With("applied", document.NewMap(
-		document.NewField("sourceRevision", document.NewString(expression.Placeholder)), document.NewField("path", path)))
+		document.NewField("sourceRevision", document.NewString(expression.Placeholder)), document.NewField("path", document.NewString(path))))
 }
 
 // reportCarried gives the carried Units the outcome that they will have in the converge, and logs them.

@@ -66,6 +66,7 @@ func describe(u scaffold.TerraformUnit) string {
 	}
 	if u.Terragrunt != nil {
 		parts = append(parts, "terragrunt"+u.Terragrunt.Version)
+		add("unit", u.Terragrunt.Unit)
 		for _, d := range u.Terragrunt.Dependencies {
 			add("needs", resource.ExternalName(d.Environment, d.Unit))
 		}

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
 // These words are hints. Environments with other names are recognized by their position and by their siblings.
@@ -16,7 +18,7 @@ var (
 	// environmentParents contain one entry per environment.
 	environmentParents = strings.Fields("environments environment envs env stages workspaces")
 	// containers are left out of Unit names.
-	containers = slices.Concat(environmentParents, []string{terragruntStack}, strings.Fields(`terraform tf tofu opentofu infra
+	containers = slices.Concat(environmentParents, []string{terragrunt.StackDir}, strings.Fields(`terraform tf tofu opentofu infra
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
 
@@ -65,7 +67,9 @@ func (a *adoption) environmentDir(r *root, index directoryIndex) string {
 		func(dir string) bool {
 			return a.isEnvironment(path.Base(dir)) && (!isRoot(path.Dir(dir)) || !r.hasVariants())
 		},
-		func(dir string) bool { return oneOf(environmentParents, path.Base(path.Dir(dir))) },
+		func(dir string) bool {
+			return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+terragrunt.StackDir)))
+		},
 		func(dir string) bool {
 			return slices.ContainsFunc(index.siblings(dir), func(other string) bool {
 				return (suggestsEnvironment(dir) || suggestsEnvironment(other)) && index.alike(dir, other)
@@ -75,12 +79,15 @@ func (a *adoption) environmentDir(r *root, index directoryIndex) string {
 		func(dir string) bool {
 			return slices.ContainsFunc(index.siblings(dir), suggestsEnvironment) && index.listsEnvironment(path.Base(dir))
 		},
+		func(dir string) bool {
+			return !isRoot(dir) && oneOf(commonEnvironments, strings.Join(words(path.Base(dir)), ""))
+		}, // non-prod
 		func(dir string) bool { return path.Base(dir) == "live" },
 	}
 	if r.hasVariants() {
 		rules = rules[:1]
 	}
-	dirs := ancestry(r.home)
+	dirs := filter(ancestry(r.home), func(dir string) bool { return path.Base(dir) != terragrunt.StackDir })
 	for _, rule := range rules {
 		if i := slices.IndexFunc(dirs, rule); i >= 0 {
 			return path.Base(dirs[i])

@@ -94,8 +94,8 @@ func (a *adoption) instanceOf(u ExistingUnit) *instance {
 // mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit may have been adopted in the other way,
 // and must not get a second Unit for its state.
 func (in *instance) mayBe(u ExistingUnit) bool {
-	source := path.Clean(u.SourcePath)
-	if source == in.dir || source == in.home {
+	source := path.Join(path.Clean(u.SourcePath), u.Spec.Path("terraform", "terragrunt", "unit").Str())
+	if source == in.appliedPath() || source == in.home {
 		return true
 	}
 	if source != in.moduleDir() {

@@ -15,8 +15,8 @@ import (
 // A root is a directory in which Terraform runs.
 type root struct {
 	*repository
-	// dir holds the module. home is the directory by which users know it; the two differ only for converted Terragrunt units. One that
-	// runs in place has its own directory as dir, wherever its module is.
+	// dir holds the module. home is the directory by which users know it; the two differ only for Terragrunt units. One that
+	// runs in place has its own directory as dir, wherever its module is, or that of the stack that generates home.
 	dir, home string
 	module    *config.Module
 	// dirEnvironment is the element of home that names an environment, if any.
@@ -92,12 +92,15 @@ func (a *adoption) findRoots() error {
 		return fmt.Errorf("search for Terraform files: %w", err)
 	}
 	dirs := slices.Sorted(maps.Keys(a.moduleDirs))
+	usedByTerragrunt := a.findTerragruntRoots()
+	for _, r := range a.roots {
+		usedByTerragrunt[r.dir] = true
+	}
 	for _, pattern := range a.Answers.Exclude {
 		if !slices.ContainsFunc(slices.Concat(dirs, a.terragruntDirs, a.stackDirs), func(dir string) bool { return matches(pattern, dir) }) {
 			return &AnswerError{"exclude", noSuchRoot(pattern)}
 		}
 	}
-	usedByTerragrunt := a.findTerragruntRoots()
 	called := map[string]bool{}
 	for _, dir := range dirs {
 		for _, source := range a.moduleAt(dir).Calls {
@@ -107,21 +110,24 @@ func (a *adoption) findRoots() error {
 	for _, dir := range filter(dirs, a.included) {
 		library := slices.Contains(strings.Split(dir, "/"), "modules")
 		switch m := a.moduleAt(dir); {
-		case usedByTerragrunt[dir], slices.Contains(a.terragruntDirs, dir), slices.ContainsFunc(a.roots, func(r *root) bool { return r.dir == dir }):
+		case usedByTerragrunt[dir]:
 		case m.Backend == nil && (called[dir] || library):
-		case len(a.terragruntDirs) > 0 && library && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
+		case len(a.terragruntDirs)+len(a.stackDirs) > 0 && library && len(m.Backend.Settings)+len(m.Backend.Unknown) == 0: // Terragrunt has the settings
 		case !m.Complete:
 			a.notes.add(askUnreadable, dir)
 		case m.Backend != nil || m.Providers:
 			a.roots = append(a.roots, a.root(dir))
 		}
 	}
-	for _, r := range a.roots {
-		for _, other := range a.roots {
-			if below(other.dir, r.dir) && !called[other.dir] {
-				r.nested = append(r.nested, other.dir)
-			}
+	nested := map[string][]string{}
+	for _, r := range filter(a.roots, func(r *root) bool { return !called[r.dir] }) {
+		for dir := r.dir; dir != "."; {
+			dir = path.Dir(dir)
+			nested[dir] = append(nested[dir], r.dir)
 		}
+	}
+	for _, r := range a.roots {
+		r.nested = nested[r.dir]
 	}
 	return nil
 }
@@ -148,8 +154,10 @@ func (a *adoption) index() error {
 			a.stackDirs = append(a.stackDirs, dir)
 		case isAutomation(file):
 			a.automationFiles = append(a.automationFiles, file)
-		case name == terragrunt.ConfigFile, name == terragrunt.ConfigFile+".json":
-			a.terragruntDirs = appendNew(a.terragruntDirs, dir)
+		case terragrunt.IsConfigFile(name):
+			if last := len(a.terragruntDirs) - 1; last < 0 || a.terragruntDirs[last] != dir { // it may have both syntaxes
+				a.terragruntDirs = append(a.terragruntDirs, dir)
+			}
 		case extension == ".tofu":
 			a.moduleDirs[dir], a.tofuDirs[dir] = true, true
 		case extension == ".tf":
@@ -162,7 +170,7 @@ func (a *adoption) index() error {
 }
 
 func ignoredDir(name string) bool {
-	return strings.HasPrefix(name, ".") && name != terragruntStack ||
+	return strings.HasPrefix(name, ".") && name != terragrunt.StackDir ||
 		slices.Contains([]string{"node_modules", "vendor", "examples", "testdata"}, name)
 }
 

@@ -56,7 +56,7 @@ func (a *adoption) findSelector(r *root) {
 
 // stateWith describes the state that a Terragrunt unit has with a value of an environment variable.
 func (r *root) stateWith(name, value string) string {
-	u, err := r.terragruntReader.Read(r.home, map[string]string{name: value})
+	u, err := r.reread(map[string]string{name: value})
 	switch {
 	case err != nil:
 		return config.Unknown + value
@@ -103,7 +103,7 @@ func (in *instance) selectEnvironment() {
 	if in.skipped() {
 		return
 	}
-	if u, err := in.terragruntReader.Read(in.home, map[string]string{in.selector: in.selection}); err != nil {
+	if u, err := in.reread(map[string]string{in.selector: in.selection}); err != nil {
 		in.skip(askUnreadableUnit, err.Error())
 	} else {
 		in.configuration = u

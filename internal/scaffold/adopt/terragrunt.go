@@ -12,15 +12,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
-// terragruntStack holds the units that Terragrunt generates from a terragrunt.stack.hcl.
-const terragruntStack = ".terragrunt-stack"
-
 // Notes on Terragrunt units that run in place.
 const (
 	askUnreadableUnit = "skipped, because the Terragrunt configuration cannot be read. " +
 		"Run terragrunt hcl validate there, or pass --exclude ROOT"
-	askStack = "skipped, because the units of this stack are not in the repository. " +
-		"Run terragrunt stack generate, stop ignoring " + terragruntStack + " in Git, and run init again"
+	askStack = "skipped, because only Terragrunt can list the units of this block. " +
+		"Run terragrunt stack generate, and run init again; do not commit the generated files"
+	noteAssumed = "the source of some units is remote, so their inputs and dependencies are inferred from their values and root.hcl. " +
+		"A plan names what to add. For exact Units, run terragrunt stack generate before init"
 	noteExcluded     = "left out, because skip or an exclude block disables it"
 	noteJobVariables = "Terragrunt reads these environment variables. " +
 		"If your deployments set them, set them in the job, or in env or secretEnv of the Units"
@@ -30,6 +29,25 @@ const (
 
 // inPlace reports whether the root is a Terragrunt unit that Terragrunt will keep running.
 func (r *root) inPlace() bool { return r.terragrunt != nil && r.rendered == nil }
+
+// generated reports whether the root runs in place in a directory that a stack generates.
+func (r *root) generated() bool { return r.inPlace() && r.terragrunt.Stack != "" }
+
+// appliedPath returns applied.path of the root's Receipts.
+func (r *root) appliedPath() string {
+	if r.generated() {
+		return r.home
+	}
+	return r.dir
+}
+
+// reread evaluates a Terragrunt unit with environment variables.
+func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
+	if stack := r.terragrunt.Stack; stack != "" {
+		return r.terragruntReader.ReadGenerated(stack, r.home, env)
+	}
+	return r.terragruntReader.Read(r.home, env)
+}
 
 // findTerragruntRoots adds one root per Terragrunt unit: a converted one if the unit is rendered, and otherwise one that runs in
 // place. It returns the directories of the Terraform files that the units use.
@@ -43,14 +61,18 @@ func (a *adoption) findTerragruntRoots() (used map[string]bool) {
 			used[path.Dir(file)] = used[path.Dir(file)] || a.moduleAt(path.Dir(file)).Backend == nil || a.root(path.Dir(file)).hasPartialBackend()
 		}
 	}
+	dirs := slices.Concat(a.terragruntDirs, slices.Collect(maps.Keys(units)), slices.Collect(maps.Keys(found.Unreadable)))
+	slices.SortFunc(dirs, func(a, b string) int { return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/")) })
+	a.terragruntDirs = slices.Compact(dirs)
 	for _, dir := range filter(a.terragruntDirs, a.included) {
+		used[dir] = true
 		switch u := units[dir]; {
 		case a.exists(path.Join(dir, renderedFile)):
 			a.addRenderedRoot(dir, cmp.Or(u, &terragrunt.Unit{Dir: dir}))
 		case found.Unreadable[dir] != nil:
 			a.notes.add(askUnreadableUnit, found.Unreadable[dir].Error())
 		case u != nil:
-			r := &root{repository: a.repository, dir: dir, home: dir, module: &config.Module{}, terragrunt: u}
+			r := &root{repository: a.repository, dir: cmp.Or(u.Stack, dir), home: dir, module: &config.Module{}, terragrunt: u}
 			if u.Module != "" {
 				r.module = a.moduleAt(u.Module)
 			}
@@ -58,9 +80,7 @@ func (a *adoption) findTerragruntRoots() (used map[string]bool) {
 		}
 	}
 	for _, dir := range filter(a.stackDirs, a.included) {
-		if !a.exists(path.Join(dir, terragruntStack)) && !found.Templates[dir] {
-			a.notes.add(askStack, dir)
-		}
+		a.notes.add(askStack, found.Opaque[dir]...)
 	}
 	return used
 }
@@ -86,6 +106,10 @@ func (a *adoption) readTerragrunt() {
 func (in *instance) locateTerragruntState() {
 	if in.configuration.LocalState {
 		in.skip(askLocalState, in.home)
+		return
+	}
+	if in.configuration.Assumed {
+		in.remarks.add(noteAssumed, in.dir)
 		return
 	}
 	b := in.configuration.Backend
@@ -144,16 +168,29 @@ func (in *instance) inPlaceValues() config.Values {
 func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 	u.Terragrunt = &scaffold.Terragrunt{Version: in.terragruntPin}
 	u.ExtraInputs, u.OtherOutputs = in.configuration.Files, nil
+	if in.generated() {
+		in.generateFromStack(u)
+	}
 	if in.selector != "" {
 		u.Env = map[string]string{in.selector: in.selection}
 	}
 	for _, d := range in.dependencies {
 		if d.byTerragrunt {
 			u.Terragrunt.Dependencies = append(u.Terragrunt.Dependencies,
-				scaffold.TerragruntDependency{Environment: in.environmentOf(d.producer), Unit: d.producer.name, SourcePath: d.producer.dir})
+				scaffold.TerragruntDependency{Environment: in.environmentOf(d.producer), Unit: d.producer.name, SourcePath: d.producer.appliedPath()})
 		}
 	}
 	slices.SortFunc(u.Terragrunt.Dependencies, func(a, b scaffold.TerragruntDependency) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Unit, b.Unit))
 	})
+}
+
+// generateFromStack names the generated directory. The rest of the stack's directory may hold other units and their templates, so
+// it is an input only if the unit's configuration is unknown.
+func (in *instance) generateFromStack(u *scaffold.TerraformUnit) {
+	u.Terragrunt.Unit = relative(in.dir, in.home)
+	u.ExtraInputs = filter(u.ExtraInputs, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })
+	if !in.configuration.Assumed || in.dir == "." {
+		u.Inputs = []string{terragrunt.StackFile}
+	}
 }

@@ -53,14 +53,13 @@ func TestTerragruntInPlace(t *testing.T) {
 		},
 		"no backend":        {files: files{"app/terragrunt.hcl": "", "app/main.tf": ""}, notes: list(askLocalState)},
 		"a missing include": {files: files{"app/terragrunt.hcl": usesModule("m")}, notes: list(askUnreadableUnit)},
-		"a stack that is not generated": {
-			files: files{"dev/terragrunt.stack.hcl": `unit "a" { source = "../units/a" }`, "units/a/terragrunt.hcl": usesModule("m")}, notes: list(askStack),
+		"JSON syntax": {
+			files: inPlace(files{"dev/db/terragrunt.hcl": usesModule("m"), "dev/app/terragrunt.hcl.json": `{"locals": [{"m": "m"}],
+				"include": {"path": "${find_in_parent_folders(\"root.hcl\")}"}, "terraform": {"source": "../../modules/${local.m}"},
+				"dependency": {"db": {"config_path": "../db"}}}`}),
+			units: list("dev/app terragrunt needs=db extra=modules/m,root.hcl", "dev/db"+unit),
 		},
-		"a generated stack": {
-			files: inPlace(files{"dev/terragrunt.stack.hcl": "", "dev/.terragrunt-stack/a/terragrunt.hcl": usesModule("${values.module}"),
-				"dev/.terragrunt-stack/a/terragrunt.values.hcl": `module = "m"`}),
-			units: list("dev/a" + unit),
-		},
+		"malformed JSON": {files: files{"app/terragrunt.hcl.json": "{"}, notes: list(askUnreadableUnit)},
 		"a Terraform root reads a unit's state": {
 			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m"), "dev/web/main.tf": s3("web") +
 				"data \"terraform_remote_state\" \"s\" {\nbackend = \"s3\"\nconfig = {\n" + s3Settings("dev/app") + "}\n}\n"}),

@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -132,6 +133,7 @@ func (c *Checkout) Close() {
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
 	u.Unlike, u.SourceTime = c.index.Unlike, c.date
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
+	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
 		return c.prepare(ctx, *u)
 	}

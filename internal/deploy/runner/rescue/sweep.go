@@ -44,7 +44,7 @@ func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Sourc
 		Hold: h.localHoldPath(s, u.QualifiedName),
 	}
 	if src != nil {
-		note.Commit, note.Path = src.Revision, src.Path
+		note.Commit, note.Path = src.Revision, resource.AppliedPath(u.Spec)
 	}
 	data, err := json.Marshal(note)
 	if err != nil {

@@ -8,6 +8,7 @@
 package terragrunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -25,7 +26,7 @@ import (
 // Options describe a unit and how to run it.
 type Options struct {
 	Program Program
-	// Checkout is the private copy of the repository, and Path the unit's directory in it.
+	// Checkout is the private copy of the repository, and Path the unit's directory in it, which GenerateStack may create.
 	Checkout, Path string
 	// Revision is the commit of the checkout, and Repository its web address or "".
 	Revision, Repository string
@@ -63,7 +64,8 @@ type Unit struct {
 
 // Open prepares the checkout for Terragrunt. The caller closes the Unit.
 func Open(o Options) (_ *Unit, err error) {
-	u := &Unit{options: o, root: realPath(o.Checkout), dir: realPath(filepath.Join(o.Checkout, o.Path))}
+	root := realPath(o.Checkout)
+	u := &Unit{options: o, root: root, dir: realPath(filepath.Join(root, o.Path))}
 	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err == nil {
 		u.relay, err = relay.New(u.scratch)
 	}
@@ -84,10 +86,21 @@ func (u *Unit) Close() error {
 	return os.RemoveAll(u.scratch)
 }
 
+// GenerateStack runs terragrunt stack generate in a directory of the repository.
+func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
+	command := driver.Command{Name: "terragrunt stack generate", Args: []string{"stack", "generate"}, Dir: filepath.Join(u.root, dir), ReadOnly: true}
+	if u.options.Program.legacy {
+		return &driver.Error{Op: command.Name, Detail: u.options.Program.Path + " is too old for the stack in " + dir,
+			Fix: "set terraform.terragrunt.version to 0.78.0 or later"}
+	}
+	return u.invoke(ctx, command, func(call relay.Call) relay.Reply { return u.answerOther(ctx, call, nil) })
+}
+
 // invoke runs terragrunt, and answers its calls to terraform.
 func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(relay.Call) relay.Reply) error {
 	return u.relay.Serve(ctx, answer, func(setting string) error {
-		command.Path, command.Dir, command.Mask, command.Grace = u.options.Program.Path, u.dir, u.options.Mask, u.options.Grace
+		command.Path, command.Mask, command.Grace = u.options.Program.Path, u.options.Mask, u.options.Grace
+		command.Dir = cmp.Or(command.Dir, u.dir)
 		command.Env = append(u.environment(), setting)
 		return withCauseLast(command.Run(ctx))
 	})

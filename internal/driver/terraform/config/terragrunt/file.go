@@ -21,6 +21,8 @@ type evaluation struct {
 	env  map[string]string
 	// ignoreDefaults makes the variables that env lacks unknown.
 	ignoreDefaults bool
+	// values are those that a stack passes to the unit, or null.
+	values cty.Value
 
 	variables                         map[string]string
 	files, data, external, unresolved map[string]bool
@@ -43,6 +45,8 @@ type file struct {
 	name, strategy string
 	includer       *file
 	includes       []*file
+	// autoinclude is the configuration that a stack adds to a generated unit, or null.
+	autoinclude cty.Value
 
 	body      *hclsyntax.Body
 	functions map[string]function.Function
@@ -59,24 +63,37 @@ type parsed struct {
 }
 
 func (r *Reader) parse(name string) parsed {
-	if p, ok := r.syntax[name]; ok {
+	name = r.source(name)
+	p, ok := r.syntax[name]
+	if ok {
 		return p
 	}
-	var p parsed
-	if data, err := r.tree.ReadFile(name); err != nil {
-		p.err = fmt.Errorf("%s: no such file in the repository", name)
-	} else if syntax, diagnostics := hclsyntax.ParseConfig(data, name, hcl.InitialPos); diagnostics.HasErrors() {
-		p.err = fmt.Errorf("%s line %d: %s", name, diagnostics[0].Subject.Start.Line, diagnostics[0].Summary)
-	} else {
-		p.body, _ = syntax.Body.(*hclsyntax.Body)
-		_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics {
-			if call, ok := n.(*hclsyntax.FunctionCallExpr); ok {
-				p.calls = append(p.calls, call.Name)
-			}
-			return nil
-		})
+	data, err := r.base.ReadFile(name)
+	if err != nil {
+		return parsed{err: fmt.Errorf("%s: no such file in the repository", name)}
 	}
-	r.syntax[name] = p
+	r.syntax[name] = parseText(name, data)
+	return r.syntax[name]
+}
+
+func parseText(name string, data []byte) (p parsed) {
+	var diagnostics hcl.Diagnostics
+	if path.Ext(name) == ".json" {
+		p.body, diagnostics = parseJSON(name, data)
+	} else {
+		var syntax *hcl.File
+		syntax, diagnostics = hclsyntax.ParseConfig(data, name, hcl.InitialPos)
+		p.body, _ = syntax.Body.(*hclsyntax.Body)
+	}
+	if diagnostics.HasErrors() {
+		return parsed{err: fmt.Errorf("%s line %d: %s", name, diagnostics[0].Subject.Start.Line, diagnostics[0].Summary)}
+	}
+	_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics {
+		if call, ok := n.(*hclsyntax.FunctionCallExpr); ok {
+			p.calls = append(p.calls, call.Name)
+		}
+		return nil
+	})
 	return p
 }
 
@@ -86,6 +103,10 @@ func (e *evaluation) open(name, dir string) (*file, error) {
 		return nil, p.err
 	}
 	e.files[name] = true
+	return e.newFile(name, dir, p), nil
+}
+
+func (e *evaluation) newFile(name, dir string, p parsed) *file {
 	f := &file{evaluation: e, path: name, dir: dir, body: p.body, locals: hclsyntax.Attributes{}, evaluated: map[string]cty.Value{},
 		functions: map[string]function.Function{}}
 	for _, call := range p.calls {
@@ -96,24 +117,29 @@ func (e *evaluation) open(name, dir string) (*file, error) {
 	for _, block := range f.blocks("locals") {
 		maps.Copy(f.locals, block.Body.Attributes)
 	}
-	return f, nil
+	return f
 }
 
-// load evaluates a file and the files that it includes. Terragrunt allows one level of includes.
+// load opens and evaluates a file.
 func (e *evaluation) load(name string) (*file, error) {
 	f, err := e.open(name, path.Dir(name))
 	if err != nil {
 		return nil, err
 	}
+	return f, f.evaluateAll()
+}
+
+// evaluateAll evaluates a file and the files that it includes. Terragrunt allows one level of includes.
+func (f *file) evaluateAll() error {
 	for _, block := range f.blocks("include") {
 		settings := f.bodyValue(block.Body)
-		matches := e.read("include", text(field(settings, "path")), f.dir)
+		matches := f.read("include", text(field(settings, "path")), f.dir)
 		if len(matches) != 1 {
-			return nil, fmt.Errorf("%s line %d: the included file is not in the repository", name, block.TypeRange.Start.Line)
+			return fmt.Errorf("%s line %d: the included file is not in the repository", f.source(f.path), block.TypeRange.Start.Line)
 		}
-		included, err := e.open(matches[0], f.dir)
+		included, err := f.open(matches[0], f.dir)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		included.includer, included.name, included.strategy = f, strings.Join(block.Labels, ""), text(field(settings, "merge_strategy"))
 		f.includes = append(f.includes, included)
@@ -121,7 +147,7 @@ func (e *evaluation) load(name string) (*file, error) {
 	for _, each := range append(slices.Clone(f.includes), f) {
 		each.value = each.bodyValue(each.body)
 	}
-	return f, nil
+	return nil
 }
 
 func (f *file) blocks(kind string) []*hclsyntax.Block {
@@ -194,7 +220,12 @@ func (f *file) variable(name string) cty.Value {
 		}
 	case "feature":
 		return f.features()
+	case "unit", "stack":
+		return f.componentPaths(name)
 	case "values":
+		if !f.values.IsNull() {
+			return f.values
+		}
 		if at := path.Join(f.unit, valuesFile); f.exists(at) {
 			return f.readConfig(at)
 		}
@@ -236,25 +267,32 @@ func (e *evaluation) readConfig(name string) cty.Value {
 func (f *file) merged() cty.Value {
 	result := f.value
 	for _, included := range slices.Backward(f.includes) {
-		if included.strategy == "no_merge" {
-			continue
+		if included.strategy != "no_merge" {
+			result = inherit(result, included.value, included.strategy)
 		}
-		values := fields(result)
-		for name, inherited := range fields(without(included.value, "locals")) {
-			switch own, ok := values[name]; {
-			case name == "skip": // a root file sets it to keep itself out of run --all
-			case !ok:
-				values[name] = inherited
-			case name == "dependencies":
-				paths := append(items(field(inherited, "paths")), items(field(own, "paths"))...)
-				values[name] = cty.ObjectVal(map[string]cty.Value{"paths": cty.TupleVal(paths)})
-			case name == "terraform", name == "dependency", name == "inputs" && included.strategy == "deep":
-				values[name] = overlay(inherited, own, 2)
-			case name == "inputs", name == "generate":
-				values[name] = overlay(inherited, own, 1)
-			}
-		}
-		result = cty.ObjectVal(values)
+	}
+	if len(fields(f.autoinclude)) > 0 {
+		result = inherit(f.autoinclude, result, "deep")
 	}
 	return result
+}
+
+// inherit completes a configuration with an included one.
+func inherit(configuration, included cty.Value, strategy string) cty.Value {
+	values := fields(configuration)
+	for name, inherited := range fields(without(included, "locals")) {
+		switch own, ok := values[name]; {
+		case name == "skip": // a root file sets it to keep itself out of run --all
+		case !ok:
+			values[name] = inherited
+		case name == "dependencies":
+			paths := append(items(field(inherited, "paths")), items(field(own, "paths"))...)
+			values[name] = cty.ObjectVal(map[string]cty.Value{"paths": cty.TupleVal(paths)})
+		case name == "terraform", name == "dependency", name == "inputs" && strategy == "deep":
+			values[name] = overlay(inherited, own, 2)
+		case name == "inputs", name == "generate", name == "unit", name == "stack":
+			values[name] = overlay(inherited, own, 1)
+		}
+	}
+	return cty.ObjectVal(values)
 }

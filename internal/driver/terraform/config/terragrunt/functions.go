@@ -152,12 +152,12 @@ func (f *file) getEnv(name, fallback string) cty.Value {
 }
 
 func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
-	name := argument(arguments, 0)
-	if name == "" {
-		name = ConfigFile
-	}
 	for dir := f.dir; dir != "."; {
 		dir = path.Dir(dir)
+		name := argument(arguments, 0)
+		if name == "" {
+			name = path.Base(f.configIn(dir))
+		}
 		if at, inside := resolve(dir, name); inside && len(f.matches(at)) > 0 {
 			return cty.StringVal(absolute(at)), nil
 		}
@@ -172,7 +172,7 @@ func (f *file) readTerragruntConfig(arguments []cty.Value) (cty.Value, error) {
 	name, value := argument(arguments, 0), cty.DynamicVal
 	found := f.read("read_terragrunt_config", name, f.dir, path.Dir(f.path))
 	for _, at := range found {
-		if inside := path.Join(at, ConfigFile); f.exists(inside) {
+		if inside := f.configIn(at); f.exists(inside) {
 			at = inside
 		}
 		if value = f.readData(at); value.IsNull() {

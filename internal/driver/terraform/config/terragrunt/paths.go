@@ -121,7 +121,7 @@ func (e *evaluation) useFilesIn(dir string) {
 
 func (r *Reader) hasUnit(dir string) (found bool) {
 	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(_ string, entry fs.DirEntry, err error) error { // without following links
-		if found = found || err == nil && entry.Name() == ConfigFile; found {
+		if found = found || err == nil && IsConfigFile(entry.Name()); found {
 			return fs.SkipAll
 		}
 		return nil

@@ -23,11 +23,32 @@ const (
 	ConfigFile = "terragrunt.hcl"
 	StackFile  = "terragrunt.stack.hcl"
 	valuesFile = "terragrunt.values.hcl"
+	// StackDir is the directory, beside a StackFile, in which Terragrunt generates its units by default.
+	StackDir = ".terragrunt-stack"
 )
+
+// IsConfigFile reports whether a file name is ConfigFile, in either syntax.
+func IsConfigFile(name string) bool { return name == ConfigFile || name == ConfigFile+".json" }
+
+// configIn returns the configuration file of the unit in dir. Terragrunt prefers the one in JSON syntax.
+func (r *Reader) configIn(dir string) string {
+	name := path.Join(dir, ConfigFile)
+	if r.exists(name + ".json") {
+		return name + ".json"
+	}
+	return name
+}
 
 // A Unit is the configuration of one directory, merged with its includes. Paths are relative to the top of the repository.
 type Unit struct {
 	Dir string
+	// Config is the unit's own configuration file, or that of its Template.
+	Config string
+	// Stack is the directory of the committed StackFile that generates Dir, or "". Template is the directory that it copies, or "" if
+	// that is not in the repository.
+	Stack, Template string
+	// Assumed reports that the configuration of a generated unit is not available, so the other fields follow from conventions.
+	Assumed bool
 	// Module is the directory of the root module. It is Dir without terraform.source, and "" for a remote or computed source.
 	Module string
 	// Includes are the files that include blocks merge in.
@@ -62,46 +83,72 @@ type Unit struct {
 
 // A Reader reads the units of one tree, and parses each file once. It is not safe for concurrent use.
 type Reader struct {
-	tree    config.Tree
-	modules *config.Reader
-	syntax  map[string]parsed
+	// tree is base with the mounts.
+	tree, base config.Tree
+	mounts     mounts
+	modules    *config.Reader
+	syntax     map[string]parsed
+	stacks     map[string]*stack
 }
 
 // NewReader returns a Reader that shares a cache of modules with its caller.
 func NewReader(tree config.Tree, modules *config.Reader) *Reader {
-	return &Reader{tree: tree, modules: modules, syntax: map[string]parsed{}}
+	return &Reader{tree: tree, base: tree, modules: modules, syntax: map[string]parsed{}, stacks: map[string]*stack{}}
 }
 
 // Read evaluates the unit in dir. Environment variables that env lacks have their defaults, but Files covers any value of them.
 // It fails if the unit's file or one of its includes is missing or malformed.
-func (r *Reader) Read(dir string, env map[string]string) (u *Unit, err error) {
+func (r *Reader) Read(dir string, env map[string]string) (*Unit, error) {
+	name := r.configIn(dir)
+	return readTwice(name, env, func(ignoreDefaults bool) (*evaluation, *Unit, error) {
+		e := r.newEvaluation(dir, env)
+		e.ignoreDefaults = ignoreDefaults
+		root, err := e.load(name)
+		if err != nil {
+			return e, nil, err
+		}
+		return e, e.describe(root), nil
+	})
+}
+
+// readTwice reads a unit with the defaults of the variables that env lacks, and adds the files of a reading without them.
+func readTwice(name string, env map[string]string, read func(ignoreDefaults bool) (*evaluation, *Unit, error)) (u *Unit, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // cty panics on a value of an unexpected type
-			u, err = nil, fmt.Errorf("%s: cannot be evaluated", path.Join(dir, ConfigFile))
+			u, err = nil, fmt.Errorf("%s: cannot be evaluated", name)
 		}
 	}()
-	e := r.newEvaluation(dir, env)
-	root, err := e.load(path.Join(dir, ConfigFile))
+	e, u, err := read(false)
 	if err != nil {
 		return nil, err
 	}
-	u = e.describe(root)
-	if slices.ContainsFunc(keys(e.variables), func(name string) bool { return env[name] == "" }) {
-		open := r.newEvaluation(dir, env)
-		open.ignoreDefaults = true
-		if root, err := open.load(path.Join(dir, ConfigFile)); err == nil { // otherwise a variable selects an include
-			open.describe(root)
+	if slices.ContainsFunc(keys(u.Variables), func(name string) bool { return env[name] == "" }) {
+		if open, _, _ := read(true); open != nil { // it fails if a variable selects an include
+			maps.Copy(e.files, open.files)
 		}
-		maps.Copy(e.files, open.files)
 	}
 	u.Files = e.outsideFiles()
 	return u, nil
 }
 
+// Dependencies is like Read, but reads no module. It returns nothing for a unit that cannot be read.
+func (r *Reader) Dependencies(dir string, env map[string]string) []string {
+	defer func() { _ = recover() }() // as in readTwice
+	e := r.newEvaluation(dir, env)
+	root, err := e.load(r.configIn(dir))
+	if err != nil {
+		return nil
+	}
+	if name := path.Join(dir, "terragrunt.autoinclude.hcl"); e.exists(name) {
+		root.autoinclude = e.readConfig(name)
+	}
+	return e.dependencies(root.merged())
+}
+
 // describe interprets the merged configuration, and records the files that its settings name.
 func (e *evaluation) describe(root *file) *Unit {
 	merged := root.merged()
-	u := &Unit{Dir: e.unit, Module: e.module(field(merged, "terraform", "source")), Variables: e.variables, External: keys(e.external),
+	u := &Unit{Dir: e.unit, Config: root.path, Module: e.module(field(merged, "terraform", "source")), Variables: e.variables, External: keys(e.external),
 		Inputs: fields(field(merged, "inputs")), Binary: text(field(merged, "terraform_binary")), Excluded: excluded(merged),
 		Data: keys(e.data), MayExclude: !field(merged, "skip").IsNull() || !field(merged, "exclude").IsNull(),
 		generates: len(fields(field(merged, "generate"))) > 0}
@@ -153,7 +200,7 @@ func (e *evaluation) dependencies(merged cty.Value) []string {
 	found := map[string]bool{}
 	add := func(what, base string, target cty.Value) {
 		dir, inside := resolve(base, text(target))
-		if path.Ext(dir) == ".hcl" {
+		if path.Ext(strings.TrimSuffix(dir, ".json")) == ".hcl" {
 			dir = path.Dir(dir)
 		}
 		if !inside || strings.Contains(dir, config.Unknown) {
@@ -171,7 +218,7 @@ func (e *evaluation) dependencies(merged cty.Value) []string {
 	}
 	addBlocks(e.unit, merged)
 	for name, configuration := range e.configurations {
-		if path.Base(name) != ConfigFile {
+		if !IsConfigFile(path.Base(name)) {
 			addBlocks(path.Dir(name), configuration)
 		}
 	}

@@ -1,0 +1,132 @@
+package terragrunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/zclconf/go-cty/cty"
+)
+
+// ReadGenerated is like Read for the unit that the stack in stackDir generates in dir.
+func (r *Reader) ReadGenerated(stackDir, dir string, env map[string]string) (*Unit, error) {
+	return readTwice(path.Join(stackDir, StackFile), env, func(ignoreDefaults bool) (*evaluation, *Unit, error) {
+		s := r.stack(stackDir, env, ignoreDefaults)
+		c := s.units[dir]
+		if c == nil {
+			return nil, nil, cmp.Or(s.broken[stackDir], s.broken[dir],
+				fmt.Errorf("%s: does not generate %s", path.Join(stackDir, StackFile), dir))
+		}
+		return s.read(c)
+	})
+}
+
+// read describes a generated unit with paths of the repository.
+func (s *stack) read(c *component) (*evaluation, *Unit, error) {
+	e := s.evaluationOf(c)
+	var u *Unit
+	if name := s.configIn(c.dir); !s.exists(name) {
+		u = s.assume(e, c)
+	} else if root, err := e.load(name); err != nil {
+		return nil, nil, err
+	} else {
+		root.autoinclude = field(c.block, "autoinclude")
+		u = e.describe(root)
+	}
+	u.Stack, u.Config = s.dir, s.source(u.Config)
+	if module, ok := s.committed(u.Module); ok && u.Module != "" {
+		u.Module = module
+	}
+	for i, name := range u.Includes {
+		u.Includes[i] = s.source(name)
+	}
+	read := maps.Clone(e.files)
+	for _, from := range c.origin {
+		maps.Copy(read, from.files)
+		for name, fallback := range from.variables {
+			u.Variables[name] = cmp.Or(u.Variables[name], fallback)
+		}
+	}
+	clear(e.files)
+	for name := range read {
+		if name, ok := s.committed(name); ok {
+			e.files[name] = true
+		}
+	}
+	if u.Template = c.template; c.template != "" {
+		e.files[c.template] = true
+	}
+	return e, u, nil
+}
+
+// conventionalUnit is the part that the units of most catalogs have in common.
+const conventionalUnit = `include "root" { path = find_in_parent_folders("root.hcl") }`
+
+// assume describes a unit whose template is not in the repository. It may include root.hcl and read the other configuration
+// files above it, and it depends on the units whose paths it gets as values.
+func (s *stack) assume(e *evaluation, c *component) *Unit {
+	name := path.Join(c.dir, ConfigFile)
+	root := e.newFile(name, c.dir, parseText(name, []byte(conventionalUnit)))
+	if root.evaluateAll() != nil {
+		root.includes, root.value = nil, cty.EmptyObjectVal
+	}
+	root.autoinclude = field(c.block, "autoinclude")
+	u := e.describe(root)
+	u.Assumed, u.Config, u.Module, u.Inputs = true, "", "", nil
+	if u.LocalState {
+		u.LocalState, u.Backend = false, unknownBackend()
+	}
+	for dir := c.dir; dir != "."; {
+		dir = path.Dir(dir)
+		entries, _ := s.tree.ReadDir(dir) // a generated directory may not exist
+		for _, entry := range entries {
+			if name := entry.Name(); path.Ext(name) == ".hcl" && name != StackFile && name[0] != '.' && !entry.IsDir() {
+				e.files[path.Join(dir, name)] = true
+			}
+		}
+	}
+	for _, value := range stringsIn(e.values) {
+		dir, inside := resolve(c.dir, text(value))
+		isPath := strings.HasPrefix(text(value), "../") || strings.HasPrefix(text(value), top)
+		switch {
+		case !inside || !isPath || within(c.dir, dir):
+		case s.units[dir] != nil, !s.covers(dir) && s.isUnit(dir):
+			u.Dependencies = append(u.Dependencies, dir)
+		default:
+			e.mentionAll(value, c.dir)
+		}
+	}
+	slices.Sort(u.Dependencies)
+	u.Dependencies = slices.Compact(u.Dependencies)
+	return u
+}
+
+// isUnit reports whether dir is a committed unit, or seems to be one that another stack generates.
+func (s *stack) isUnit(dir string) bool {
+	return s.exists(s.configIn(dir)) || !isUnknown(dir) && !within(dir, path.Join(s.dir, StackDir)) && InStackDir(dir)
+}
+
+// InStackDir reports whether a path is below a StackDir.
+func InStackDir(name string) bool { return strings.Contains("/"+name, "/"+StackDir+"/") }
+
+// stringsIn returns the known strings of a value, at any depth.
+func stringsIn(value cty.Value) (found []cty.Value) {
+	switch {
+	case !value.IsKnown() || value.IsNull():
+	case value.Type() == cty.String:
+		return []cty.Value{value}
+	default:
+		for _, item := range items(value) {
+			found = append(found, stringsIn(item)...)
+		}
+	}
+	return found
+}
+
+func refersToComponents(traversals []hcl.Traversal) bool {
+	return slices.ContainsFunc(traversals, func(t hcl.Traversal) bool { return t.RootName() == "unit" || t.RootName() == "stack" })
+}

@@ -1,0 +1,135 @@
+package terraform
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+)
+
+// generatedUnit returns terragrunt.unit, or "" unless source.path is a stack.
+func (s settings) generatedUnit() string {
+	if s.Terragrunt == nil {
+		return ""
+	}
+	return s.Terragrunt.Unit
+}
+
+// checkDir checks that source.path has the Terragrunt file that the settings call for. Unless the tree is complete, it may be missing.
+func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *driver.Error {
+	_, err := fs.Stat(tree, path.Join(dir, static.StackFile))
+	switch isStack := err == nil; {
+	case t.Unit != "" && (!fs.ValidPath(path.Clean(t.Unit)) || path.Clean(t.Unit) == "."):
+		return specError(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+static.StackDir+"/NAME")
+	case !complete, t.Unit == "" && terragrunt.IsUnit(tree, dir), t.Unit != "" && isStack:
+		return nil
+	case t.Unit != "":
+		return specError(unitPointer, dir+" has no "+static.StackFile, "set source.path to the directory of the stack")
+	case isStack:
+		return specError("/terraform/terragrunt", dir+" is a Terragrunt stack", "name one of its units: unit: "+static.StackDir+"/NAME")
+	}
+	return specError("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
+}
+
+const unitPointer = "/terraform/terragrunt/unit"
+
+// notGenerated reports that a stack generates other units than the one in dir.
+func notGenerated(stack, dir string, units []string) *driver.Error {
+	inStack := func(dir string) string { return strings.TrimPrefix(dir, stack+"/") }
+	return specError(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, static.StackFile), inStack(dir),
+		strings.Replace(suggestion(inStack(dir), units, inStack), "declares", "generates", 1)),
+		"correct the path; to destroy the unit, remove its Unit's document in the same commit as its block")
+}
+
+// generateStacks generates the Unit's own stack, if it has one, and those of its direct and indirect dependencies, whose
+// configurations Terragrunt reads. dir is source.path with links resolved.
+func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string) error {
+	tree, env := checkoutTree{os.DirFS(s.unit.SourceDir)}, variablesOf(s.cli.env)
+	own, generated := path.Join(dir, s.spec.Terraform.generatedUnit()), map[string]bool{}
+	if own != dir {
+		if err := unit.GenerateStack(ctx, dir); err != nil {
+			return err
+		}
+		if generated[dir] = true; !terragrunt.IsUnit(tree, own) {
+			units, _ := static.NewReader(tree, &config.Reader{}).GeneratedUnits(dir, env)
+			return notGenerated(dir, own, units)
+		}
+	}
+	reader, seen := static.NewReader(tree, &config.Reader{}), map[string]bool{}
+	for pending := append(linkedUnits(tree, s.unit.Spec), own); len(pending) > 0; pending = pending[1:] {
+		at := pending[0]
+		if seen[at] {
+			continue
+		}
+		if seen[at] = true; !terragrunt.IsUnit(tree, at) {
+			stack := reader.StackOf(at, env)
+			if stack == "" || generated[stack] { // Terragrunt reports a missing dependency
+				continue
+			}
+			if err := unit.GenerateStack(ctx, stack); err != nil {
+				return err
+			}
+			generated[stack] = true
+		}
+		pending = append(pending, reader.Dependencies(at, env)...)
+	}
+	if len(generated) > 0 && s.unit.Incidental != nil { // only now are the units from remote sources known
+		s.unit.Incidental(unitGraph{tree, reader, env}.files(own, slices.Collect(maps.Keys(seen)), generated))
+	}
+	return nil
+}
+
+// A unitGraph follows the dependencies of Terragrunt units in a tree.
+type unitGraph struct {
+	tree   fs.FS
+	reader *static.Reader
+	env    map[string]string
+}
+
+// files returns the files of a unit's direct and indirect dependencies, which Terragrunt reads only to find their outputs, and those
+// that it reads to generate stacks. It adds the stacks of the dependencies to the given ones.
+func (g unitGraph) files(own string, dependencies []string, stacks map[string]bool) (names []string) {
+	seen := map[string]bool{own: true}
+	for pending := dependencies; len(pending) > 0; pending = pending[1:] {
+		dir, source := pending[0], pending[0]
+		if seen[dir] {
+			continue
+		}
+		if seen[dir] = true; !terragrunt.IsUnit(g.tree, dir) {
+			source = cmp.Or(g.reader.StackOf(dir, g.env), dir)
+			stacks[source] = source != dir
+		}
+		names = append(names, dir)
+		if dependency, err := readUnit(g.reader, source, dir, g.env); err == nil {
+			names, pending = append(names, expand(g.tree, dependency.Files)...), append(pending, dependency.Dependencies...)
+		}
+	}
+	for dir, generated := range stacks {
+		if generated {
+			names = append(names, expand(g.tree, g.reader.StackFiles(dir, g.env))...)
+		}
+	}
+	return names
+}
+
+// linkedUnits returns the Terragrunt units whose directories are values of spec.inputs. They include dependencies that static
+// analysis cannot find.
+func linkedUnits(tree fs.FS, spec *document.Node) (dirs []string) {
+	for _, f := range spec.Get("inputs").Fields() {
+		if dir := path.Clean(f.Value.Str()); f.Value.Str() != "" && fs.ValidPath(dir) && (static.InStackDir(dir) || terragrunt.IsUnit(tree, dir)) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
