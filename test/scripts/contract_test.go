@@ -21,7 +21,7 @@ import (
 
 // A contractFixture is the infrastructure for one kind. Its files are in contract/KIND.txtar.
 type contractFixture struct {
-	// teardown is the script condition that holds for the kind: removes, retains or refuses.
+	// teardown is the script condition that holds for the kind: removes or retains.
 	teardown string
 	// start sets the variables that the files use, and returns a function that describes the live infrastructure.
 	start func(*contractRun) (live func() string)
@@ -31,7 +31,7 @@ var contractFixtures = map[string]contractFixture{
 	"Command":              {"removes", (*contractRun).localFile},
 	"Terraform":            {"removes", (*contractRun).localFile},
 	"OciImages":            {"retains", (*contractRun).registry},
-	"ViteOciBundle":        {"refuses", (*contractRun).registry},
+	"ViteOciBundle":        {"retains", (*contractRun).registry},
 	"FrontendS3Cloudfront": {"removes", (*contractRun).bucket},
 	"HelmRelease":          {"removes", (*contractRun).cluster},
 	"KubernetesManifests":  {"removes", (*contractRun).cluster},

@@ -200,10 +200,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 
 // Destroy retains the images, because they may still be in use.
 func (*Driver) Destroy(_ context.Context, u driver.Unit) (*document.Node, error) {
-	if _, err := fmt.Fprintf(u.Log, "RETAIN  the images of %s stay in their registries\n", u.QualifiedName); err != nil {
-		return nil, &driver.Error{Op: "write the log", Err: err}
-	}
-	return document.NewMap(document.NewField("artifactsRetained", document.NewBool(true))), nil
+	return registry.Retain(u, "images")
 }
 
 // agree is an error unless all registries that hold the tag hold the same image.

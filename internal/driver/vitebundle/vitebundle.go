@@ -42,7 +42,10 @@ type Driver struct {
 	registry *registry.Client
 }
 
-var _ driver.Verifier = (*Driver)(nil)
+var (
+	_ driver.Verifier  = (*Driver)(nil)
+	_ driver.Destroyer = (*Driver)(nil)
+)
 
 // New returns the driver.
 func New(o Options) *Driver {
@@ -128,4 +131,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	var artifact frontend
 	artifact.Bundle.URI, artifact.Bundle.ArtifactType = spec.Repository.At(digest), bundle.ArtifactType
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"frontend": document.From(artifact)}, Changes: changes}, nil
+}
+
+// Destroy retains the bundles, because they may still be in use.
+func (*Driver) Destroy(_ context.Context, u driver.Unit) (*document.Node, error) {
+	return registry.Retain(u, "bundles")
 }

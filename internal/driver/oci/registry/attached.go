@@ -70,7 +70,7 @@ func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Att
 	if err != nil {
 		return fail(err)
 	}
-	if err := remote.Put(r.Digest(own.String()), document(text), options...); err != nil {
+	if err := remote.Put(r.Digest(own.String()), rawManifest(text), options...); err != nil {
 		return fail(err)
 	}
 	return nil
@@ -87,14 +87,14 @@ func describe(l v1.Layer) (d v1.Descriptor, err error) {
 	return d, err
 }
 
-// A document is a raw manifest for go-containerregistry.
-type document []byte
+// A rawManifest is an OCI manifest for go-containerregistry.
+type rawManifest []byte
 
 // RawManifest implements remote.Taggable.
-func (m document) RawManifest() ([]byte, error) { return m, nil }
+func (m rawManifest) RawManifest() ([]byte, error) { return m, nil }
 
 // MediaType returns the manifest's media type.
-func (m document) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
+func (m rawManifest) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
 // EachAttached visits the referrers of an image that wanted selects, until the function returns false.
 func (s *Session) EachAttached(ctx context.Context, r Repository, digest string, wanted func(Attached) bool,
