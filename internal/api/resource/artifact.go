@@ -28,11 +28,19 @@ type Producer struct {
 	InputHash           string
 }
 
-// ProducerOf returns the Producer that artifacts of the Unit must name. A Unit without source produces none.
+// noRevision is Git's ID for no commit.
+const noRevision = "0000000000000000000000000000000000000000"
+
+// ProducerOf returns the Producer that artifacts of the Unit must name. Without a source, its spec is its only input.
 func ProducerOf(u *Unit, qualified string) (Producer, error) {
 	source := u.Source()
 	if source == nil {
-		return Producer{}, fmt.Errorf("the Unit %s has no source and so cannot publish artifacts", qualified)
+		kind, _ := UnitKindOf(u.Kind)
+		if len(kind.Artifacts) == 0 {
+			return Producer{}, fmt.Errorf("the Unit %s has no source and so cannot publish artifacts", qualified)
+		}
+		source = &Source{DriverVersion: int64(kind.DriverVersion), Revision: noRevision,
+			InputHash: InputHash(kind, u.Spec.Without("resolvedInputs"), nil)}
 	}
 	return Producer{u.Kind, u.Metadata.Name, qualified, source.DriverVersion, source.Revision, source.InputHash}, nil
 }
@@ -207,7 +215,7 @@ var producerShape = object("The Unit, and the exact source of it, that published
 	requiredField("name", text(localName), "Local name of the Unit."),
 	requiredField("qualifiedName", text(qualifiedName), "NAME, or STACK/NAME."),
 	requiredField("driverVersion", anyInteger, "Version of the driver's behaviour."),
-	requiredField("sourceRevision", text(objectID), "Commit of the source."),
+	requiredField("sourceRevision", text(objectID), "Commit of the source, or 40 zeros for a Unit without one."),
 	requiredField("inputHashVersion", integer(1, 0), "Version of the input hash."),
 	requiredField("inputHash", text(sha256Digest), "Input hash of the Unit."))
 

@@ -17,7 +17,9 @@ func BuildDesiredSpec(kind string, authored *document.Node, source *Source, reso
 		var value *document.Node
 		switch f.name {
 		case "source":
-			value = source.Node()
+			if source != nil || f.presence != omitted {
+				value = source.Node()
+			}
 		case "resolvedInputs":
 			value = resolvedInputs
 		case "materialization":

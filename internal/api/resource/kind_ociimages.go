@@ -14,7 +14,7 @@ var ociImages = UnitKind{
 	shapes: unitShapes{
 		authored: unitSpec("Container images that are built from a Dockerfile and pushed to registries.",
 			specSchemaField,
-			authoredSourceField(),
+			requiredUnless("copy", authoredSourceField()),
 			optionalField("build", imageBuild(unitBindings), "How the image is built."),
 			optionalField("publish", authoredImagePublish, "Where the image is published."),
 			optionalField("environment", anyText, "Kept for old documents; it only enters the input hash."),
@@ -23,7 +23,7 @@ var ociImages = UnitKind{
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
-			desiredSourceField(),
+			requiredUnless("copy", desiredSourceField()),
 			optionalField("build", imageBuild(materializedObject), "How the image is built."),
 			optionalField("publish", imagePublish(anyText, anyText), "Where the image is published."),
 			desiredInputsField(),
@@ -127,5 +127,5 @@ func RebuildsImage(tested, promoted *Unit) bool {
 		repository := target.Value.Get("repository").Str()
 		return repository != "" && repository == tested.Spec.Path("publish", "targets", target.Key, "repository").Str()
 	})
-	return !shared || tested.Source().InputHash != promoted.Source().InputHash
+	return !shared || promoted.Source() == nil || tested.Source().InputHash != promoted.Source().InputHash
 }

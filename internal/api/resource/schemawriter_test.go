@@ -150,6 +150,10 @@ func (w schemaWriter) object(s *shape, set func(string, *document.Node)) {
 		if f.presence == required {
 			need.Append(str(f.name))
 		}
+		if f.unless != "" {
+			set("if", mapping(member("not", mapping(member("required", document.NewList(str(f.unless)))))))
+			set("then", mapping(member("required", document.NewList(str(f.name)))))
+		}
 	}
 	set("properties", properties)
 	if !s.open {

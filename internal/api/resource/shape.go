@@ -81,6 +81,8 @@ type field struct {
 	fallback *document.Node
 	// added marks a field that the Python implementation does not have.
 	added bool
+	// unless makes an omitted field required in a mapping that lacks the field of this name.
+	unless string
 }
 
 func (f *field) allowsNull() bool {
@@ -170,6 +172,12 @@ func optionalField(name string, s *shape, doc string) field {
 // An omitted field is left out where it is absent.
 func omittedField(name string, s *shape, doc string) field {
 	return field{name: name, shape: s, doc: doc, presence: omitted}
+}
+
+// requiredUnless returns a required field that may be omitted if the mapping has another one.
+func requiredUnless(other string, f field) field {
+	f.presence, f.unless, f.doc = omitted, other, f.doc+" Required without "+other+"."
+	return f
 }
 
 // An added field extends the Python implementation's format. It is omitted when unset, so documents that do not use it keep their bytes.

@@ -88,7 +88,7 @@ func (c *checker) object(s *shape, n *document.Node) {
 		return
 	}
 	for i := range s.fields {
-		if f := &s.fields[i]; f.presence == required && !n.Has(f.name) {
+		if f := &s.fields[i]; (f.presence == required || f.unless != "" && !n.Has(f.unless)) && !n.Has(f.name) {
 			c.addError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+f.shape.expects())
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -18,6 +19,11 @@ func (s *spec) checkCopy() error {
 		return nil
 	case s.Build != nil:
 		return driver.Invalid("/copy", "cannot be used together with build", "remove build: the Unit publishes the copied image")
+	case !s.node.Has("source") && s.node.Has("prepare"):
+		return driver.Invalid("/prepare", "runs only before a build", "remove it")
+	case !s.node.Has("source") && s.Publish != nil && slices.ContainsFunc(s.Publish.Tags, func(tag string) bool { return s.withRevision(tag) != tag }):
+		return driver.Invalid("/publish/tags", "names the pinned commit, but a Unit without source has none",
+			"add the source.path of the Unit that builds the image, or use a reference as the tag")
 	case s.pending("/copy"):
 		return nil
 	}

@@ -2,7 +2,6 @@ apiVersion: unit.gitopsctr.io/v1
 kind: OciImages
 metadata: {name: image}
 spec:
-  source: {path: api, inputs: []}
   copy: {fromPromotion: {artifact: containers, pointer: /images/api/uri}} # the digest that dev tested
   publish:
     targets:
