@@ -37,12 +37,12 @@ inputs:
     default: ""
   kind:
     description: >-
-      Resource kind. For delete: unit (the default), stack or stacktemplate. For get: a selector such as units (the
-      default), receipts, artifacts or environments.
+      Resource kind. For delete: unit (the default), stack, stacktemplate, or removed for all Units and Stacks whose
+      documents were removed. For get: a selector such as units (the default), receipts, artifacts or environments.
     default: ""
   name:
     description: >-
-      Name of the resource. Required by delete. Without it, get lists all resources.
+      Name of the resource. Required by delete, except with the kind removed. Without it, get lists all resources.
     default: ""
   uid:
     description: >-

@@ -8,7 +8,10 @@ on:
   schedule: [{cron: "17 5 * * *"}]
   workflow_dispatch:
     inputs:
-      operation: {type: choice, default: converge, options: [converge, deploy-all, promote, rollback, lift-hold, reapply, delete, recover, status]}
+      operation:
+        type: choice
+        default: converge
+        options: [converge, deploy-all, promote, rollback, lift-hold, reapply, delete, delete-removed, recover, status]
       environment: {type: choice, required: true, options: [dev, staging, production]}
       approve: {type: string, description: "Approval codes of blocked changes, separated by commas"}
       from: {type: string, description: "promote: the source environment"}
@@ -57,7 +60,8 @@ jobs:
       - if: inputs.operation != 'promote' || steps.promote.outputs.change-status == 'published'
         uses: gitopsctr/gitopsctr@v1
         with:
-          operation: ${{ inputs.operation == 'promote' && 'converge' || inputs.operation == 'reapply' && 'reconcile' || inputs.operation }}
+          operation: ${{ inputs.operation == 'promote' && 'converge' || inputs.operation == 'reapply' && 'reconcile' || inputs.operation == 'delete-removed' && 'delete' || inputs.operation }}
+          kind: ${{ inputs.operation == 'delete-removed' && 'removed' || '' }}
           environment: ${{ inputs.environment }}
           approve: ${{ inputs.approve }}
           rollback-revision: ${{ inputs.revision }}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -18,19 +19,26 @@ import (
 // out: the next apply of the partition deletes them.
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
 	for i := range results {
-		u := state.Unit(results[i].Unit)
-		if u == nil || u.Metadata.Deletion != nil || state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
-			continue
+		if root, removed := Unauthored(state, results[i].Unit, isAuthored); removed {
+			results[i].DeleteWith = fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s",
+				strings.ToLower(root.Kind), environment, root.Name, root.UID)
 		}
-		kind, name, uid := "unit", u.Name, u.Metadata.UID
-		if owner := u.Metadata.Owner; owner != nil {
-			if owner.Kind != "Stack" {
-				continue
-			}
-			kind, name, uid = "stack", owner.Name, owner.UID
-		}
-		results[i].DeleteWith = fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s", kind, environment, name, uid)
 	}
+}
+
+// A Deletable is a Unit or a Stack that a delete command can name.
+type Deletable struct{ Kind, Name, UID string }
+
+// Unauthored returns the resource to delete if the document of a desired Unit, or of its Stack, was removed.
+func Unauthored(state *observed.State, unit string, isAuthored func(unit string) bool) (Deletable, bool) {
+	u := state.Unit(unit)
+	if u == nil || u.Metadata.Deletion != nil || state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
+		return Deletable{}, false
+	}
+	if owner := u.Metadata.Owner; owner != nil {
+		return Deletable{owner.Kind, owner.Name, owner.UID}, owner.Kind == "Stack"
+	}
+	return Deletable{"Unit", u.Name, u.Metadata.UID}, true
 }
 
 // Authored returns a test for whether the worktree has the document of a Unit or of its Stack. unitFiles come from UnitFiles.

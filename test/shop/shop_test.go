@@ -7,6 +7,7 @@ package shop
 import (
 	"encoding/base64"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -176,15 +177,20 @@ func (s *shop) repairDrift() {
 }
 
 func (s *shop) tearDown() {
-	// Deletions are not pull requests here, so dev stops requiring reviewed plans.
-	s.replace("deployment/environments/dev/environment.yaml", "reviewedPlan: require", "reviewedPlan: warn")
+	for _, environment := range []string{"production", "dev", "shared"} {
+		check(s.t, os.RemoveAll(filepath.Join(s.clone, "deployment/environments", environment, "units")))
+	}
 	s.push("Close the shop")
-	units := []string{"smoke", "site", "api", "migrate", "image", "bucket", "db"}
-	s.deleteUnits("production", units...)
+	deploy := s.review("not authored any more")
+	s.job(0, "delete removed -e production --yes")
+	s.job(0, "converge -e production --yes", "7 deleted")
 	s.shows("dev", "Shop Cocoa Coffee Tea API 1.0")
-	s.job(0, "delete unit web -e dev --keep-resources --yes") // a bundle stays in its registry
-	s.deleteUnits("dev", units...)
-	s.deleteUnits("shared", "network")
+
+	s.job(0, "delete removed -e dev --yes")
+	s.job(1, "converge -e dev --yes", "--approve") // without the pull request's plan
+	s.job(0, deploy, "8 deleted")
+	s.job(0, "delete removed -e shared --yes")
+	s.job(0, "converge -e shared --yes", "1 deleted")
 
 	s.equal("databases and roles", "", s.live.sql("postgres",
 		"SELECT datname FROM pg_database WHERE datname LIKE 'shop%' UNION SELECT rolname FROM pg_roles WHERE rolname LIKE 'shop%'"))
@@ -195,14 +201,6 @@ func (s *shop) tearDown() {
 	for _, d := range deployments.Items {
 		s.t.Errorf("the Deployment %s/%s still exists", d.Namespace, d.Name)
 	}
-}
-
-func (s *shop) deleteUnits(environment string, units ...string) {
-	s.t.Helper()
-	for _, unit := range units {
-		s.job(0, "delete unit "+unit+" -e "+environment+" --yes")
-	}
-	s.job(0, "converge -e "+environment+" --authored=false --yes")
 }
 
 func (s *shop) findNoSecret() {

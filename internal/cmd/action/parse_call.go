@@ -87,8 +87,9 @@ func (in inputs) call() Call {
 		return callOf((*engine.Engine).Rollback, bound(in, params.RollbackFields))
 	case params.Delete:
 		r, kind := bound(in, params.DeleteFields), cmp.Or(in.text("kind"), "unit")
-		if r.Kind = map[string]string{"stack": "Stack", "stacktemplate": "StackTemplate"}[kind]; r.Kind == "" && kind != "unit" {
-			in.fail("kind", fmt.Sprintf("is %q", kind), "use unit, stack or stacktemplate")
+		r.Kind, r.Removed = map[string]string{"stack": "Stack", "stacktemplate": "StackTemplate"}[kind], kind == "removed"
+		if r.Kind == "" && !r.Removed && kind != "unit" {
+			in.fail("kind", fmt.Sprintf("is %q", kind), "use unit, stack, stacktemplate or removed")
 		}
 		return callOf((*engine.Engine).Delete, r)
 	case params.Verify:
@@ -132,7 +133,7 @@ func (in inputs) followUp(first Call) Call {
 		if d.KeepResources || d.TornDownByHand || d.Cancel {
 			return nil
 		}
-		if next.WithoutDependencies = true; d.Kind == "" {
+		if next.WithoutDependencies = true; d.Kind == "" && !d.Removed {
 			next.Units = []string{d.Name}
 		}
 	}

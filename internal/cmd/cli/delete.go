@@ -18,11 +18,34 @@ func newDelete(o *globalOptions) *cobra.Command {
   gitopsctr converge -e dev --yes`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return &engine.UsageError{Message: "specify a kind to delete: gitopsctr delete unit, stack or stacktemplate"}
+			return &engine.UsageError{Message: "specify a kind to delete: gitopsctr delete unit, stack, stacktemplate or removed"}
 		},
 	}
 	c.AddCommand(newDeleteUnit(o), newDeleteRoot(o, "stack", "Stack", "a Stack and its Units for deletion"),
-		newDeleteRoot(o, "stacktemplate", "StackTemplate", "a StackTemplate for deletion once no Stack uses it"))
+		newDeleteRoot(o, "stacktemplate", "StackTemplate", "a StackTemplate for deletion once no Stack uses it"), newDeleteRemoved(o))
+	return c
+}
+
+func newDeleteRemoved(o *globalOptions) *cobra.Command {
+	r := engine.DeleteRequest{Removed: true}
+	var yes bool
+	c := &cobra.Command{
+		Use:   "removed [-e ENVIRONMENT]",
+		Short: "Mark all Units and Stacks whose documents were removed",
+		Long: `Delete removed marks, in one commit, every Unit and Stack of the environment
+that has no document at HEAD and belongs to no partition. The next converge
+destroys them, consumers first. The plan of the pull request that removed the
+documents counts as the review of their teardown.
+
+It lists the Units and asks for confirmation. In a script, pass --yes. It
+refuses a HEAD that does not contain the deployed commits.`,
+		Example: `  gitopsctr delete removed -e dev --dry-run
+  gitopsctr delete removed -e dev --yes`,
+		Args: noArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return o.publishDeletion(c, &r, yes) },
+	}
+	o.bind(c, params.Delete, params.TargetFields(&r.Target).With(params.Fields{"dry": &r.Dry}))
+	yesFlag(c, &yes)
 	return c
 }
 
@@ -56,11 +79,15 @@ func (o *globalOptions) delete(c *cobra.Command, args []string, r *engine.Delete
 	case r.Name == "":
 		return usageError(c, c.CommandPath()+" needs the name of the resource to delete")
 	}
+	return o.publishDeletion(c, r, *yes)
+}
+
+func (o *globalOptions) publishDeletion(c *cobra.Command, r *engine.DeleteRequest, yes bool) error {
 	var unattended error
 	if r.UID == "" && !r.Dry {
 		unattended = errNoTerminal // a script must pass --uid or --yes
 	}
-	return o.publish(c, o.prompt(*yes, unattended), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
+	return o.publish(c, o.prompt(yes, unattended), func(ctx context.Context, e *engine.Engine) (engine.Outcome, error) {
 		return e.Delete(ctx, *r)
 	})
 }

@@ -72,6 +72,12 @@ func CheckInputs(op Operation, value Values) *Error {
 	switch {
 	case op == Comment:
 		c.require("plan-json")
+	case op == Delete && value("kind") == "removed":
+		for _, name := range []string{"name", "uid", "cancel", "keep-resources", "torn-down-by-hand"} {
+			if c.has(name) {
+				c.fail(Conflict, name, "cannot be used with the kind removed; delete that resource with its own kind")
+			}
+		}
 	case op == Delete: // the CLI asks for confirmation instead
 		c.require("name", "uid")
 	case op == Apply, op == Promote, op == Plan && value("authored") == "false":

@@ -47,6 +47,8 @@ type Request struct {
 	KeepResources bool
 	// Cancel removes the deletion mark instead of setting it.
 	Cancel bool
+	// Removed selects every Unit and Stack whose document was removed, in place of Kind, Name and UID.
+	Removed bool
 }
 
 // identity names the resource in the ID of a candidate.
@@ -82,6 +84,10 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	run := operation.NewRun("delete", view)
 	var publication publish.Publication
 	switch {
+	case r.Removed:
+		publication, err = svc.deleteRemoved(ctx, view, r.Dry)
+	case retainedAlready(view, r):
+		svc.Report.Emit(report.RetainedAlready{Unit: r.Name})
 	case r.Cancel:
 		publication, err = svc.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -101,6 +102,33 @@ func (r *replay) mark(_ context.Context, c changedResource) (edits []gitstate.Ed
 		edits, _, err = deletion.MarkEdits(r.view, c.Request)
 	}
 	return edits, err
+}
+
+// markAll tries the deletion of all marked root resources at once, as delete removed proposes it.
+func (r *replay) markAll(ctx context.Context) (string, error) {
+	resources, err := r.changedResources()
+	if err != nil {
+		return "", err
+	}
+	var requests []deletion.Request
+	var names []string
+	for _, c := range resources {
+		if c.marked && c.opaque == nil && resource.StackOf(c.Name) == "" {
+			requests, names = append(requests, c.Request), append(names, c.Name)
+		}
+	}
+	if len(requests) < 2 {
+		return "", nil
+	}
+	description := "the deletion of " + wording.List(names)
+	edits, _, err := deletion.MarkAllEdits(r.view, requests)
+	if err != nil {
+		return "", r.missed(ctx, description, err)
+	}
+	if same, err := r.gives(ctx, edits); err != nil || !same {
+		return "", err
+	}
+	return description, nil
 }
 
 func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {

@@ -22,7 +22,10 @@ func (r *replay) try(ctx context.Context, operation publish.Operation) (string, 
 	case publish.RollBack:
 		return r.rollback(ctx)
 	case publish.Delete:
-		return r.eachResource(ctx, "the deletion of", r.mark)
+		if made, err := r.eachResource(ctx, "the deletion of", r.mark); err != nil || made != "" {
+			return made, err
+		}
+		return r.markAll(ctx)
 	case publish.Orphan:
 		return r.eachResource(ctx, "the removal, without teardown, of", r.orphan)
 	case publish.CancelDeletion:

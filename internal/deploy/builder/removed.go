@@ -1,0 +1,37 @@
+package builder
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// CheckRemovedAt refuses to conclude from a commit that the documents of Units were removed, unless it descends from the commits
+// that were deployed. An old checkout, or another branch, also lacks the documents that were added since.
+func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
+	g := &Guards{Inputs: &Inputs{Reader: r, Documents: &Documents{Revision: revision}}, ancestors: map[string]bool{}}
+	newest, err := g.newestApplied(ctx, view)
+	if err != nil {
+		return err
+	}
+	deployed := []string{newest}
+	for _, name := range units {
+		if u := view.State.Unit(name); u.Source() != nil && view.State.Roots.SourceRepository(u) == "." {
+			deployed = append(deployed, u.Source().Revision)
+		}
+	}
+	for _, other := range deployed {
+		if other == "" || other == revision {
+			continue
+		}
+		if within, err := g.inHistory(ctx, other); err != nil {
+			return err
+		} else if !within {
+			return fmt.Errorf("HEAD (%s) does not contain the deployed commit %s, so it may lack documents that were never removed; "+
+				"check out the newest commit of the deployed branch, or delete the Units by name", report.Abbreviate(revision), report.Abbreviate(other))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,86 @@
+package deletion
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// deleteRemoved marks, in one commit, every Unit and Stack whose document HEAD no longer has. These are the resources that plans
+// report as not authored any more, so the pull request that removed the documents has reviewed their teardown.
+func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, error) {
+	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, apply.Request{Target: view.Target, Authored: true, SourceRevision: "HEAD"})
+	if err != nil {
+		return publish.Publication{}, err
+	}
+	build := func() (*publish.Change, error) { return svc.removalChange(ctx, view, documents) }
+	c, err := build()
+	switch {
+	case err != nil:
+		return publish.Publication{}, err
+	case len(c.Edits) == 0:
+		svc.Report.Emit(report.NothingRemoved{Environment: view.Environment})
+		return publish.Publication{}, nil
+	case !dry:
+		return svc.Apply.PublishChange(ctx, view, build)
+	}
+	if err := view.ReadConsumers(ctx); err != nil {
+		return publish.Publication{}, err
+	}
+	for _, name := range c.Units {
+		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
+		svc.Report.Emit(report.WouldMark{Name: name, Ref: view.Refs.Desired, Dependents: staying})
+	}
+	return publish.Publication{}, nil
+}
+
+func (svc *Service) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
+	var requests []Request
+	for _, name := range view.State.Names() {
+		root, removed := inspect.Unauthored(view.State, name, documents.Authors)
+		if r := (Request{Kind: root.Kind, Name: root.Name, UID: root.UID}); removed && !slices.Contains(requests, r) {
+			requests = append(requests, r)
+		}
+	}
+	edits, units, err := MarkAllEdits(view, requests)
+	if err != nil || len(edits) == 0 {
+		return &publish.Change{}, err
+	}
+	if err := svc.Apply.Builder.CheckRemovedAt(ctx, view, documents.Revision, units); err != nil {
+		return nil, err
+	}
+	identities := document.NewList()
+	for _, r := range requests {
+		if r.Kind == "Unit" {
+			if err := svc.checkMark(ctx, view, r); err != nil {
+				return nil, err
+			}
+		}
+		identities.Append(r.identity())
+	}
+	return &publish.Change{Operation: publish.Delete, Context: document.NewMap(document.NewField("removed", identities)),
+		Message: "Mark the resources without a document for deletion", Edits: edits, Units: units}, nil
+}
+
+// MarkAllEdits is MarkEdits for several root resources.
+func MarkAllEdits(view *environment.View, requests []Request) (edits []gitstate.Edit, units []string, err error) {
+	for _, r := range requests {
+		own, names, err := MarkEdits(view, r)
+		if err != nil {
+			return nil, nil, fmt.Errorf("mark %s %s: %w", cmp.Or(r.Kind, "Unit"), r.Name, err)
+		}
+		edits, units = append(edits, own...), append(units, names...)
+	}
+	return edits, units, nil
+}
