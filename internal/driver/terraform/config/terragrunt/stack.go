@@ -29,6 +29,8 @@ type stack struct {
 	files []*evaluation
 	// opaque names the blocks whose units only Terragrunt can list.
 	opaque []string
+	// mayBeStale reports that some units are known only from files that Terragrunt generated earlier.
+	mayBeStale bool
 	// broken holds the errors by generated directory.
 	broken map[string]error
 }
@@ -114,7 +116,7 @@ func (s *stack) add(c *component, kind, place string) {
 		return
 	}
 	if c.dir == "" {
-		if !s.addPresentUnits(path.Join(e.unit, StackDir), c.origin) {
+		if s.mayBeStale = true; !s.addPresentUnits(path.Join(e.unit, StackDir), c.origin) {
 			s.opaque = append(s.opaque, place)
 		}
 		return
@@ -129,6 +131,7 @@ func (s *stack) add(c *component, kind, place string) {
 		s.units[c.dir] = c
 	case kind == "unit": // it only copies files
 	case len(c.origin) < maxNesting && s.exists(path.Join(c.dir, StackFile)):
+		s.mayBeStale = s.mayBeStale || c.template == ""
 		s.expand(c)
 	default:
 		s.opaque = append(s.opaque, place)
@@ -217,7 +220,7 @@ func (s *stack) covers(dir string) bool {
 // the same for all values of the variables that env lacks.
 func (r *Reader) GeneratedUnits(dir string, env map[string]string) ([]string, bool) {
 	s := r.stack(dir, env, true)
-	return keys(s.units), len(s.opaque)+len(s.broken) == 0
+	return keys(s.units), len(s.opaque)+len(s.broken) == 0 && !s.mayBeStale
 }
 
 // StackFiles returns the files, directories and patterns that terragrunt stack generate reads in dir. It also generates the stacks

@@ -1,0 +1,21 @@
+package plan
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+func TestPredictedPathOfAGeneratedUnit(t *testing.T) {
+	t.Parallel()
+	spec, err := document.DecodeLenient("spec.json", []byte(`{"source": {"path": "dev"}, "terraform": {"terragrunt": {"unit": ".terragrunt-stack/db"}}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	predicted := withAppliedPath(nil, &resource.Unit{Kind: "Terraform", Spec: spec}, driver.Plan{})
+	if want, got := "dev/.terragrunt-stack/db", predicted.Path("applied", "path").Str(); got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
