@@ -94,8 +94,9 @@ func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout
 	for _, u := range proposal.Units {
 		documents = append(documents, u)
 	}
+	existing := &authored.Finder{Tree: co.work}
 	for _, d := range documents {
-		file, err := co.propose(d, layout)
+		file, err := propose(d, layout, existing)
 		if err != nil {
 			return nil, err
 		}
@@ -105,9 +106,9 @@ func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout
 }
 
 // propose returns the file for a document, or the existing one.
-func (co *Checkout) propose(d scaffold.Document, layout scaffold.Layout) (WrittenFile, error) {
+func propose(d scaffold.Document, layout scaffold.Layout, finder *authored.Finder) (WrittenFile, error) {
 	stem := d.Stem(layout)
-	existing, err := authored.Find(co.work, stem)
+	existing, err := finder.Find(stem)
 	if err != nil || existing != "" {
 		return WrittenFile{Path: existing, Kept: true}, err
 	}

@@ -80,7 +80,7 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 			if err := unit.GenerateStack(ctx, stack); err != nil {
 				return err
 			}
-			generated[stack] = true
+			generated[stack], reader = true, static.NewReader(tree, &config.Reader{})
 		}
 		pending = append(pending, reader.Dependencies(at, env)...)
 	}

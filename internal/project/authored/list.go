@@ -141,20 +141,33 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 
 // Find returns the one file directly in a directory that holds the document with this stem, "" when there is none. Two such
 // files are a *resource.DuplicateRepresentationError.
-func Find(t *Tree, stem string) (string, error) {
-	entries, err := t.ReadDir(path.Dir(stem))
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
+func Find(t *Tree, stem string) (string, error) { return (&Finder{Tree: t}).Find(stem) }
+
+// A Finder is like Find for many documents. It lists each directory once, so it does not see later changes.
+type Finder struct {
+	Tree   *Tree
+	byStem map[string][]string
+	listed map[string]bool
+}
+
+// Find returns the file that holds the document with this stem, as the function Find does.
+func (f *Finder) Find(stem string) (string, error) {
+	if f.listed == nil {
+		f.byStem, f.listed = map[string][]string{}, map[string]bool{}
 	}
-	if err != nil {
-		return "", err
-	}
-	var found []string
-	for _, entry := range entries {
-		if name, ok := Stem(entry.Name()); ok && name == path.Base(stem) && !entry.IsDir() {
-			found = append(found, path.Join(path.Dir(stem), entry.Name()))
+	if dir := path.Dir(stem); !f.listed[dir] {
+		entries, err := f.Tree.ReadDir(dir)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", err
 		}
+		for _, entry := range entries {
+			if name, ok := Stem(entry.Name()); ok && !entry.IsDir() {
+				f.byStem[path.Join(dir, name)] = append(f.byStem[path.Join(dir, name)], path.Join(dir, entry.Name()))
+			}
+		}
+		f.listed[dir] = true
 	}
+	found := f.byStem[path.Clean(stem)]
 	switch len(found) {
 	case 0:
 		return "", nil

@@ -57,7 +57,9 @@ type adoption struct {
 	notes     notes
 	roots     []*root
 	instances []*instance
-	tools     toolEvidence
+	// byHome and byState index the instances by their root's home, and by the most specific setting of their state.
+	byHome, byState map[string][]*instance
+	tools           toolEvidence
 }
 
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *AnswerError. A problem with a single
@@ -75,12 +77,14 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	for _, r := range a.roots {
 		a.instances = append(a.instances, a.instancesOf(r)...)
 	}
+	a.indexInstances()
 	if err := a.checkAnswers(); err != nil {
 		return Proposal{}, err
 	}
 	a.nameInstances()
 	a.spellSelections()
 	a.readTerragrunt()
+	a.indexInstances()
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
 			return Proposal{}, err
@@ -118,7 +122,7 @@ func (a *adoption) proposal() Proposal {
 	slices.SortFunc(p.Units, func(a, b scaffold.TerraformUnit) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Name, b.Name))
 	})
-	p.Notes, p.Stages = a.notes, stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
+	p.Notes, p.Stages = a.notes.distinct(), stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
 	return p
 }
 

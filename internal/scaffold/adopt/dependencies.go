@@ -83,7 +83,7 @@ func (a *adoption) linkRemoteStates(in *instance) {
 	}
 	for _, read := range a.evaluator.StateReads(in.moduleDir(), cmp.Or(in.workspace, defaultWorkspace), in.values()) {
 		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
-		producers := in.closest(filter(a.instances, func(other *instance) bool { return other.state.mayBe(address) }))
+		producers := in.closest(filter(a.byState[address.parts()[0]], func(other *instance) bool { return other.state.mayBe(address) }))
 		switch {
 		case len(producers) == 1:
 			in.readState(producers[0], read.Outputs)
@@ -131,29 +131,39 @@ func (in *instance) dependOn(producer *instance) *dependency {
 	}
 	switch {
 	case producer == in:
-	case producer.reaches(func(other *instance) bool { return other == in }, map[*instance]bool{}):
+	case in.consumed && producer.reaches(in, map[*instance]bool{}):
 		in.remarks.add(noteCycle, in.place(producer.name))
 	default:
 		d := &dependency{producer: producer}
-		in.dependencies = append(in.dependencies, d)
+		in.dependencies, producer.consumed = append(in.dependencies, d), true
 		return d
 	}
 	return nil
 }
 
-// reaches reports whether a direct or indirect producer satisfies wanted.
-func (in *instance) reaches(wanted func(*instance) bool, seen map[*instance]bool) bool {
+// reaches reports whether wanted is a direct or indirect producer.
+func (in *instance) reaches(wanted *instance, seen map[*instance]bool) bool {
 	seen[in] = true
 	return slices.ContainsFunc(in.dependencies, func(d *dependency) bool {
-		return wanted(d.producer) || !seen[d.producer] && d.producer.reaches(wanted, seen)
+		return d.producer == wanted || !seen[d.producer] && d.producer.reaches(wanted, seen)
 	})
 }
 
 // skipDependents skips the consumers of skipped instances. Documents are never overwritten, so the edge could not be added later.
 func (a *adoption) skipDependents() {
+	consumers := map[*instance][]*instance{}
 	for _, in := range a.instances {
-		if !in.skipped() && in.reaches((*instance).skipped, map[*instance]bool{}) {
-			in.skip(askProducer, in.home)
+		for _, d := range in.dependencies {
+			consumers[d.producer] = append(consumers[d.producer], in)
+		}
+	}
+	seen := map[*instance]bool{}
+	for pending := filter(a.instances, (*instance).skipped); len(pending) > 0; pending = pending[1:] {
+		for _, in := range consumers[pending[0]] {
+			if !seen[in] && !in.skipped() {
+				in.skip(askProducer, in.home)
+				seen[in], pending = true, append(pending, in)
+			}
 		}
 	}
 }

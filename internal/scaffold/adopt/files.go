@@ -43,6 +43,9 @@ var (
 
 // assignFiles finds the roots to which each var file and backend file may apply.
 func (a *adoption) assignFiles() {
+	if !slices.ContainsFunc(a.roots, func(r *root) bool { return r.terragrunt == nil }) {
+		return
+	}
 	for _, file := range a.valueFiles {
 		dir := path.Dir(file)
 		if a.moduleDirs[dir] && config.IsAutoVarFile(path.Base(file)) || !a.included(dir) {

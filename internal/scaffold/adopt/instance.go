@@ -27,6 +27,8 @@ type instance struct {
 	variables              []scaffold.Variable
 	state                  stateAddress
 	dependencies           []*dependency
+	// consumed reports that another instance may depend on this one.
+	consumed bool
 	// observed are the outputs that other instances read.
 	observed               []string
 	tool                   program
@@ -49,9 +51,14 @@ func (r *root) place(details ...string) string {
 	return fmt.Sprintf("%s (%s)", r.home, strings.Join(details, ", "))
 }
 
-func (a *adoption) instancesAt(home string) []*instance {
-	return filter(a.instances, func(in *instance) bool { return in.home == path.Clean(home) })
+func (a *adoption) indexInstances() {
+	a.byHome = map[string][]*instance{}
+	for _, in := range a.instances {
+		a.byHome[in.home] = append(a.byHome[in.home], in)
+	}
 }
+
+func (a *adoption) instancesAt(home string) []*instance { return a.byHome[path.Clean(home)] }
 
 // usesWorkspaces reports whether the source shows that the root may run outside the default workspace.
 func (r *root) usesWorkspaces() bool {

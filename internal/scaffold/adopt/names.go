@@ -14,9 +14,15 @@ import (
 // a question does not rename other Units.
 func (a *adoption) nameInstances() {
 	taken, parents := map[string]bool{}, a.sharedParents()
+	bySource := map[string][]*instance{}
+	for _, in := range a.instances {
+		for _, dir := range appendNew(appendNew([]string{in.home}, in.appliedPath()), in.moduleDir()) {
+			bySource[dir] = append(bySource[dir], in)
+		}
+	}
 	for _, u := range a.Existing {
 		taken[u.Environment+"/"+u.Name] = true
-		if in := a.instanceOf(u); in != nil {
+		if in := a.instanceOf(u, bySource[u.appliedPath()]); in != nil {
 			in.existing, in.environment, in.name = &u, u.Environment, u.Name
 		}
 	}
@@ -66,17 +72,22 @@ func (in *instance) namedPath(parent string) string {
 	return in.home
 }
 
+// maxName is the length of the longest valid name.
+const maxName = 63
+
 func (a *adoption) shortName(in *instance, home string) string {
 	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
 	if last := path.Base(in.home); last == "accounts" || last == "projects" { // a root of this name manages them
 		parts = append(parts, last)
 	}
+	for in.inPlace() && len(parts) > 1 && len(strings.Join(parts, "-")) > maxName { // whole directories go first
+		parts = parts[1:]
+	}
 	return resourceName(strings.Join(parts, "-"), a.Project)
 }
 
-// instanceOf finds the instance that an existing Unit describes, even if the user has renamed or moved the Unit.
-func (a *adoption) instanceOf(u ExistingUnit) *instance {
-	found := a.instances
+// instanceOf picks the instance that an existing Unit describes, even if the user has renamed or moved the Unit.
+func (a *adoption) instanceOf(u ExistingUnit, found []*instance) *instance {
 	for _, same := range []func(*instance) bool{
 		func(in *instance) bool { return in.mayBe(u) },
 		func(in *instance) bool { return in.environment == u.Environment },
@@ -91,10 +102,14 @@ func (a *adoption) instanceOf(u ExistingUnit) *instance {
 	return nil
 }
 
+func (u ExistingUnit) appliedPath() string {
+	return path.Clean(cmp.Or(resource.AppliedPath(u.Spec), u.SourcePath))
+}
+
 // mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit may have been adopted in the other way,
 // and must not get a second Unit for its state.
 func (in *instance) mayBe(u ExistingUnit) bool {
-	source := path.Join(path.Clean(u.SourcePath), u.Spec.Path("terraform", "terragrunt", "unit").Str())
+	source := u.appliedPath()
 	if source == in.appliedPath() || source == in.home {
 		return true
 	}

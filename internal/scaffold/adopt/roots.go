@@ -45,10 +45,12 @@ type repository struct {
 	moduleDirs, tofuDirs                   map[string]bool
 	terragruntDirs, stackDirs              []string
 	valueFiles, lockFiles, automationFiles []string
+	// pinned caches the results of pinsIn.
+	pinned map[string][2]evidence
 }
 
 func newRepository(tree config.Tree) *repository {
-	repo := &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}}
+	repo := &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}, pinned: map[string][2]evidence{}}
 	repo.evaluator = config.NewEvaluator(tree, &repo.reader)
 	repo.terragruntReader = terragrunt.NewReader(tree, &repo.reader)
 	return repo

@@ -145,13 +145,13 @@ func (in *instance) backendSettings() map[string]string {
 
 // skipSharedStates skips all instances that have the same state: each would destroy the resources of the others.
 func (a *adoption) skipSharedStates() {
-	byKey := map[string][]*instance{}
+	a.byState = map[string][]*instance{}
 	for _, in := range a.instances {
 		key := in.state.parts()[0]
-		byKey[key] = append(byKey[key], in)
+		a.byState[key] = append(a.byState[key], in)
 	}
 	for _, in := range a.instances {
-		if key := in.state.parts()[0]; in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(byKey[key], in.sharesState) {
+		if key := in.state.parts()[0]; in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(a.byState[key], in.sharesState) {
 			in.skip(askSharedState, in.home)
 		}
 	}

@@ -45,6 +45,18 @@ func TestTerragruntStacks(t *testing.T) {
 				"blue/a terragrunt unit=.terragrunt-stack/blue/.terragrunt-stack/a extra=modules/m,root.hcl,stacks/s/"+stackFile+",units/m inputs="+stackFile,
 				"green/a terragrunt unit=.terragrunt-stack/green/.terragrunt-stack/a extra=modules/m,root.hcl,stacks/s/"+stackFile+",units/m inputs="+stackFile),
 		},
+		"a unit with the name of another environment": {
+			files: withTemplate(files{"management/org/" + stackFile: block("unit", "prod", template, "")}),
+			units: list(local("management/org-prod", ".terragrunt-stack/prod", "")),
+		},
+		"a unit for each environment": {
+			files: withTemplate(files{"live/" + stackFile: block("unit", "dev", template, "") + block("unit", "prod", template, "")}),
+			units: list(local("dev/shop", ".terragrunt-stack/dev", ""), local("prod/shop", ".terragrunt-stack/prod", "")),
+		},
+		"a long name loses whole directories": {
+			files: withTemplate(files{"non-prod/us-east-1/stateful-lambda-service/" + stackFile: block("unit", "roles/lambda-iam-role-to-dynamodb", template, "")}),
+			units: list(local("non-prod/stateful-lambda-service-roles-lambda-iam-role-to-dynamodb", ".terragrunt-stack/roles/lambda-iam-role-to-dynamodb", "")),
+		},
 		"a unit outside .terragrunt-stack, generated already": {
 			files: withTemplate(files{"dev/" + stackFile: block("unit", "a", template, "no_dot_terragrunt_stack = true"), "dev/a/terragrunt.hcl": usesModule("m")}),
 			units: list(local("dev/a", "a", "")),

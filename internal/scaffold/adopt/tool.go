@@ -114,23 +114,34 @@ func (repo *repository) readToolEvidence() toolEvidence {
 		calls: repo.scan(calledTool, files...)}
 }
 
+// pinsIn returns the pins in the version files of one directory. The results are shared.
+func (repo *repository) pinsIn(dir string) (followed, mise evidence) {
+	if known, ok := repo.pinned[dir]; ok {
+		return known[0], known[1]
+	}
+	followed = repo.scan(pinnedTool, path.Join(dir, ".tool-versions"))
+	for _, p := range []program{terraformProgram, openTofuProgram, terragruntProgram} {
+		if data, err := repo.tree.ReadFile(path.Join(dir, "."+string(p)+"-version")); err == nil {
+			delete(followed, p)
+			followed.add(p, strings.TrimPrefix(strings.TrimSpace(string(data)), "v"))
+		}
+	}
+	mise = repo.scan(pinnedTool, path.Join(dir, "mise.toml"), path.Join(dir, ".mise.toml"))
+	repo.pinned[dir] = [2]evidence{followed, mise}
+	return followed, mise
+}
+
 // pins returns the nearest pin of each program in version files. The driver reads the versions of the first result by itself.
 func (r *root) pins() (followed, mise evidence) {
 	followed, mise = evidence{}, evidence{}
 	for _, dir := range append([]string{"."}, ancestry(r.home)...) {
-		here := r.scan(pinnedTool, path.Join(dir, ".tool-versions"))
-		for _, p := range []program{terraformProgram, openTofuProgram, terragruntProgram} {
-			if data, err := r.tree.ReadFile(path.Join(dir, "."+string(p)+"-version")); err == nil {
-				delete(here, p)
-				here.add(p, strings.TrimPrefix(strings.TrimSpace(string(data)), "v"))
-			}
-		}
+		here, inMise := r.pinsIn(dir)
 		if here.tool() != "" {
 			delete(followed, terraformProgram)
 			delete(followed, openTofuProgram)
 		}
 		maps.Copy(followed, here)
-		maps.Copy(mise, r.scan(pinnedTool, path.Join(dir, "mise.toml"), path.Join(dir, ".mise.toml")))
+		maps.Copy(mise, inMise)
 	}
 	return followed, mise
 }

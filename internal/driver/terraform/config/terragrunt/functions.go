@@ -158,7 +158,7 @@ func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
 		if name == "" {
 			name = path.Base(f.configIn(dir))
 		}
-		if at, inside := resolve(dir, name); inside && len(f.matches(at)) > 0 {
+		if at, inside := resolve(dir, name); inside && (f.exists(at) || isUnknown(at) && len(f.matches(at)) > 0) {
 			return cty.StringVal(absolute(at)), nil
 		}
 	}

@@ -30,10 +30,8 @@ func (r *Reader) withMounts() *Reader {
 
 // source returns the file of the underlying tree that has the contents of a name.
 func (r *Reader) source(name string) string {
-	if template := r.mounts.source(name); template != name {
-		if _, err := fs.Stat(r.base, template); err == nil {
-			return template
-		}
+	if template := r.mounts.source(name); template != name && r.inBase(template) {
+		return template
 	}
 	return name
 }

@@ -38,9 +38,16 @@ func within(name, dir string) bool {
 	return dir == "." || name == dir || strings.HasPrefix(name, dir+"/")
 }
 
-func (r *Reader) exists(name string) bool {
-	_, err := fs.Stat(r.tree, name)
-	return err == nil
+func (r *Reader) exists(name string) bool { return r.inBase(r.source(name)) }
+
+// inBase caches its results, because all units search the same parent directories.
+func (r *Reader) inBase(name string) bool {
+	found, known := r.present[name]
+	if !known {
+		_, err := fs.Stat(r.base, name)
+		found, r.present[name] = err == nil, err == nil
+	}
+	return found
 }
 
 // pattern turns the unknown parts of a path into wildcards, and lets "?" match a literal bracket.

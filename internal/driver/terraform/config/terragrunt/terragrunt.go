@@ -81,19 +81,21 @@ type Unit struct {
 	generates bool
 }
 
-// A Reader reads the units of one tree, and parses each file once. It is not safe for concurrent use.
+// A Reader reads the units of one tree, and parses each file once, so the tree must not change. It is not safe for concurrent use.
 type Reader struct {
 	// tree is base with the mounts.
 	tree, base config.Tree
 	mounts     mounts
 	modules    *config.Reader
 	syntax     map[string]parsed
+	present    map[string]bool
 	stacks     map[string]*stack
 }
 
 // NewReader returns a Reader that shares a cache of modules with its caller.
 func NewReader(tree config.Tree, modules *config.Reader) *Reader {
-	return &Reader{tree: tree, base: tree, modules: modules, syntax: map[string]parsed{}, stacks: map[string]*stack{}}
+	return &Reader{tree: tree, base: tree, modules: modules, syntax: map[string]parsed{}, present: map[string]bool{},
+		stacks: map[string]*stack{}}
 }
 
 // Read evaluates the unit in dir. Environment variables that env lacks have their defaults, but Files covers any value of them.
