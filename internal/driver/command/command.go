@@ -7,6 +7,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -42,7 +43,7 @@ func (*Driver) Capabilities() driver.Capabilities { return driver.Capabilities{A
 // Analyze implements driver.Driver.
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
-	return driver.Analysis{Errors: s.validate(), Unverifiable: s.Commands.Verify == ""}
+	return driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == ""}
 }
 
 const skippedByRollback = "rollbackPolicy is skip, so no command runs while the rollback's hold lasts, and the last outputs stay."
@@ -75,11 +76,23 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	if !changes {
-		plan.Changes = driver.Changes{}
-	}
 	plan.Text, plan.Outputs = run.transcript.String(), s.plannedOutputs(written)
+	if !changes {
+		plan.Changes, plan.Warnings = driver.Changes{}, unshownOutput(plan.Text)
+	}
 	return plan, nil
+}
+
+// unshownOutput returns a warning with the output of a plan command that exited with 0. Reports omit a plan without changes, but
+// most tools also exit with 0 when they list pending ones.
+func unshownOutput(text string) []string {
+	const maxLines = 30
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	if lines[0] == "" {
+		return nil
+	}
+	return []string{"The plan command exited with 0, which means no changes, but apply will run. If it lists changes, end it with exit 2. " +
+		"Its output ends with:\n" + strings.Join(lines[max(0, len(lines)-maxLines):], "\n")}
 }
 
 // Reconcile runs the apply command and records its observed outputs.

@@ -96,6 +96,9 @@ func TestPlanFollowsTheExitCode(t *testing.T) {
 		{name: "changes", script: "exit 2", output: expression.Placeholder, changes: true},
 		{name: "a known output", script: `echo '{"id": "next"}' >"$GITOPSCTR_OUTPUTS"; exit 2`, output: "next", changes: true},
 		{name: "failure", script: "exit 1", fails: true},
+		{name: "a syntax error", script: "if true; then", fails: true},
+		{name: "an interpreter", script: "#!/usr/bin/env bash\nset -o pipefail\n[[ 1 ]]", output: expression.Placeholder},
+		{name: "an interpreter's options", script: "#!/bin/bash -e -o pipefail\nfalse | true\nexit 2", fails: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -106,6 +109,34 @@ func TestPlanFollowsTheExitCode(t *testing.T) {
 				t.Errorf("want %+v, got %s, the output %q and %v", tt, got.Changes, got.Outputs.Get("id").Str(), err)
 			}
 		})
+	}
+}
+
+func TestPlanWithoutChangesKeepsItsOutputVisible(t *testing.T) {
+	t.Parallel()
+	for script, want := range map[string]bool{"echo Pending drop.sql": true, "echo Pending drop.sql; exit 2": false, "echo": false} {
+		d, u := fixture(t, "{}", "plan", script)
+		got, err := d.Plan(t.Context(), u)
+		if warned := len(got.Warnings) > 0; err != nil || warned != want || warned && !strings.HasSuffix(got.Warnings[0], "Pending drop.sql") {
+			t.Errorf("%s: want a warning with the output: %t, got %q and %v", script, want, got.Warnings, err)
+		}
+	}
+}
+
+func TestBashSyntaxNeedsItsInterpreter(t *testing.T) {
+	t.Parallel()
+	for script, want := range map[string]int{
+		"set -euo pipefail":                  1,
+		"cd x && source .venv/bin/activate":  1,
+		"if [[ -f x ]]; then true; fi":       1,
+		"#!/bin/bash\nset -euo pipefail":     0,
+		"migrate -source file://. up":        0,
+		"grep '[[:digit:]]' x; echo source ": 0,
+	} {
+		d, u := fixture(t, "{}", "apply", script)
+		if got := d.Analyze(driver.Subject{Spec: u.Spec}).Warnings; len(got) != want {
+			t.Errorf("%s: want %d warnings, got %v", script, want, got)
+		}
 	}
 }
 

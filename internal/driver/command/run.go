@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -52,8 +53,12 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	variables = append(variables,
 		"GITOPSCTR_ENVIRONMENT="+u.Environment, "GITOPSCTR_UNIT="+u.QualifiedName, "GITOPSCTR_SOURCE_REVISION="+revision,
 		"GITOPSCTR_OUTPUTS="+r.outputsFile, "GITOPSCTR_PREVIOUS_OUTPUTS="+previousFile)
+	args, err := invocation(script, u.TempDir)
+	if err != nil {
+		return nil, err
+	}
 	r.command = driver.Command{
-		Name: name + " command", Path: "sh", Args: []string{"-e", "-c", script}, Install: "a Command Unit needs a POSIX shell in PATH",
+		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job; the container Action has few programs",
 		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
 		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace,
 	}
@@ -97,9 +102,20 @@ func (r *run) change(ctx context.Context, planned driver.Changes) error {
 // check runs a command without side effects, and reports whether it found changes.
 func (r *run) check(ctx context.Context) (changes bool, err error) {
 	r.command.ReadOnly = true
+	if r.command.Path == "sh" { // it exits with exitChanges for a syntax error
+		syntax := r.command
+		syntax.Args = append([]string{"-n"}, syntax.Args...)
+		if err := syntax.Run(ctx); err != nil {
+			return false, err
+		}
+	}
 	err = r.execute(ctx)
-	if code, exited := driver.ExitCode(err); exited && code == exitChanges && ctx.Err() == nil {
+	code, exited := driver.ExitCode(err)
+	if exited && code == exitChanges && ctx.Err() == nil {
 		return true, nil
+	}
+	if failure, ok := errors.AsType[*driver.Error](err); ok && exited && code == 1 && failure.Fix == "" {
+		failure.Fix = "if the program reports changes with this code, turn it into exit 2"
 	}
 	return false, err
 }

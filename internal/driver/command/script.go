@@ -1,0 +1,38 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// invocation returns the program and the arguments that run a script: sh -e, unless its first line names an interpreter. The line
+// is split here, so that it may have several arguments and dir need not allow execution.
+func invocation(script, dir string) ([]string, error) {
+	first, _, _ := strings.Cut(script, "\n")
+	line, named := strings.CutPrefix(first, "#!")
+	interpreter := strings.Fields(line)
+	if !named || len(interpreter) == 0 {
+		return []string{"sh", "-e", "-c", script}, nil
+	}
+	file := filepath.Join(dir, "script")
+	return append(interpreter, file), os.WriteFile(file, []byte(script), 0o600)
+}
+
+// bashOnly matches the commonest syntax that Debian's and Ubuntu's sh lacks, at the start of a command.
+var bashOnly = regexp.MustCompile(`(?m)(?:^|[;&|]|\b(?:if|while|until|then|do)\b)\s*(\[\[ |source |set -\w*o pipefail)`)
+
+// shellWarnings finds Bash syntax in scripts for sh. There it fails with the exit code for changes, or makes a condition false.
+func (c commands) shellWarnings() (warnings []*driver.Error) {
+	for _, command := range []struct{ name, script string }{{"apply", c.Apply}, {"plan", c.Plan}, {"verify", c.Verify}, {"destroy", c.Destroy}} {
+		if match := bashOnly.FindStringSubmatch(command.script); match != nil && !strings.HasPrefix(command.script, "#!") {
+			pointer := "/commands/" + command.name
+			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
+				Detail: "runs with sh, which may not have " + strings.TrimSpace(match[1]), Fix: "start it with the line #!/bin/bash -e"})
+		}
+	}
+	return warnings
+}
