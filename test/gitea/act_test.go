@@ -71,7 +71,7 @@ func (w *runner) drain(t *testing.T) (results, logs string) {
 	}
 }
 
-// act executes a task on this machine, with the host variant in place of the released Action. The result is success, failure or
+// act executes a task on this machine, with the host variant in place of both released variants. The result is success, failure or
 // skipped.
 func (w *runner) act(t *testing.T, job task) (result, log string) {
 	t.Helper()
@@ -91,6 +91,7 @@ func (w *runner) act(t *testing.T, job task) (result, log string) {
 		"event.json": string(event), "workflow.yml": workflow, "act/actrc": "",
 		"checkout/action.yml": checkoutStandIn, "upload/action.yml": uploadStandIn,
 		"host/action.yml": content("../../host/action.yml"), "host/main.mjs": content("../../host/main.mjs"),
+		"host/host/action.yml": content("../../host/action.yml"), "host/host/main.mjs": content("../../host/main.mjs"),
 	} {
 		gittest.Write(t, filepath.Join(dir, name), data)
 	}
@@ -106,6 +107,11 @@ func (w *runner) act(t *testing.T, job task) (result, log string) {
 		"GITOPSCTR_BINARY": w.program.path, "GITOPSCTR_TERRAFORM": w.terraform, "CHECKPOINT_DISABLE": "1",
 	} {
 		cmd.Args = append(cmd.Args, "--env", name+"="+value)
+	}
+	for name, value := range job.Secrets {
+		if name != "GITHUB_TOKEN" {
+			cmd.Args = append(cmd.Args, "--secret", name+"="+value)
+		}
 	}
 	cmd.Dir = workspace
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "XDG_CONFIG_HOME=" + dir, "ACT_DISABLE_VERSION_CHECK=1",

@@ -68,6 +68,7 @@ type task struct {
 	ID              string
 	WorkflowPayload []byte
 	Context         map[string]any
+	Secrets         map[string]string
 }
 
 // A begun job runs, and Gitea shows it as running until its end is told.

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -157,7 +158,7 @@ func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head
 	if r.scope.Gated() {
 		branch, head = r.scope.Refs.Desired, s.DesiredRevision
 	} else if head == "" {
-		head, err = r.sourceOf(ctx, s.DesiredRevision, "")
+		head, err = r.reviewedHead(ctx, s)
 	}
 	if err != nil || s.Receipt == nil {
 		return branch, head, "", err
@@ -166,6 +167,20 @@ func (r *Reviewer) undeployedRange(ctx context.Context, s Subject) (branch, head
 		deployed, err = r.sourceOf(ctx, deployed, s.Receipt.Controller.Get("revision").Str())
 	}
 	return branch, head, deployed, err
+}
+
+// reviewedHead returns the newest commit whose reviews count in a run that applies no documents. For a teardown that is the head of
+// the source branch: a merge that only removes documents changes no desired state, so no desired commit names it.
+func (r *Reviewer) reviewedHead(ctx context.Context, s Subject) (head string, err error) {
+	if s.Unit.Metadata.Deletion != nil {
+		if r.branchHead == "" {
+			r.branchHead, _, err = r.store.Remote.Head(ctx, cmp.Or(r.policy.SourceBranch, r.store.Remote.DefaultBranch()))
+		}
+		if r.branchHead != "" || err != nil {
+			return r.branchHead, err
+		}
+	}
+	return r.sourceOf(ctx, s.DesiredRevision, "")
 }
 
 // sourceOf returns the source commit that was last applied at a desired commit. Older releases did not record it.

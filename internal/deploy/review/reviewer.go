@@ -31,6 +31,8 @@ type Reviewer struct {
 	planned  map[string]plannedUnit
 	receipts map[string]*observed.Receipt // see initial
 	merges   map[string]lookup            // by commit
+	// branchHead caches the head of the source branch.
+	branchHead string
 }
 
 type plannedUnit struct {
