@@ -6,6 +6,8 @@
 package config
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -114,12 +116,23 @@ type moduleKey struct {
 // Module is like ReadModule, but the result is shared and must not be modified.
 func (r *Reader) Module(tree Tree, dir string, tofu bool) *Module {
 	dir = path.Clean(dir)
-	read := sync.OnceValue(func() *Module { return ReadModule(tree, dir, tofu) })
-	if id := tree.ID(dir); id != "" {
-		cached, _ := r.modules.LoadOrStore(moduleKey{id, dir, tofu}, read)
-		read, _ = cached.(func() *Module)
+	id := tree.ID(dir)
+	if id == "" {
+		id = digest(tree, dir, tofu)
 	}
+	cached, _ := r.modules.LoadOrStore(moduleKey{id, dir, tofu}, sync.OnceValue(func() *Module { return ReadModule(tree, dir, tofu) }))
+	read, _ := cached.(func() *Module)
 	return read()
+}
+
+// digest identifies the files of a module. Reading them costs far less than parsing them.
+func digest(tree fs.FS, dir string, tofu bool) string {
+	hash := sha256.New()
+	for _, f := range listFiles(tree, dir, tofu) {
+		data, err := fs.ReadFile(tree, f.path)
+		_, _ = fmt.Fprintf(hash, "%q %t %d %s", f.path, err == nil, len(data), data) // never fails
+	}
+	return string(hash.Sum(nil))
 }
 
 // local reports whether a module source is a path.

@@ -47,7 +47,18 @@ func unknownBackend() *config.Backend {
 	return &config.Backend{Type: config.Unknown, Settings: map[string]string{}}
 }
 
-var backendBlock = regexp.MustCompile(`\bbackend\s+"|\bcloud\s*\{|"backend"\s*:`)
+// Each pattern starts with a literal, which makes the search fast.
+var (
+	backendBlock = regexp.MustCompile(`backend(\s+"|\s+\w+\s*\{|"\s*:)`)
+	cloudBlock   = regexp.MustCompile(`cloud(\s*\{|"\s*:)`)
+	// likelyBackend excludes longer names that end in these words.
+	likelyBackend = regexp.MustCompile(`\bbackend\s+"|\bcloud\s*\{|"backend"\s*:`)
+)
+
+// mayHaveBackend spares parsing large generated files, such as all variables of a module.
+func mayHaveBackend(contents string) bool {
+	return backendBlock.MatchString(contents) || cloudBlock.MatchString(contents)
+}
 
 func generatedBackend(generate cty.Value) (b *config.Backend) {
 	if !generate.IsKnown() {
@@ -56,13 +67,13 @@ func generatedBackend(generate cty.Value) (b *config.Backend) {
 	blocks := fields(generate)
 	for _, name := range keys(blocks) {
 		contents := field(blocks[name], "contents")
-		if text(field(blocks[name], "disable")) == "true" {
+		if text(field(blocks[name], "disable")) == "true" || contents.IsKnown() && !mayHaveBackend(text(contents)) {
 			continue
 		}
 		if found := config.BackendIn(text(field(blocks[name], "path")), []byte(text(contents))); found != nil {
 			return found
 		}
-		if !contents.IsKnown() || backendBlock.MatchString(text(contents)) {
+		if !contents.IsKnown() || likelyBackend.MatchString(text(contents)) {
 			b = unknownBackend()
 		}
 	}

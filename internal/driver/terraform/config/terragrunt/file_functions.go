@@ -27,17 +27,37 @@ func (f *file) readFile(function string, arguments []cty.Value) (cty.Value, erro
 	if len(found) == 0 {
 		return cty.NilVal, errNoFile
 	}
-	data, err := f.tree.ReadFile(found[0])
-	switch {
-	case err != nil:
-		return cty.NilVal, err
-	case function == "read_tfvars_file":
-		values, _ := config.ReadVarFile(f.tree, found[0]) // Terragrunt reports a malformed file
-		return stdlib.JSONEncode(cty.ObjectVal(values))
-	case function == "templatefile":
-		return render(data, arguments[len(arguments)-1]), nil
+	value, err := f.contents(dataFile{f.source(found[0]), function == "read_tfvars_file"})
+	if err == nil && function == "templatefile" {
+		value = render([]byte(value.AsString()), arguments[len(arguments)-1])
 	}
-	return cty.StringVal(string(data)), nil
+	return value, err
+}
+
+// A dataFile is a file of the underlying tree that a function reads: as text, or as variables in JSON.
+type dataFile struct {
+	name      string
+	variables bool
+}
+
+// contents reads each file once, because all units tend to read the same large ones.
+func (r *Reader) contents(file dataFile) (cty.Value, error) {
+	if value, ok := r.texts[file]; ok {
+		return value, nil
+	}
+	data, err := r.base.ReadFile(file.name)
+	if err != nil {
+		return cty.NilVal, err
+	}
+	value := cty.StringVal(string(data))
+	if file.variables {
+		values, _ := config.ReadVarFile(r.base, file.name) // Terragrunt reports a malformed file
+		if value, err = stdlib.JSONEncode(cty.ObjectVal(values)); err != nil {
+			return cty.NilVal, err
+		}
+	}
+	r.texts[file] = value
+	return value, nil
 }
 
 func render(template []byte, variables cty.Value) cty.Value {

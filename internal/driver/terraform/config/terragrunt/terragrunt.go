@@ -89,13 +89,14 @@ type Reader struct {
 	modules    *config.Reader
 	syntax     map[string]parsed
 	present    map[string]bool
+	texts      map[dataFile]cty.Value
 	stacks     map[string]*stack
 }
 
 // NewReader returns a Reader that shares a cache of modules with its caller.
 func NewReader(tree config.Tree, modules *config.Reader) *Reader {
 	return &Reader{tree: tree, base: tree, modules: modules, syntax: map[string]parsed{}, present: map[string]bool{},
-		stacks: map[string]*stack{}}
+		texts: map[dataFile]cty.Value{}, stacks: map[string]*stack{}}
 }
 
 // Read evaluates the unit in dir. Environment variables that env lacks have their defaults, but Files covers any value of them.
