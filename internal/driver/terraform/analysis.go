@@ -36,7 +36,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	if dir, exists := s.Tree.Real(a.dir); exists {
 		a.dir, out.ExternalInputs, out.Files = dir, a.externalInputs, a.files
 	}
-	a.tofu, out.DeclaresString = d.tools.expectsTofu(a.spec.Terraform, s.Tree, a.dir), a.declaresString
+	a.tofu, out.DeclaresString = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir), a.declaresString
 	a.checkModule(&out)
 	return out
 }

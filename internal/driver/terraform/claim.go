@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -42,7 +43,7 @@ func (s setting) normalized(f func(string) string) setting { s.normal = f; retur
 
 // backendTypes are the known backends. For any other, all settings count.
 var backendTypes = map[string]backendType{
-	"local": {keys: []setting{named("path").normalized(realPath)}},
+	"local": {keys: []setting{named("path").normalized(platform.RealPath)}},
 	"s3": {keys: []setting{named("bucket"), named("key")},
 		server: []setting{named("endpoints.s3", "endpoint").normalized(normalURL)}, prefix: "workspace_key_prefix"},
 	"gcs": {keys: []setting{named("bucket"), named("prefix").normalized(slashless)}},
@@ -89,7 +90,7 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 	for _, k := range p.keys {
 		value := st.value(k)
 		if st.backend == "local" && st.workspace != "" {
-			value = filepath.Join(realPath(st.settings["workspace_dir"]), st.workspace, "terraform.tfstate")
+			value = filepath.Join(platform.RealPath(st.settings["workspace_dir"]), st.workspace, "terraform.tfstate")
 		}
 		add(k.names[0], value)
 		if value != "" && known {
@@ -147,22 +148,6 @@ func (st state) namesEnvironment(environment string) bool {
 	return slices.ContainsFunc(st.ambient, func(value string) bool {
 		return strings.Contains(strings.ToLower(value), strings.ToLower(environment))
 	})
-}
-
-// realPath cleans a path and resolves the symbolic links in its existing part.
-func realPath(name string) string {
-	name = filepath.Clean(name)
-	below := ""
-	for dir := name; filepath.IsAbs(dir); dir = filepath.Dir(dir) {
-		if real, err := filepath.EvalSymlinks(dir); err == nil {
-			return filepath.Join(real, below)
-		}
-		below = filepath.Join(filepath.Base(dir), below)
-		if dir == "/" {
-			break
-		}
-	}
-	return name
 }
 
 func slashless(value string) string { return strings.Trim(path.Clean("/"+value), "/") }

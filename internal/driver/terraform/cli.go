@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // A cli runs the tool's commands in a Unit's root module, with its environment and variables.
@@ -20,7 +21,7 @@ type cli struct {
 	options *Options
 	unit    driver.Unit
 	spec    spec
-	tool    tool
+	tool    tools.Program
 	// sourceDir is source.path in the checkout, and dir the root module. They differ only with Terragrunt.
 	sourceDir, dir string
 	env            []string

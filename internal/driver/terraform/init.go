@@ -11,11 +11,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // init initializes the working directory. extra holds Terragrunt's arguments.
 func (s *session) init(ctx context.Context, extra ...string) error {
-	output, err := s.cli.runInit(ctx, s.driver.providers.of(s.cli.env), extra)
+	output, err := s.cli.runInit(ctx, s.driver.providers.For(s.cli.env), extra)
 	if err != nil {
 		return err
 	}
@@ -25,14 +27,14 @@ func (s *session) init(ctx context.Context, extra ...string) error {
 		}
 	}
 	if strings.Contains(output, "OpenTofu has been successfully initialized") {
-		s.cli.tool.product = OpenTofu // it may be installed under any name
+		s.cli.tool.Product = tools.OpenTofu // it may be installed under any name
 	}
 	s.cli.readModule() // the product is now certain, and a wrapper may have generated files
 	return s.cli.detectEarlyVariables(ctx, s.driver.tools)
 }
 
 // runInit runs init with the shared provider cache, and again without it if the lock file rejects a cached package.
-func (c *cli) runInit(ctx context.Context, cache *providerCache, extra []string) (string, error) {
+func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []string) (string, error) {
 	args := slices.Concat(extra, []string{"-input=false", "-no-color"})
 	for _, entry := range c.spec.Terraform.backendConfig() {
 		args = append(args, "-backend-config="+entry)
@@ -48,14 +50,14 @@ func (c *cli) runInit(ctx context.Context, cache *providerCache, extra []string)
 		_, err := c.run(ctx, step{name: "init", args: args, env: slices.Concat(workspace, cache), quiet: true, progress: &output})
 		return err
 	}
-	err := cache.install(ctx, installation{
-		dir: c.dir, dataDir: c.dataDir(), id: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
-		private: filepath.Join(c.unit.TempDir, "provider-links"), init: init,
+	err := cache.Install(ctx, providercache.Installation{
+		Dir: c.dir, DataDir: c.dataDir(), Private: filepath.Join(c.unit.TempDir, "provider-links"), Init: init,
+		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	})
-	if err != nil && cache != nil && ctx.Err() == nil && checksumMismatch.MatchString(output.String()) {
+	if err != nil && cache != nil && ctx.Err() == nil && providercache.Rejected(output.String()) {
 		c.note("The lock file has no checksum for a cached provider, so this Unit downloads its own copy. " +
-			"Run `" + string(c.tool.product) + " providers lock` for this platform to use the cache.")
-		err = initWithPrivateCache(filepath.Join(c.unit.TempDir, "providers"), nil, init)
+			"Run `" + string(c.tool.Product) + " providers lock` for this platform to use the cache.")
+		err = providercache.Bypass(filepath.Join(c.unit.TempDir, "providers"), init)
 	}
 	for line := range strings.Lines(output.String()) {
 		_, _ = io.WriteString(c.unit.Log, line)
@@ -64,7 +66,7 @@ func (c *cli) runInit(ctx context.Context, cache *providerCache, extra []string)
 }
 
 func (c *cli) readModule() {
-	tofu := c.tool.product == OpenTofu
+	tofu := c.tool.Product == tools.OpenTofu
 	c.module = config.ReadModule(os.DirFS(c.dir), ".", tofu)
 	if settings, _ := driver.Lookup(c.env, "TF_ENCRYPTION"); settings != "" && tofu {
 		c.module.Encryption = true

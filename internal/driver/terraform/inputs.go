@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // externalInputs returns the Unit's configuration files, and the local modules and files outside its directory that it uses.
@@ -64,10 +65,10 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 			parts = append(parts, driver.Part{Path: at, Name: "file " + name})
 		}
 	}
-	if p, err := findVersionFile(tree, dir, productNamed(s.Tool)); err == nil && s.Version == "" && p.version != "" && path.Dir(p.from) != own {
-		parts = append(parts, driver.Part{Path: p.from, Name: "file " + p.from, Relevant: func(tree driver.Tree) string {
-			selected, _ := findVersionFile(tree, dir, productNamed(s.Tool)) // an invalid file selects nothing
-			return string(selected.product) + " " + selected.version
+	if p, err := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool)); err == nil && s.Version == "" && p.Version != "" && path.Dir(p.From) != own {
+		parts = append(parts, driver.Part{Path: p.From, Name: "file " + p.From, Relevant: func(tree driver.Tree) string {
+			selected, _ := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool)) // an invalid file selects nothing
+			return string(selected.Product) + " " + selected.Version
 		}})
 	}
 	return parts
@@ -98,5 +99,5 @@ func (a *analyzer) files() driver.FileUsage {
 // loads reports whether a file in the root module is read automatically, or selects the tool or its providers.
 func loads(name string) bool {
 	return config.IsModuleFile(name) || config.IsAutoVarFile(name) ||
-		slices.Contains([]string{lockFile, ".terraform-version", ".opentofu-version"}, name)
+		slices.Contains([]string{tools.LockFile, ".terraform-version", ".opentofu-version"}, name)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // An operation is a driver call, named by the command that a user would give Terragrunt for it.
@@ -35,7 +36,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		return result, err
 	}
 	defer decrypted.remove()
-	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(toolEnvironment(u.Env.Apply(d.options.Env)))}
+	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(tools.Environment(u.Env.Apply(d.options.Env)))}
 	s := &session{driver: d, unit: u, spec: spec, cli: c}
 	if err := s.prepare(ctx); err != nil {
 		return result, err

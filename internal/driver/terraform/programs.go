@@ -6,14 +6,15 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // Programs implements driver.ProgramLister. A Unit that names no tool gets OpenTofu, as in the container image.
 func (d *Driver) Programs(s driver.Subject) driver.Programs {
 	spec := document.As[spec](s.Spec)
-	p, _ := d.tools.requested(spec.Terraform, s.Tree, path.Clean(spec.Source.Path)) // the driver reports an invalid pin when it runs
-	if p.version != "" {
+	p, _ := d.tools.Requested(spec.Terraform.toolRequest(), s.Tree, path.Clean(spec.Source.Path)) // the driver reports an invalid pin when it runs
+	if p.Version != "" {
 		return driver.Programs{}
 	}
-	return driver.Programs{Named: []driver.Program{{Name: string(cmp.Or(p.product, OpenTofu))}}}
+	return driver.Programs{Named: []driver.Program{{Name: string(cmp.Or(p.Product, tools.OpenTofu))}}}
 }

@@ -37,7 +37,7 @@ type session struct {
 // directly initializes the root module in source.path, and runs work.
 func (s *session) directly(ctx context.Context, work func() error) error {
 	c := s.cli
-	s.warned.add(c.tool.lockFileWarning(c.dir))
+	s.warned.add(c.tool.LockFileWarning(c.dir))
 	if dir, _ := driver.Lookup(c.env, "TF_DATA_DIR"); filepath.IsAbs(dir) {
 		if err := s.driver.dataDir.Acquire(ctx, 1); err != nil {
 			return &driver.Error{Op: c.tool.Name, Detail: "cancelled while waiting for the shared TF_DATA_DIR", Err: err}
@@ -76,15 +76,15 @@ func (s *session) prepare(ctx context.Context) error {
 	if problems := s.spec.Terraform.validate(tree, dir, true); len(problems) > 0 {
 		return problems[0]
 	}
-	wanted, err := s.driver.tools.requested(s.spec.Terraform, tree, dir)
+	wanted, err := s.driver.tools.Requested(s.spec.Terraform.toolRequest(), tree, dir)
 	if err != nil {
 		return err
 	}
-	if s.cli.tool, err = s.driver.tools.find(ctx, s.cli.env, s.cli.dir, wanted); err != nil {
+	if s.cli.tool, err = s.driver.tools.Find(ctx, s.cli.env, s.cli.dir, wanted); err != nil {
 		return err
 	}
-	s.toolChosen = wanted.product != ""
-	s.warned.add(wanted.warning)
+	s.toolChosen = wanted.Product != ""
+	s.warned.add(wanted.Warning)
 	s.cli.readModule()
 	s.cli.maskVariables()
 	if err := errors.Join(s.cli.writeVariables(), clearReport(s.unit)); err != nil {

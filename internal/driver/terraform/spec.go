@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // spec is the spec of a Terraform Unit (docs/spec/g-drivers.md, section 2.1).
@@ -35,6 +36,8 @@ type settings struct {
 	// Terragrunt is set if source.path is a Terragrunt unit or stack.
 	Terragrunt *terragruntSettings `json:"terragrunt"`
 }
+
+func (s settings) toolRequest() tools.Request { return tools.Request{Tool: s.Tool, Version: s.Version} }
 
 type terragruntSettings struct {
 	Version string `json:"version"`

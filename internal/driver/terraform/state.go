@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -198,7 +199,7 @@ func (st state) inside(checkout string) string {
 	if st.workspace != "" {
 		setting = "workspace_dir"
 	}
-	below, err := filepath.Rel(realPath(checkout), realPath(st.settings[setting]))
+	below, err := filepath.Rel(platform.RealPath(checkout), platform.RealPath(st.settings[setting]))
 	if st.backend != "local" || err != nil || !filepath.IsLocal(below) {
 		return ""
 	}

@@ -22,7 +22,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // Options configure the driver.
@@ -34,7 +36,7 @@ type Options struct {
 	// TerraformVersion or TofuVersion is the exact version for Units that name none, "" to choose; at most one is set.
 	TerraformVersion, TofuVersion string
 	// Installer fetches an exact version that is not in PATH; nil means that nothing is fetched.
-	Installer Installer
+	Installer tools.Installer
 	// Releases does the same for Terragrunt.
 	Releases *release.Installer
 	// PluginCacheDir is the absolute directory in which all Units share providers, unless Env sets TF_PLUGIN_CACHE_DIR.
@@ -54,10 +56,10 @@ type Options struct {
 // A Driver reconciles Terraform Units. It is safe for concurrent use with different Units.
 type Driver struct {
 	options    Options
-	tools      *tools
+	tools      *tools.Finder
 	terragrunt terragrunt.Finder
 	modules    config.Reader
-	providers  *providerCaches
+	providers  *providercache.Caches
 	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted
 }
@@ -78,8 +80,10 @@ func New(o Options) *Driver {
 		o.Sleep = pause.For
 	}
 	return &Driver{
-		options: o, tools: newTools(o), terragrunt: terragrunt.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),
-		providers: &providerCaches{fallback: o.PluginCacheDir, byDir: map[string]*providerCache{}},
+		options: o, terragrunt: terragrunt.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),
+		tools: tools.NewFinder(tools.Options{Env: o.Env, Tool: o.Tool, TerraformVersion: o.TerraformVersion, TofuVersion: o.TofuVersion,
+			Installer: o.Installer}),
+		providers: providercache.New(o.PluginCacheDir),
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // throughTerragrunt starts Terragrunt, and initializes the session and runs work where Terragrunt would run terraform.
@@ -39,7 +40,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	if err := s.followTerragrunt(rendered.Binary()); err != nil {
 		return err
 	}
-	s.warned.add(c.tool.lockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
+	s.warned.add(c.tool.LockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
 	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
 		return err
 	}
@@ -98,10 +99,10 @@ func (s *session) followTerragrunt(binary string) error {
 	current, _ := driver.Lookup(s.cli.env, "TG_TF_PATH")
 	former, _ := driver.Lookup(s.cli.env, "TERRAGRUNT_TFPATH")
 	name := cmp.Or(current, former, binary)
-	found, err := driver.LookPath(s.cli.env, cmp.Or(name, string(OpenTofu)))
+	found, err := driver.LookPath(s.cli.env, cmp.Or(name, string(tools.OpenTofu)))
 	switch {
 	case err == nil:
-		s.cli.tool = toolAt(s.cli.env, absolute(s.cli.sourceDir, found))
+		s.cli.tool = tools.At(s.cli.env, absolute(s.cli.sourceDir, found))
 	case name != "":
 		return specError("/terraform/tool", "Terragrunt is configured to run "+name+", which was not found in PATH",
 			"install it, or set terraform.tool and terraform.version to download a tool")
@@ -201,5 +202,5 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 		module: &config.Module{}}
 	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
 	c.spec.Source.Revision, c.spec.Source.Path = t.s.spec.Source.Revision, strings.TrimPrefix(parent, t.s.unit.SourceDir)
-	return c.runInit(ctx, t.s.driver.providers.of(call.Env), call.Args[1:])
+	return c.runInit(ctx, t.s.driver.providers.For(call.Env), call.Args[1:])
 }

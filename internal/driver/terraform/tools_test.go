@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -24,7 +25,7 @@ type installer struct {
 	asked  []string
 }
 
-func (i *installer) Install(_ context.Context, product terraform.Product, version string) (string, error) {
+func (i *installer) Install(_ context.Context, product tools.Product, version string) (string, error) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.asked = append(i.asked, string(product)+" "+version)

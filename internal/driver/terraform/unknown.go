@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "empty", "outputs": {}, "resources": []}`
@@ -116,7 +117,7 @@ func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
 	}
 	all := config.Rewritten{Files: map[string][]byte{}}
 	for _, dir := range dirs {
-		module, err := config.Rewrite(os.DirFS(dir), pl.cli.tool.product == OpenTofu, in)
+		module, err := config.Rewrite(os.DirFS(dir), pl.cli.tool.Product == tools.OpenTofu, in)
 		if err != nil {
 			return all, err
 		}

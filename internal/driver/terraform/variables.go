@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // writeVariables stores the Unit's variables in a file, which keeps them off the command line.
@@ -50,11 +51,11 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 }
 
 // detectEarlyVariables finds out whether the tool accepts variables for backends, module sources and encryption.
-func (c *cli) detectEarlyVariables(ctx context.Context, tools *tools) error {
-	if c.tool.product != OpenTofu || len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil {
+func (c *cli) detectEarlyVariables(ctx context.Context, finder *tools.Finder) error {
+	if c.tool.Product != tools.OpenTofu || len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil {
 		return nil
 	}
-	version, err := tools.version(ctx, c.tool, c.dir, "")
+	version, err := finder.Version(ctx, c.tool, c.dir, "")
 	c.earlyVariables = !strings.HasPrefix(version, "1.6.") && !strings.HasPrefix(version, "1.7.") // 1.6 is its first release
 	return err
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/hc-install/releases"
 	"github.com/opentofu/tofudl"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // timeout limits one download of about 30 MB.
@@ -49,11 +49,11 @@ type OpenTofuMirror struct {
 	PublicKey string
 }
 
-var _ terraform.Installer = Releases{}
+var _ tools.Installer = Releases{}
 
 // Install downloads and verifies one version into a new directory below Dir and returns the program's path. A failed or
 // refused download leaves nothing behind.
-func (r Releases) Install(ctx context.Context, p terraform.Product, version string) (path string, err error) {
+func (r Releases) Install(ctx context.Context, p tools.Product, version string) (path string, err error) {
 	if err := os.MkdirAll(r.Dir, 0o700); err != nil {
 		return "", fmt.Errorf("create the directory for tools: %w", err)
 	}
@@ -69,9 +69,9 @@ func (r Releases) Install(ctx context.Context, p terraform.Product, version stri
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	switch p {
-	case terraform.Terraform:
+	case tools.Terraform:
 		return r.terraform(ctx, version, dir)
-	case terraform.OpenTofu:
+	case tools.OpenTofu:
 		return r.openTofu(ctx, version, dir)
 	}
 	return "", fmt.Errorf("unknown product %q", p)
@@ -114,7 +114,7 @@ func (r Releases) openTofu(ctx context.Context, exact, dir string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	path := filepath.Join(dir, string(terraform.OpenTofu))
+	path := filepath.Join(dir, string(tools.OpenTofu))
 	if err := os.WriteFile(path, binary, 0o700); err != nil {
 		return "", err
 	}

@@ -21,8 +21,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/opentofu/tofudl/mockmirror"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // site is a release site of terraform with one signed version. Files can be changed before it serves them.
@@ -140,7 +140,7 @@ func TestInstallTerraform(t *testing.T) {
 			if test.version == "" {
 				test.version = "1.9.9"
 			}
-			path, err := r.Install(t.Context(), terraform.Terraform, test.version)
+			path, err := r.Install(t.Context(), tools.Terraform, test.version)
 			checkInstalled(t, r.Dir, path, err, test.wantErr)
 		})
 	}
@@ -208,7 +208,7 @@ func TestInstallOpenTofu(t *testing.T) {
 			if test.version == "" {
 				test.version = "1.0.0"
 			}
-			path, err := r.Install(t.Context(), terraform.OpenTofu, test.version)
+			path, err := r.Install(t.Context(), tools.OpenTofu, test.version)
 			checkInstalled(t, r.Dir, path, err, test.wantErr)
 		})
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
@@ -76,7 +77,7 @@ func (u *Unit) pass(ctx context.Context, call relay.Call) relay.Reply {
 
 // owner returns the directory of the unit for which terraform runs in dir. If download_dir hides that, it returns dir.
 func (u *Unit) owner(dir string) string {
-	dir = realPath(dir)
+	dir = platform.RealPath(dir)
 	parent, below, cached := strings.Cut(dir, string(filepath.Separator)+CacheDir+string(filepath.Separator))
 	shared := strings.HasPrefix(u.dir, parent+string(filepath.Separator)) && filepath.Base(below) != below
 	if cached && !shared && (parent == u.dir || IsUnit(os.DirFS(parent), ".")) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
@@ -98,7 +99,7 @@ func (c Config) unitAt(path string) string {
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
 		path = filepath.Dir(path)
 	}
-	return realPath(path)
+	return platform.RealPath(path)
 }
 
 // effective returns the parts of the configuration that reach terraform or a hook.

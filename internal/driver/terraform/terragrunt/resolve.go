@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -81,7 +82,7 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 			}
 		}
 		for path, changes := range planned {
-			if belongsTo(owner, realPath(filepath.Join(u.root, path))) {
+			if belongsTo(owner, platform.RealPath(filepath.Join(u.root, path))) {
 				e.applyChanges(changes)
 			}
 		}

@@ -19,6 +19,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
@@ -64,8 +65,8 @@ type Unit struct {
 
 // Open prepares the checkout for Terragrunt. The caller closes the Unit.
 func Open(o Options) (_ *Unit, err error) {
-	root := realPath(o.Checkout)
-	u := &Unit{options: o, root: root, dir: realPath(filepath.Join(root, o.Path))}
+	root := platform.RealPath(o.Checkout)
+	u := &Unit{options: o, root: root, dir: platform.RealPath(filepath.Join(root, o.Path))}
 	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err == nil {
 		u.relay, err = relay.New(u.scratch)
 	}
@@ -139,14 +140,6 @@ func (u *Unit) environment() []string {
 		}
 	}
 	return append(env, u.options.Program.settings(u.relay.Program)...)
-}
-
-// realPath resolves the symbolic links of an existing path.
-func realPath(path string) string {
-	if resolved, err := filepath.EvalSymlinks(path); err == nil {
-		return resolved
-	}
-	return filepath.Clean(path)
 }
 
 // relative returns a directory as a path in the repository, or as it is if it lies outside.

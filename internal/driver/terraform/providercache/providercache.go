@@ -1,4 +1,5 @@
-package terraform
+// Package providercache lets concurrent runs of terraform init share downloaded providers.
+package providercache
 
 import (
 	"context"
@@ -13,11 +14,12 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 const (
 	cacheVariable = "TF_PLUGIN_CACHE_DIR"
-	lockFile      = ".terraform.lock.hcl"
+	privateDir    = 0o700
 	// neverOverwrite makes init use a cached package, or fail if the lock file rejects it. By default init would unpack it
 	// again over the files that other Units are executing. The lock file that init updates is discarded with the checkout.
 	neverOverwrite = "TF_PLUGIN_CACHE_MAY_BREAK_DEPENDENCY_LOCK_FILE=1"
@@ -26,10 +28,10 @@ const (
 // checksumMismatch matches init's error for a rejected package, wherever its lines wrap.
 var checksumMismatch = regexp.MustCompile(`match\s+any\s+of\s+the\s+checksums`)
 
-// A providerCache is a directory of provider packages that Units share. The tool does not guard it against concurrent
+// A Cache is a directory of provider packages that Units share. The tool does not guard it against concurrent
 // writes, so only one init at a time is given its path. An init that probably needs no download does not wait: it gets a
 // private directory with links to the complete packages, where a wrong guess costs a download and harms nothing.
-type providerCache struct {
+type Cache struct {
 	dir     string
 	mode    fs.FileMode
 	filling *semaphore.Weighted
@@ -41,15 +43,18 @@ type providerCache struct {
 	packages map[string]string
 }
 
-// providerCaches holds one cache per directory, because a Unit's env may name its own.
-type providerCaches struct {
+// Caches holds one cache per directory, because a Unit's env may name its own.
+type Caches struct {
 	fallback string
 	mu       sync.Mutex
-	byDir    map[string]*providerCache
+	byDir    map[string]*Cache
 }
 
-// of returns the cache that an environment selects, or nil if it shares none.
-func (c *providerCaches) of(env []string) *providerCache {
+// New returns the caches of a run. fallback is the directory for environments that name none, or "".
+func New(fallback string) *Caches { return &Caches{fallback: fallback, byDir: map[string]*Cache{}} }
+
+// For returns the cache that an environment selects, or nil if it shares none.
+func (c *Caches) For(env []string) *Cache {
 	dir, mode := c.fallback, fs.FileMode(privateDir)
 	if chosen, ok := driver.Lookup(env, cacheVariable); ok {
 		dir, mode = chosen, 0o755 // a later step of the job may archive it
@@ -61,31 +66,31 @@ func (c *providerCaches) of(env []string) *providerCache {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.byDir[dir] == nil {
-		c.byDir[dir] = &providerCache{dir: dir, mode: mode, filling: semaphore.NewWeighted(1), warm: map[string]bool{}}
+		c.byDir[dir] = &Cache{dir: dir, mode: mode, filling: semaphore.NewWeighted(1), warm: map[string]bool{}}
 	}
 	return c.byDir[dir]
 }
 
-// An installation is the init of one root module.
-type installation struct {
-	dir     string // the root module
-	dataDir string // its .terraform directory
-	id      string // equal for the same tool, module and commit
-	private string // a directory that no other Unit uses
-	// init runs the tool with additional environment variables.
-	init func(env []string) error
+// An Installation is the init of one root module.
+type Installation struct {
+	Dir     string // the root module
+	DataDir string // its .terraform directory
+	ID      string // equal for the same tool, module and commit
+	Private string // a directory that no other Unit uses
+	// Init runs the tool with additional environment variables.
+	Init func(env []string) error
 }
 
-// install runs an init with the cache, which may be nil.
-func (c *providerCache) install(ctx context.Context, in installation) error {
+// Install runs an init with the cache, which may be nil.
+func (c *Cache) Install(ctx context.Context, in Installation) error {
 	if c == nil {
-		return in.init(nil)
+		return in.Init(nil)
 	}
 	if err := os.MkdirAll(c.dir, c.mode); err != nil {
 		return &driver.Error{Op: "create the provider cache", Err: err}
 	}
-	lock := lockDigest(in.dir)
-	keys := []string{in.id, lock}
+	lock := lockDigest(in.Dir)
+	keys := []string{in.ID, lock}
 	packages, warm := c.lookup(keys)
 	if !warm {
 		if err := c.filling.Acquire(ctx, 1); err != nil {
@@ -100,26 +105,26 @@ func (c *providerCache) install(ctx context.Context, in installation) error {
 	if lock != "" {
 		// The tool checks an installed package against the lock file once, and a cached one three times. That takes a second each
 		// for a large provider.
-		linkPackages(filepath.Join(in.dataDir, "providers"), packages)
+		linkPackages(filepath.Join(in.DataDir, "providers"), packages)
 	}
 	if warm {
-		return initWithPrivateCache(in.private, packages, in.init)
+		return initWithPrivateCache(in.Private, packages, in.Init)
 	}
-	if err := in.init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
+	if err := in.Init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
 		return err
 	}
-	c.markWarm(append(keys, lockDigest(in.dir)))
+	c.markWarm(append(keys, lockDigest(in.Dir)))
 	return nil
 }
 
-func (c *providerCache) lookup(keys []string) (packages map[string]string, warm bool) {
+func (c *Cache) lookup(keys []string) (packages map[string]string, warm bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.packages, slices.ContainsFunc(keys, func(key string) bool { return c.warm[key] })
 }
 
 // markWarm records a successful init. The caller holds filling, so no package is being written.
-func (c *providerCache) markWarm(keys []string) {
+func (c *Cache) markWarm(keys []string) {
 	packages := map[string]string{}
 	names, _ := fs.Glob(os.DirFS(c.dir), "*/*/*/*/*") // host, namespace, type, version, platform
 	for _, name := range names {
@@ -134,6 +139,14 @@ func (c *providerCache) markWarm(keys []string) {
 	for _, key := range keys {
 		c.warm[key] = key != ""
 	}
+}
+
+// Rejected reports whether the output of a failed init says that the lock file has no checksum for a cached package.
+func Rejected(output string) bool { return checksumMismatch.MatchString(output) }
+
+// Bypass runs init with an empty cache in dir, so that it downloads its own packages.
+func Bypass(dir string, init func(env []string) error) error {
+	return initWithPrivateCache(dir, nil, init)
 }
 
 // initWithPrivateCache runs init with a new cache in dir that links to packages.
@@ -157,7 +170,7 @@ func linkPackages(dir string, packages map[string]string) {
 
 // lockDigest identifies the lock file in dir. It returns "" if there is none.
 func lockDigest(dir string) string {
-	data, err := os.ReadFile(filepath.Join(dir, lockFile))
+	data, err := os.ReadFile(filepath.Join(dir, tools.LockFile))
 	if err != nil {
 		return ""
 	}

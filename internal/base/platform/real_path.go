@@ -1,0 +1,19 @@
+package platform
+
+import "path/filepath"
+
+// RealPath cleans a path and resolves the symbolic links in its existing part.
+func RealPath(name string) string {
+	name = filepath.Clean(name)
+	below := ""
+	for dir := name; filepath.IsAbs(dir); dir = filepath.Dir(dir) {
+		if real, err := filepath.EvalSymlinks(dir); err == nil {
+			return filepath.Join(real, below)
+		}
+		below = filepath.Join(filepath.Base(dir), below)
+		if dir == filepath.Dir(dir) {
+			break
+		}
+	}
+	return name
+}
