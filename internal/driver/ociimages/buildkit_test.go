@@ -3,7 +3,10 @@
 package ociimages_test
 
 import (
+	"archive/tar"
 	"bytes"
+	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,13 +16,16 @@ import (
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // newBuildKit starts a BuildKit without any cache, as another machine would have it, and returns the environment in which buildx uses it.
-func newBuildKit(t *testing.T, name string) []string {
+func newBuildKit(t *testing.T, builder string) []string {
 	t.Helper()
 	client, buildx, daemon := hosttest.Tool(t, "docker"), hosttest.Tool(t, "docker-buildx"), hosttest.Tool(t, "buildkitd")
 	if os.Getuid() != 0 {
@@ -51,14 +57,14 @@ func newBuildKit(t *testing.T, name string) []string {
 	}
 	env := slices.Concat(driver.Environment(os.Environ()), []string{"DOCKER_CONFIG=" + config, "DOCKER_BUILDKIT=1", "PATH=" + filepath.Dir(client) + ":" + os.Getenv("PATH")})
 	for until := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
-		out, err := docker(env, "buildx", "create", "--use", "--name", name, "--driver", "remote", socket)
+		out, err := docker(env, "buildx", "create", "--use", "--name", builder, "--driver", "remote", socket)
 		if err == nil {
 			out, err = docker(env, "buildx", "inspect", "--bootstrap")
 		}
 		if err == nil && strings.Contains(out, "BuildKit") {
 			return env
 		}
-		_, _ = docker(env, "buildx", "rm", name)
+		_, _ = docker(env, "buildx", "rm", builder)
 		if time.Now().After(until) {
 			t.Fatalf("buildkitd does not answer: %v %s\n%s", err, out, log.String())
 		}
@@ -73,7 +79,12 @@ func TestBuildKitGivesTheSameImageOnAnotherMachine(t *testing.T) {
 		f, s := newFixture(t, nil), newServer(t, nil)
 		f.Options.Env = newBuildKit(t, machine)
 		f.writeRunningSource(buildMaker(t))
-		f.uris(f.with("{a: {type: registry, repository: " + s.Host + "/a}}"))
+		u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
+		u.SourceTime = time.Unix(1700000000, 0)
+		f.uris(u)
+		if got := newestFile(t, s.ref("a")); !got.Equal(u.SourceTime) {
+			t.Errorf("want the date of the commit, %s, as the newest in the image, got %s", u.SourceTime, got)
+		}
 		digests = append(digests, s.digest("a", authn.Anonymous))
 		if !strings.Contains(f.Log.String(), "with docker buildx") {
 			t.Errorf("want buildx to build:\n%s", f.Log)
@@ -81,5 +92,27 @@ func TestBuildKitGivesTheSameImageOnAnotherMachine(t *testing.T) {
 	}
 	if digests[0] == "" || digests[0] != digests[1] {
 		t.Errorf("want one digest, got %v", digests)
+	}
+}
+
+// newestFile returns the latest modification time in an image.
+func newestFile(t *testing.T, ref name.Reference) (newest time.Time) {
+	t.Helper()
+	image, err := remote.Image(ref)
+	if err != nil {
+		t.Fatal(err)
+	}
+	content := mutate.Extract(image)
+	defer func() { _ = content.Close() }()
+	for files := tar.NewReader(content); ; {
+		header, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			return newest
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		if header.ModTime.After(newest) {
+			newest = header.ModTime
+		}
 	}
 }
