@@ -75,10 +75,11 @@ func newBuildKit(t *testing.T, builder string) []string {
 func TestBuildKitGivesTheSameImageOnAnotherMachine(t *testing.T) {
 	t.Parallel()
 	var digests []string
+	program := buildMaker(t) // it contains the path of its temporary directory
 	for _, machine := range []string{"one", "another"} {
 		f, s := newFixture(t, nil), newServer(t, nil)
 		f.Options.Env = newBuildKit(t, machine)
-		f.writeRunningSource(buildMaker(t))
+		f.writeRunningSource(program)
 		u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
 		u.SourceTime = time.Unix(1700000000, 0)
 		f.uris(u)
