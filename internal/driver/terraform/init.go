@@ -51,7 +51,7 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 		return err
 	}
 	err := cache.Install(ctx, providercache.Installation{
-		Dir: c.dir, DataDir: c.dataDir(), Private: filepath.Join(c.unit.TempDir, "provider-links"), Init: init,
+		Dir: c.dir, Private: filepath.Join(c.unit.TempDir, "provider-links"), Init: init,
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	})
 	if err != nil && cache != nil && ctx.Err() == nil && providercache.Rejected(output.String()) {

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"golang.org/x/mod/sumdb/dirhash"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -55,11 +54,6 @@ func TestCachedProviderIsNeverRewritten(t *testing.T) {
 	version, platform := filepath.Base(filepath.Dir(packages[0])), filepath.Base(packages[0])
 	mirror := newFixture(t, map[string]string{fmt.Sprintf("%s/terraform-provider-null_%s_%s.zip", provider, version, platform): archive.String()})
 	foreign := fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [\"zh:%x\"]\n}\n", provider, version, sha256.Sum256(archive.Bytes()))
-	unpacked, err := dirhash.HashDir(packages[0], "", dirhash.Hash1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	native := fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [%q]\n}\n", provider, version, unpacked)
 
 	withEachTool(t, func(t *testing.T, tool string) {
 		cache := t.TempDir()
@@ -67,14 +61,10 @@ func TestCachedProviderIsNeverRewritten(t *testing.T) {
 			o.Tool, o.PluginCacheDir, o.Env = tool, cache, append(o.Env, mirrorSetting(t, mirror.Module))
 		})
 		var first os.FileInfo
-		for i, lock := range []string{foreign, foreign, "# lists no provider\n", native} {
+		for i, lock := range []string{foreign, foreign, "# lists no provider\n"} {
 			f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("null"), ".terraform.lock.hcl": lock})
 			if _, err := d.Plan(t.Context(), f.with(plainSpec)); err != nil {
 				t.Fatalf("Unit %d: %v", i, err)
-			}
-			// Only a package that the lock file accepts may be used as it is.
-			if linked := strings.Contains(f.Log.String(), "Using previously-installed"); linked != (lock == native) {
-				t.Errorf("Unit %d: want the cached package linked only if its checksum matches, got:\n%s", i, f.Log)
 			}
 			programs, _ := filepath.Glob(filepath.Join(cache, provider, version, platform, "terraform-provider-*"))
 			if len(programs) != 1 {

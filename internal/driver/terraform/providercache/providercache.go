@@ -74,7 +74,6 @@ func (c *Caches) For(env []string) *Cache {
 // An Installation is the init of one root module.
 type Installation struct {
 	Dir     string // the root module
-	DataDir string // its .terraform directory
 	ID      string // equal for the same tool, module and commit
 	Private string // a directory that no other Unit uses
 	// Init runs the tool with additional environment variables.
@@ -89,27 +88,18 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	if err := os.MkdirAll(c.dir, c.mode); err != nil {
 		return &driver.Error{Op: "create the provider cache", Err: err}
 	}
-	lock := lockDigest(in.Dir)
-	keys := []string{in.ID, lock}
-	packages, warm := c.lookup(keys)
-	if !warm {
-		if err := c.filling.Acquire(ctx, 1); err != nil {
-			return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
-		}
-		if packages, warm = c.lookup(keys); warm {
-			c.filling.Release(1)
-		} else {
-			defer c.filling.Release(1)
-		}
-	}
-	if lock != "" {
-		// The tool checks an installed package against the lock file once, and a cached one three times. That takes a second each
-		// for a large provider.
-		linkPackages(filepath.Join(in.DataDir, "providers"), packages)
-	}
-	if warm {
+	keys := []string{in.ID, lockDigest(in.Dir)}
+	if packages, warm := c.lookup(keys); warm {
 		return initWithPrivateCache(in.Private, packages, in.Init)
 	}
+	if err := c.filling.Acquire(ctx, 1); err != nil {
+		return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
+	}
+	if packages, warm := c.lookup(keys); warm {
+		c.filling.Release(1)
+		return initWithPrivateCache(in.Private, packages, in.Init)
+	}
+	defer c.filling.Release(1)
 	if err := in.Init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
 		return err
 	}
@@ -154,18 +144,13 @@ func initWithPrivateCache(dir string, packages map[string]string, init func(env 
 	if err := os.MkdirAll(dir, privateDir); err != nil {
 		return &driver.Error{Op: "create the provider cache", Err: err}
 	}
-	linkPackages(dir, packages)
-	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
-}
-
-// linkPackages ignores errors, because init installs a package that has no link.
-func linkPackages(dir string, packages map[string]string) {
 	for name, target := range packages {
 		link := filepath.Join(dir, name)
 		if os.MkdirAll(filepath.Dir(link), privateDir) == nil {
-			_ = os.Symlink(target, link)
+			_ = os.Symlink(target, link) // without the link, init downloads the package
 		}
 	}
+	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
 }
 
 // lockDigest identifies the lock file in dir. It returns "" if there is none.
