@@ -83,6 +83,24 @@ func TestCachedProviderIsNeverRewritten(t *testing.T) {
 	})
 }
 
+func TestUnpackedMirrorServesEveryUnit(t *testing.T) {
+	t.Parallel()
+	withEachTool(t, func(t *testing.T, tool string) {
+		d := newDriver(t, func(o *terraform.Options) {
+			o.Tool, o.PluginCacheDir, o.Env = tool, t.TempDir(), append(o.Env, mirrorSetting(t, providerMirror(t)))
+		})
+		for i := range 2 {
+			f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("null")})
+			if _, err := d.Plan(t.Context(), f.with(plainSpec)); err != nil {
+				t.Fatal(err)
+			}
+			if log := f.Log.String(); !strings.Contains(log, "- Installed ") {
+				t.Errorf("Unit %d: want the provider from the mirror, got:\n%s", i, log)
+			}
+		}
+	})
+}
+
 func TestPlanRefreshes(t *testing.T) {
 	t.Parallel()
 	live := filepath.Join(t.TempDir(), "live")

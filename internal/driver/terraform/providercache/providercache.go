@@ -119,7 +119,9 @@ func (c *Cache) markWarm(keys []string) {
 	names, _ := fs.Glob(os.DirFS(c.dir), "*/*/*/*/*") // host, namespace, type, version, platform
 	for _, name := range names {
 		path := filepath.Join(c.dir, name)
-		if info, err := os.Stat(path); err == nil && info.IsDir() {
+		// A link leads to an unpacked mirror. The tool hashes a package from there twice and a cached one three times, which takes
+		// a second each for a large provider.
+		if info, err := os.Lstat(path); err == nil && info.IsDir() {
 			packages[name] = path
 		}
 	}
