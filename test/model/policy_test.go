@@ -90,7 +90,7 @@ func operations(w *world, old engine.ApplyRequest, good string) map[string][]com
 		"ConfirmRecovery":    {query((*E).ConfirmRecovery, engine.ConfirmRecoveryRequest{Target: dev, Unit: "net"})},
 		// These neither publish nor open a driver session.
 		"CheckCandidate": nil, "EnvironmentBehind": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
-		"Close": nil, "Complete": nil, "Redact": nil,
+		"Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil,
 	}
 }
 
