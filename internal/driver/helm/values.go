@@ -35,8 +35,8 @@ func (o *operation) loadValues(ctx context.Context) (values, error) {
 		}
 	}
 	if o.spec.Values != nil {
-		inline, err := chartloader.LoadValues(bytes.NewReader(document.EncodeYAML(o.spec.Values)))
-		if err != nil {
+		var inline tree // not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers
+		if err := json.Unmarshal(document.CanonicalJSON(o.spec.Values), &inline); err != nil {
 			return v, driver.Invalid("/values", err.Error(), "")
 		}
 		v.tree, v.unknown = chartloader.MergeMaps(v.tree, inline), expression.Placeholders(o.spec.Values)

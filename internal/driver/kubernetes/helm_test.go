@@ -35,6 +35,17 @@ func TestValuesFilesAndCapabilities(t *testing.T) {
 	}
 }
 
+func TestStringValuesStayStrings(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"Chart.yaml": chartFile("shop", ""), "templates/a.yaml": oneLine("ConfigMap", "a") + "# {{ toJson .Values.v }}"}
+	const want = `["012345678901","3451e27","y","0o17","🚀",3]`
+	payload, err := render(t, files, helmUnit+"values: {v: "+want+"}}")
+	check(t, err)
+	if got := string(payload.Files[manifestFile]); !strings.Contains(got, want) {
+		t.Errorf("want %s, got:\n%s", want, got)
+	}
+}
+
 func TestLocalDependencies(t *testing.T) {
 	t.Parallel()
 	for dependency, want := range map[string]string{

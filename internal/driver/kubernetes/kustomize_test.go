@@ -26,6 +26,7 @@ func TestKustomizeOverrides(t *testing.T) {
 		"images: [{name: web, newName: 'host:5000/web'}]":            "image: host:5000/web:1\n",
 
 		"patches: [{patch: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {mode: '010'}}}]": `mode: "010"`,
+		"patches: [{patch: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {mode: 🚀}}}]":     `mode: "\U0001F680"`,
 		"patches: [{target: {kind: Deployment}, patch: [{op: add, path: /spec/replicas, value: 3}]}]":            "replicas: 3\n",
 		"patches: [{target: {name: web}, patch: '- {op: add, path: /spec/replicas, value: 4}'}]":                 "replicas: 4\n",
 	} {

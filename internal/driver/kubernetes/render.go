@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -81,7 +82,7 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	request := &chart.Request{Root: root, Dir: dir, Release: how.ReleaseName, Namespace: how.Namespace,
 		ValuesFiles: how.ValuesFiles, KubeVersion: how.KubeVersion, APIVersions: how.APIVersions, Charts: map[chart.Dependency][]byte{}}
 	if how.Values != nil {
-		request.Values = document.EncodeYAML(how.Values)
+		request.Values = document.CanonicalJSON(how.Values)
 	}
 	op := "render the chart " + spec.Source.Path
 	out := rendered{version: chart.Version + "+sdk"}
@@ -120,7 +121,12 @@ func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, sp
 		return rendered{}, err
 	}
 	op := "build the kustomization " + spec.Source.Path
-	request := &kustomize.Request{Root: root, Dir: dir, Overrides: document.CanonicalJSON(document.From(spec.Materialize))}
+	// kustomize reads JSON with a YAML parser, which refuses the surrogate pairs of canonical JSON.
+	overrides, err := json.Marshal(document.From(spec.Materialize).Any())
+	if err != nil {
+		return rendered{}, err
+	}
+	request := &kustomize.Request{Root: root, Dir: dir, Overrides: overrides}
 	response, err := d.runChild(ctx, r, op, renderRequest{Kustomize: request})
 	if err != nil {
 		return rendered{}, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
+	"sigs.k8s.io/yaml"
 )
 
 // What hack/helm-charts.sh gives: the command of Version, and directories with charts to compare the two with.
@@ -72,6 +73,9 @@ func TestChartsAsHelm(t *testing.T) {
 				if err := os.WriteFile(file, txtar.Format(archive), 0o644); err != nil {
 					t.Fatal(err)
 				}
+			}
+			if values, err = yaml.YAMLToJSON(values); err != nil {
+				t.Fatal(err)
 			}
 			got, err := Render(t.Context(), Request{Dir: dir, Release: "shop", Namespace: "front", Values: values})
 			if err != nil {

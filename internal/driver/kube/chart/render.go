@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -36,7 +37,7 @@ type Request struct {
 	// Root and Dir are the absolute directories of the repository and the chart, without symbolic links.
 	Root, Dir          string
 	Release, Namespace string
-	// Values are those given for the chart, as YAML.
+	// Values are those given for the chart, as a JSON object, or empty.
 	Values []byte
 	// ValuesFiles are relative to Dir. Later files and Values take precedence.
 	ValuesFiles []string
@@ -135,7 +136,11 @@ func (r Request) values() (common.Values, error) {
 		}
 		merged = chartloader.MergeMaps(merged, values)
 	}
-	inline, err := chartloader.LoadValues(bytes.NewReader(r.Values))
+	if len(r.Values) == 0 {
+		return merged, nil
+	}
+	var inline map[string]any
+	err := json.Unmarshal(r.Values, &inline)
 	return chartloader.MergeMaps(merged, inline), err
 }
 
