@@ -13,6 +13,6 @@ func (e *Engine) PlanWorktree(ctx context.Context, r PlanRequest) (Outcome, erro
 		return Outcome{}, err
 	}
 	r.SourceRevision = commit.Revision()
-	e.emit(report.PlanningWorktree{Revision: r.SourceRevision})
+	e.emit(report.Notef("LOCAL", "planning the working tree, shown as revision %s", report.Abbreviate(r.SourceRevision)))
 	return e.Plan(ctx, r)
 }

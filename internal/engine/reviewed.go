@@ -24,6 +24,10 @@ func (co *Checkout) Reviewed(ctx context.Context, r Review) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("the commit under review: %w", err)
 	}
+	subject := "the commit " + report.Abbreviate(head)
+	if r.PullRequest != 0 {
+		subject = fmt.Sprintf("the head %s of pull request #%d", report.Abbreviate(head), r.PullRequest)
+	}
 	if r.Merge != "" && r.Merge != r.Head {
 		merge, err := co.store.Resolve(ctx, r.Merge)
 		if ctx.Err() != nil {
@@ -35,11 +39,11 @@ func (co *Checkout) Reviewed(ctx context.Context, r Review) (string, error) {
 				return "", err
 			}
 			if slices.Contains(at.Parents(), head) {
-				co.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head, Merge: merge})
+				co.emit(report.Notef("REVIEW", "%s, merged by %s", subject, report.Abbreviate(merge)))
 				return merge, nil
 			}
 		}
 	}
-	co.emit(report.PlanningReview{PullRequest: r.PullRequest, Head: head})
+	co.emit(report.Note{Word: "REVIEW", Text: subject})
 	return head, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -34,15 +35,15 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (Outcome, e
 	run := report.Run{Operation: "validate", Problems: found.Problems, Result: report.RunClean}
 	for _, group := range report.GroupProblems(found.Problems) {
 		if group.First.Severity != report.Error {
-			e.emit(group)
+			e.emit(group.Note())
 			continue
 		}
-		e.emit(report.DocumentInvalid{Problems: group})
+		e.emit(report.Notef("INVALID", "%s", group))
 		run.Result = report.RunFailed
 	}
 	if run.Result == report.RunFailed {
 		return Outcome{Run: run}, &InvalidError{Count: found.Errors}
 	}
-	e.emit(report.DocumentsValid{Documents: found.Documents, Environments: found.Environments})
+	e.emit(report.Notef("VALID", "%s across %s", wording.Count(found.Documents, "document"), wording.Count(found.Environments, "environment")))
 	return Outcome{Run: run}, nil
 }

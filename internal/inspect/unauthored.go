@@ -95,7 +95,7 @@ func (r *Reader) wasAuthored(ctx context.Context, revision, dir, name string) bo
 func (r *Reader) ReportUnauthored(results []report.UnitResult) {
 	for _, result := range results {
 		if result.DeleteWith != "" {
-			r.Emit(report.UnitUnauthored{Result: result})
+			r.Emit(report.Notef("STAYS", "%s: %s", result.Unit, result.Unauthored()))
 		}
 	}
 }

@@ -2,7 +2,10 @@
 // Its subpackages console, markdown and export render them.
 package report
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // A Sink receives events in order, from one goroutine at a time (see Serial), and must not block for long.
 type Sink interface {
@@ -113,6 +116,14 @@ type Problem struct {
 
 // Note is one status line of the log.
 type Note struct{ Word, Text string }
+
+// Notef returns a Note with a formatted text.
+func Notef(word, format string, arguments ...any) Note {
+	return Note{Word: word, Text: fmt.Sprintf(format, arguments...)}
+}
+
+// Problem returns the note as a finding for a run's report.
+func (n Note) Problem(severity Severity) Problem { return Problem{Severity: severity, Message: n.Text} }
 
 // RunFinished closes a run.
 type RunFinished struct{ Run Run }

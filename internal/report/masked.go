@@ -35,8 +35,6 @@ func Masked(e Event, hide func(string) string) Event {
 		return e
 	case Problem:
 		return maskedProblem(e, hide)
-	case LogEvent: // render it first, because redaction works on text
-		return Masked(e.note(), hide)
 	case Note:
 		e.Text = hide(e.Text)
 		return e

@@ -117,9 +117,8 @@ func (g ProblemGroup) String() string {
 	return strings.Join(lines, "\n")
 }
 
-func (ProblemGroup) event() {}
-
-func (g ProblemGroup) note() Note {
+// Note returns the log line of the group.
+func (g ProblemGroup) Note() Note {
 	return Note{Word: g.First.Severity.Word(), Text: g.String()}
 }
 

@@ -46,10 +46,11 @@ func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) 
 		return resultOf(e.Plan(ctx, c.PlanRequest))
 	}
 	c.Static = true
-	event := report.DriversDisabled{Reason: c.Untrusted.Reason}
-	sink.Event(event)
+	note := report.Notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers on untrusted code, set allow-fork-plans",
+		c.Untrusted.Reason)
+	sink.Event(note)
 	outcome, err := e.Plan(ctx, c.PlanRequest)
-	outcome.Run.Problems = append(outcome.Run.Problems, report.ProblemOf(report.Notice, event))
+	outcome.Run.Problems = append(outcome.Run.Problems, note.Problem(report.Notice))
 	return resultOf(outcome, err)
 }
 

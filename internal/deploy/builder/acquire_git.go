@@ -156,7 +156,7 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if g.same && g.at != revision {
 		was = ", which was at " + report.Abbreviate(g.at)
 	}
-	g.Emit(report.TemplateRead{Name: t.Name, Source: shown, Revision: g.from.Get("revision").Str(), Change: was})
+	g.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
 	return nil
 }
 

@@ -245,6 +245,6 @@ func admit(file string, n *document.Node, data []byte) (requested, error) {
 // reportSkipped logs the files of a directory that are not documents.
 func (r *Reader) reportSkipped(dir string, skipped []string) {
 	if text := validation.Skipped(dir, skipped); text != "" {
-		r.Emit(report.FilesSkipped{Directory: dir, Finding: text})
+		r.Emit(report.Notef("SKIP", "%s: %s", dir, text))
 	}
 }

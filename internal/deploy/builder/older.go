@@ -80,7 +80,7 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 		return stale
 	}
 	g.Older.checked, g.Older.Than = true, stale.Theirs
-	g.Emit(g.olderEvent())
+	g.Emit(g.olderNote())
 	return nil
 }
 
@@ -89,11 +89,12 @@ func (g *Guards) Warnings() []report.Problem {
 	if g.Older.Than == "" {
 		return nil
 	}
-	return []report.Problem{report.ProblemOf(report.Warning, g.olderEvent())}
+	return []report.Problem{g.olderNote().Problem(report.Warning)}
 }
 
-func (g *Guards) olderEvent() report.OlderApplied {
-	return report.OlderApplied{Revision: g.Documents.Revision, Newer: g.Older.Than, Reason: g.Older.Why}
+func (g *Guards) olderNote() report.Note {
+	return report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
+		report.Abbreviate(g.Documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than))
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.

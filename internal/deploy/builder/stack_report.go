@@ -1,6 +1,10 @@
 package builder
 
 import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -12,12 +16,9 @@ func (b *Builder) reportTemplates(projection *desired.Projection) {
 	}
 	b.templateNotices = []report.Problem{}
 	for _, c := range projection.TemplateChanges() {
-		event := report.TemplateChanged{Template: c.Template, Content: c.Content}
-		for _, s := range c.Stacks {
-			event.Stacks = append(event.Stacks, report.AffectedStack{Name: s.Name, Units: s.Units, Selected: s.Asked})
-		}
-		b.Emit(event)
-		notice := report.ProblemOf(report.Notice, event)
+		note := templateNote(c)
+		b.Emit(note)
+		notice := note.Problem(report.Notice)
 		notice.Position.File = c.Where()
 		b.templateNotices = append(b.templateNotices, notice)
 	}
@@ -25,3 +26,20 @@ func (b *Builder) reportTemplates(projection *desired.Projection) {
 
 // TemplateNotices returns the effects of changed templates, for the run's report.
 func (b *Builder) TemplateNotices() []report.Problem { return b.templateNotices }
+
+// templateNote lists the Stacks whose Units a changed template runs again.
+func templateNote(c desired.TemplateChange) report.Note {
+	change, units := "has a new source commit", 0
+	if c.Content {
+		change = "changes"
+	}
+	stacks := make([]string, len(c.Stacks))
+	for i, s := range c.Stacks {
+		units += s.Units
+		if stacks[i] = fmt.Sprintf("%s (%d)", s.Name, s.Units); !s.Asked {
+			stacks[i] = fmt.Sprintf("%s (%d, not among the documents)", s.Name, s.Units)
+		}
+	}
+	return report.Notef("STACKS", "the template %s %s: %s of %s run again: %s", c.Template, change, wording.Count(units, "Unit"),
+		wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", "))
+}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -36,7 +37,8 @@ func (g *Guards) WarnUncommitted(ctx context.Context) {
 		}
 	}
 	if len(changed) > 0 {
-		g.Emit(report.WorktreeIgnored{Files: changed, Revision: head.Revision()})
+		g.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead",
+			wording.Some(changed, 5), report.Abbreviate(head.Revision())))
 	}
 }
 

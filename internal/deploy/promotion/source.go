@@ -113,7 +113,8 @@ func (r Reader) Pin(ctx context.Context, repository *environment.Repository, fro
 		return nil, unclean
 	}
 	s.Observed = proof
-	r.Emit(report.SourceProven{Desired: s.Desired.Revision(), Observed: proof.Revision(), Ref: refs.Observed})
+	r.Emit(report.Notef("OBSERVED", "%s was clean at %s of %s",
+		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(proof.Revision()), refs.Observed))
 	return s, nil
 }
 

@@ -138,7 +138,14 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 		if err != nil {
 			return fmt.Errorf("remove the candidate branch %s: %w", c.Ref, err)
 		}
-		p.Emit(report.CandidateRemoved{Ref: c.Ref, Merged: c.Standing == Merged, Outdated: c.Standing == Outdated, Successor: p.proposed})
+		why := p.proposed + " supersedes it"
+		switch c.Standing {
+		case Merged:
+			why = "it is merged"
+		case Outdated:
+			why = "it was proposed again on the current state"
+		}
+		p.Emit(report.Notef("REMOVED", "%s, as %s", c.Ref, why))
 	}
 	return nil
 }

@@ -140,7 +140,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 }
 
 func (p *Publisher) emitMoved(view *environment.View) {
-	p.Emit(report.PublishRetried{Ref: view.Refs.Desired})
+	p.Emit(report.Notef("RETRY", "%s moved; building the desired state again on its new head", view.Refs.Desired))
 }
 
 // propose publishes a change as a candidate. A missing desired branch is created first, because a pull request needs a base.
@@ -197,7 +197,8 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 		return err
 	}
 	if len(result.Commits) > 0 {
-		p.Emit(report.BranchInitialized{Ref: view.Refs.Desired, Revision: result.After.Revision()})
+		p.Emit(report.Notef("INIT", "%s now exists, empty, at %s: the base of pull requests",
+			view.Refs.Desired, report.Abbreviate(result.After.Revision())))
 	}
 	return view.Refresh(ctx, result.After)
 }
@@ -238,7 +239,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			}
 			return Publication{}, err
 		}
-		p.Emit(report.CandidatePublished{Ref: ref, Revision: revision, Subject: commit.Subject()})
+		p.Emit(report.Notef("CANDIDATE", "%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
 	} else {
 		candidate := []environment.RoleRef{{Environment: view.Environment, Role: resource.CandidateRole, Ref: ref}}
 		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
@@ -252,7 +253,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			return Publication{}, err
 		}
 		revision = existing.Revision()
-		p.Emit(report.CandidatePublished{Ref: ref, Revision: revision, Subject: commit.Subject(), Existed: true})
+		p.Emit(report.Notef("KEEP", "%s proposes exactly this already, at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
 	}
 	p.proposed = ref
 	publication := Publication{Revision: revision, TargetRef: view.Refs.Desired, CandidateRef: ref, Units: c.Units}

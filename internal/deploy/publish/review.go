@@ -47,14 +47,14 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 			p.Emit(report.Problem{Severity: report.Warning,
 				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix})
 		case address != "" && created:
-			p.Emit(report.PullRequestOpen{URL: address})
+			p.Emit(report.Notef("REVIEW", "opened %s", address))
 			return statusCreated, address
 		case address != "":
-			p.Emit(report.PullRequestOpen{URL: address, Existed: true})
+			p.Emit(report.Notef("REVIEW", "is open at %s", address))
 			return statusExisting, address
 		}
 	}
-	p.Emit(report.PullRequestNeeded{Instructions: reviewHint(p.Environments.Store.Remote.URL(), pr)})
+	p.Emit(report.Notef("REVIEW", "%s", reviewHint(p.Environments.Store.Remote.URL(), pr)))
 	return statusManual, ""
 }
 

@@ -79,7 +79,10 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, waited bool, err error) {
 	if s.Leases == nil {
 		f, waited, err := locallock.Acquire(ctx, e.LockDir, locallock.Name(e.Root, s.Environment, t.Unit.Name),
-			func() { e.Emit(report.WaitingForLock{Unit: t.Unit.Name}) })
+			func() {
+				e.Emit(report.Notef("LOCKED", "%s: waiting for another local run in this clone, or for a tool that outlived a killed run",
+					t.Unit.Name))
+			})
 		return &Lock{file: f}, waited, err
 	}
 	h = &Lock{}
@@ -145,7 +148,8 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 			}
 			ours, err := e.Leases.IsOurs(ctx, desired, held)
 			if ours {
-				e.Emit(report.LeaseTakenOver{Unit: held.QualifiedName, Owner: held.Owner})
+				e.Emit(report.Notef("RECOVERED", "%s: the lease of %s, a workflow run that has ended and whose grace period has passed",
+					held.QualifiedName, held.Owner))
 			}
 			return ours, err
 		},

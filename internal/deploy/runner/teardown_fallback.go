@@ -41,7 +41,8 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 		result.Err += "\nThe source of " + report.Abbreviate(t.Fallback.Source().Revision) + " was not tried: " + why
 		return t, false
 	}
-	w.executor.Emit(report.TeardownRetried{Unit: t.Unit.Name, Pinned: t.Unit.Source().Revision, Fallback: t.Fallback.Source().Revision})
+	w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed with the source of %s and is retried with the source of %s",
+		t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Fallback.Source().Revision)))
 	again := t
 	again.Unit, again.Reason = t.Fallback, "marked for deletion; with the fallback source"
 	return again, true

@@ -29,7 +29,7 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 	case len(changed) > 0 && !drift.Drifted:
 		result.Outcome, result.Changes, result.PlanText = report.Drifted, driver.Changes{Outputs: len(changed), OutputNames: changed}, text
 		for line := range strings.Lines(text) {
-			w.executor.Emit(report.DiffLine{Text: strings.TrimRight(line, "\n")})
+			w.executor.Emit(report.Notef("|", "%s", strings.TrimRight(line, "\n")))
 		}
 		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
 	case drift.Drifted:

@@ -180,13 +180,13 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 		return
 	}
 	if err := svc.releaseDeleted(ctx, view); err != nil {
-		svc.Report.Emit(report.CleanupFailed{Task: report.ReleaseHold, Cause: err})
+		svc.Report.CleanupFailed("remove deleted Units from the hold", err)
 	}
 	if err := svc.Publisher.Tidy(ctx, view); err != nil {
-		svc.Report.Emit(report.CleanupFailed{Task: report.RemoveCandidates, Cause: err})
+		svc.Report.CleanupFailed("remove merged and outdated candidates", err)
 	}
 	if err := svc.Environments.TidyPins(ctx, view); err != nil {
-		svc.Report.Emit(report.CleanupFailed{Task: report.UpdatePins, Cause: err})
+		svc.Report.CleanupFailed("update the pins of source commits", err)
 	}
 }
 
@@ -194,6 +194,6 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
 	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		svc.Report.Emit(report.LineageRead{Lineage: run.Lineage})
+		svc.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -163,14 +164,21 @@ func (c *Chain) LevelText(units []string) string {
 }
 
 // Status returns the progress of the chain, judged by the Units that still wait.
-func (c *Chain) Status(blocks resource.TransitionBlocks) report.ChainProgress {
-	p := report.ChainProgress{Merge: c.Merge.Revision(), Levels: len(c.Approval.Levels), Done: len(c.Approval.Levels), Protected: c.Refused}
+func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
+	levels := len(c.Approval.Levels)
+	done := levels
+	var waiting []string
 	for _, name := range blocks.Units() {
 		if level := c.Approval.LevelOf([]string{name}); level > 0 {
-			p.Done, p.Waiting = min(p.Done, level-1), append(p.Waiting, name)
+			done, waiting = min(done, level-1), append(waiting, name)
 		}
 	}
-	return p
+	follow := "without another review"
+	if c.Refused {
+		follow = "as pull requests with the proof of their approval"
+	}
+	return report.Notef("CHAIN", "%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
+		done, levels, report.Abbreviate(c.Merge.Revision()), wording.List(waiting), follow)
 }
 
 // advanceChain records the result of pushing a level directly. If the branch is protected, the rest is proposed instead.
@@ -178,11 +186,13 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 	switch {
 	case protected(err):
 		a.Chain.Refused = true
-		a.Emit(report.BranchProtected{Ref: view.Refs.Desired, Level: a.Chain.LevelText(c.ChangedUnits()), Cause: err})
+		a.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
+			view.Refs.Desired, err, a.Chain.LevelText(c.ChangedUnits())))
 		return nil
 	case p.Revision != "":
 		a.Chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
-		a.Emit(report.LevelPublished{Level: a.Chain.LevelText(p.Units), Merge: a.Chain.Merge.Revision(), Units: p.Units})
+		a.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
+			a.Chain.LevelText(p.Units), report.Abbreviate(a.Chain.Merge.Revision()), wording.List(p.Units)))
 	}
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -19,7 +20,7 @@ func (svc *Service) LiftHold(ctx context.Context, view *environment.View) error 
 	if err := holds.Lift(ctx, svc.Environments.Store, hold); err != nil {
 		return err
 	}
-	svc.Report.Emit(report.HoldLifted{Environment: view.Environment, Reason: hold.Reason})
+	svc.Report.Emit(report.Notef("LIFTED", "the hold on %s (%s)", view.Environment, hold.Reason))
 	view.Hold = nil
 	return nil
 }
@@ -42,5 +43,7 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 		slices.ContainsFunc(view.Hold.Units, func(name string) bool { return !a.Documents.Given[name] }) {
 		return nil
 	}
-	return []report.Problem{a.svc.Report.Problem(report.Notice, report.HoldRemains{Environment: view.Environment, Units: view.Hold.Units})}
+	note := report.Notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
+		"to lift it: gitopsctr lift-hold --environment %s (the operation lift-hold)", wording.Some(view.Hold.Units, 5), view.Environment)
+	return []report.Problem{a.svc.Report.Problem(report.Notice, note)}
 }

@@ -41,7 +41,7 @@ func (a *Applier) reportLocked() {
 	for _, name := range slices.Sorted(maps.Keys(a.Locked)) {
 		if !a.loggedLocks[name] {
 			a.loggedLocks[name] = true
-			a.Emit(report.ChangeLocked{Unit: name, Holder: a.Locked[name].Reason})
+			a.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, a.Locked[name].Reason))
 		}
 	}
 }

@@ -49,7 +49,9 @@ func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *A
 		problems = append(problems, problem)
 	}
 	if policy.ByPromotion() && a != nil && a.StacksOnly {
-		problems = append(problems, svc.Report.Problem(report.Notice, report.ChangesByPromotion{Environment: s.Environment}))
+		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
+			s.Environment)
+		problems = append(problems, svc.Report.Problem(report.Notice, note))
 	}
 	return problems, nil
 }

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -98,9 +99,7 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		a.svc.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d), Position: position(d)})
 	}
 	for _, d := range c.Decisions {
-		for _, r := range d.Fallbacks {
-			a.svc.Report.Emit(report.FallbackUsed{Unit: d.Unit, At: r.At, Reference: r.String()})
-		}
+		a.svc.Report.Fallbacks(d)
 	}
 }
 
@@ -111,7 +110,7 @@ func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate
 		a.Emit(DryRunEvent(c, a.Scope))
 	case a.Chain != nil: // its progress is reported instead
 	case view.Gated() && len(c.Waiting()) > 0:
-		a.Emit(report.ProposalDeferred{Ref: view.Refs.Desired})
+		a.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:
 		a.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
 	}
@@ -124,11 +123,19 @@ func (a *Applier) Findings() []report.Problem {
 
 // DryRunEvent describes what publishing a candidate would change.
 func DryRunEvent(c *desired.Candidate, s *environment.Scope) report.Event {
-	event := report.WouldPublish{Ref: s.Refs.Desired, Changes: len(c.Edits()) > 0}
+	if len(c.Edits()) == 0 {
+		return report.Notef("DRY", "%s would not change", s.Refs.Desired)
+	}
+	var units []string
 	for _, d := range c.Decisions {
-		if d.Changed || d.Disposition == desired.Marked {
-			event.Units = append(event.Units, report.UnitEdit{Unit: d.Unit, Marked: d.Disposition == desired.Marked, Causes: d.Causes})
+		switch {
+		case d.Disposition == desired.Marked:
+			units = append(units, d.Unit+" (marked for deletion)")
+		case d.Changed && len(d.Causes) > 0:
+			units = append(units, d.Unit+" ("+strings.Join(d.Causes, ", ")+")")
+		case d.Changed:
+			units = append(units, d.Unit)
 		}
 	}
-	return event
+	return report.Notef("DRY", "%s would change: %s", s.Refs.Desired, cmp.Or(strings.Join(units, "; "), "metadata only"))
 }

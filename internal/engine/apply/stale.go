@@ -24,9 +24,9 @@ func Declined(err error) report.Result {
 // Stop records in a run why its documents were declined.
 func (svc *Service) Stop(run *report.Run, cause error) {
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.DocumentsHeld{Cause: cause}))
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", cause)))
 	} else {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.SourceStale{Cause: cause}))
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.Notef("STALE", "%s", cause)))
 	}
 }
 

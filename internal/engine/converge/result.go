@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -144,7 +145,8 @@ func (res result) emit(units []report.UnitResult) {
 	res.svc.Report.PinnedInputs(state, units)
 	res.svc.Inspect.ReportInvalid(units)
 	if len(res.ledger.restamped) > 0 {
-		res.svc.Report.Emit(report.UnitsRestamped{Units: res.ledger.restamped})
+		res.svc.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",
+			wording.Count(len(res.ledger.restamped), "Unit"), wording.List(res.ledger.restamped)))
 	}
 }
 
@@ -158,6 +160,6 @@ func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult)
 		clean[u.Unit] = u.State == report.Clean
 	}
 	if err := res.svc.Drivers.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
-		res.svc.Report.Emit(report.CleanupFailed{Task: report.CheckIdleLeases, Cause: err})
+		res.svc.Report.CleanupFailed("check the leases of clean Units", err)
 	}
 }

@@ -110,7 +110,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 	}
 	err := s.resumeChain(ctx)
 	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
-		s.note(report.Warning, report.ApprovalNeeded{Ref: s.view.Refs.Desired, Cause: uncovered})
+		s.noteUncovered(uncovered)
 		return nil
 	}
 	return err
@@ -208,12 +208,12 @@ func (s *source) refused(ctx context.Context, err error) error {
 	}
 	if newer, ok := errors.AsType[*builder.SupersededError](err); ok {
 		s.mode, s.candidate = superseded, nil
-		s.apply.Report.Emit(report.SourceStale{Cause: newer})
+		s.apply.Report.Emit(report.Notef("STALE", "%s", newer))
 		return nil
 	}
 	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
 		s.applier.Chain.Over = true
-		s.note(report.Warning, report.ApprovalNeeded{Ref: s.view.Refs.Desired, Cause: uncovered})
+		s.noteUncovered(uncovered)
 		return nil
 	}
 	if errors.Is(err, errPostponed) {
@@ -222,25 +222,32 @@ func (s *source) refused(ctx context.Context, err error) error {
 	return err
 }
 
-// note emits an event and keeps it for the run's report.
-func (s *source) note(severity report.Severity, event report.LogEvent) {
-	s.problems = append(s.problems, s.apply.Report.Problem(severity, event))
+// note logs a note and keeps it for the run's report.
+func (s *source) note(severity report.Severity, note report.Note) {
+	s.problems = append(s.problems, s.apply.Report.Problem(severity, note))
+}
+
+// noteUncovered reports that an approved chain cannot continue without another review.
+func (s *source) noteUncovered(cause error) {
+	s.note(report.Warning, report.Notef("CHAIN", "the follow-up change on %s needs an approval of its own: %s", s.view.Refs.Desired, cause))
 }
 
 // report adds the source's findings to a run.
 func (s *source) report(run *report.Run) {
 	if s.held != nil {
-		s.note(report.Warning, report.DocumentsHeld{Cause: s.held})
+		s.note(report.Warning, report.Notef("HELD", "%s", s.held))
 		if run.Result == report.RunClean {
 			run.Result = report.RunHeld
 		}
 	}
-	switch event := (report.DocumentsNotRead{Ref: s.view.Refs.Desired}); {
+	unread := report.Notef("NOTE", "no documents were read, only %s; to deploy edits, pass --authored or --file (the input authored or files)",
+		s.view.Refs.Desired)
+	switch {
 	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "":
 	case s.request.Partition != "": // a partition turns off the default documents, which is easy to miss
-		s.note(report.Notice, event)
+		s.note(report.Notice, unread)
 	default:
-		s.apply.Report.Emit(event)
+		s.apply.Report.Emit(unread)
 	}
 	run.Problems = append(run.Problems, s.problems...)
 	if s.mode == documents && run.Result == report.RunClean {

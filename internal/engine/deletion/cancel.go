@@ -36,9 +36,9 @@ func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, 
 	}
 	switch {
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.NotMarked{Name: r.Name})
+		svc.Report.Emit(report.Notef("KEEP", "%s is not marked for deletion", r.Name))
 	case r.Dry:
-		svc.Report.Emit(report.WouldCancel{Name: r.Name})
+		svc.Report.Emit(report.Notef("DRY", "the deletion of %s would be cancelled", r.Name))
 	default:
 		return svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return CancelChange(view, r) })
 	}

@@ -87,7 +87,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	case r.Removed:
 		publication, err = svc.deleteRemoved(ctx, view, r.Dry)
 	case retainedAlready(view, r):
-		svc.Report.Emit(report.RetainedAlready{Unit: r.Name})
+		svc.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
 		publication, err = svc.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:
@@ -174,9 +174,21 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 	if err != nil {
 		return publish.Publication{}, err
 	}
-	svc.Report.Emit(report.WouldMark{Name: r.Name, Ref: view.Refs.Desired, Marked: len(c.Edits) == 0,
-		Dependents: teardown.Blockers(view.State, r.Name)})
+	if len(c.Edits) == 0 {
+		svc.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
+	} else {
+		svc.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
+	}
 	return publish.Publication{}, nil
+}
+
+// wouldMark describes a dry run of delete.
+func wouldMark(name, ref string, dependents []string) report.Note {
+	note := report.Notef("DRY", "%s would be marked for deletion on %s", name, ref)
+	if len(dependents) > 0 {
+		note.Text += "; its teardown would wait for " + wording.List(dependents)
+	}
+	return note
 }
 
 // MarkEdits returns the edits that mark a resource and its Units, and the names of those. There are none if it is already marked.
@@ -223,7 +235,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		return fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 	}
 	if r.Dry {
-		svc.Report.Emit(report.WouldFinalize{Unit: r.Name})
+		svc.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
 		return nil
 	}
 	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}

@@ -40,7 +40,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 	if r.Dry {
 		_, err := build()
 		if err == nil {
-			svc.Report.Emit(report.WouldOrphan{Unit: r.Name, Ref: view.Refs.Desired})
+			svc.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
 		}
 		return publish.Publication{}, err
 	}

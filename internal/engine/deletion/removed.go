@@ -30,7 +30,8 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 	case err != nil:
 		return publish.Publication{}, err
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.NothingRemoved{Environment: view.Environment})
+		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, belongs to a partition or is marked already",
+			view.Environment))
 		return publish.Publication{}, nil
 	case !dry:
 		return svc.Apply.PublishChange(ctx, view, build)
@@ -40,7 +41,7 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 	}
 	for _, name := range c.Units {
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
-		svc.Report.Emit(report.WouldMark{Name: name, Ref: view.Refs.Desired, Dependents: staying})
+		svc.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
 	return publish.Publication{}, nil
 }

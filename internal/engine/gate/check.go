@@ -109,7 +109,8 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	if err != nil {
 		return err
 	}
-	svc.Report.Emit(report.CandidateVerified{Head: c.Head, Base: c.Base, Operation: made})
+	svc.Report.Emit(report.Notef("CANDIDATE", "%s is based directly on %s and is %s",
+		report.Abbreviate(c.Head), report.Abbreviate(c.Base), made))
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -30,13 +31,13 @@ func (rep Reporter) Refs(view *environment.View) {
 	rep.Emit(report.RefRead{Plane: "observed", Ref: view.Refs.Observed, Revision: view.Observed.Revision(), Subject: view.Observed.Subject(),
 		NotFetched: rep.Offline && view.Observed.Revision() == ""})
 	if view.Hold != nil {
-		rep.Emit(report.HoldInForce{Description: view.Hold.Text()})
+		rep.Emit(report.Notef("HELD", "%s", view.Hold.Text()))
 	}
 }
 
 // NothingToDo logs that an environment has no Units.
 func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
-	rep.Emit(report.NoUnits{Verb: toDo, Environment: s.Environment})
+	rep.Emit(report.Notef("NONE", "nothing to %s: environment %s has no Units", toDo, s.Environment))
 }
 
 // PinnedInputs warns about restored values that differ from the live ones.
@@ -46,7 +47,7 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
 			text := "it keeps the values that the rollback restored, although " + in.Change
 			r.Warnings = append(r.Warnings, text)
-			rep.Emit(report.UnitWarned{Unit: r.Unit, Warning: text})
+			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
 		}
 	}
 }
@@ -59,9 +60,13 @@ func heldProblem(h *holds.Hold) report.Problem {
 // Diffs shows a dry run's planned changes in the log.
 func (rep Reporter) Diffs(units []report.ProposedUnit) {
 	for _, u := range units {
-		rep.Emit(report.DiffStarted{ProposedUnit: u})
+		if u.Change == "waits" {
+			rep.Emit(report.Notef("DIFF", "%s waits: %s", u.Unit, u.Reason))
+		} else {
+			rep.Emit(report.Notef("DIFF", "%s is %s", u.Unit, u.Change))
+		}
 		for _, line := range sanitize.Lines(u.Diff) {
-			rep.Emit(report.DiffLine{Text: line})
+			rep.Emit(report.Notef("|", "%s", line))
 		}
 	}
 }
@@ -86,8 +91,20 @@ func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
 	return run
 }
 
-// Problem emits an event and returns it as a finding for the run's report.
-func (rep Reporter) Problem(severity report.Severity, event report.LogEvent) report.Problem {
-	rep.Emit(event)
-	return report.ProblemOf(severity, event)
+// Problem logs a note and returns it as a finding for the run's report.
+func (rep Reporter) Problem(severity report.Severity, note report.Note) report.Problem {
+	rep.Emit(note)
+	return note.Problem(severity)
+}
+
+// Fallbacks logs the dryFallback values in a planned document.
+func (rep Reporter) Fallbacks(d desired.Decision) {
+	for _, r := range d.Fallbacks {
+		rep.Emit(report.Notef("DRY", "%s: /spec%s is the dryFallback of %s", d.Unit, r.At, r.String()))
+	}
+}
+
+// CleanupFailed logs a failure after the work of a run was done. It does not fail the run.
+func (rep Reporter) CleanupFailed(task string, err error) {
+	rep.Emit(report.Notef("WARN", "could not %s; the next run tries again: %s", task, err))
 }

@@ -57,7 +57,7 @@ func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
 func (p *planning) reportApproximate(results []report.UnitResult) {
 	for _, r := range results {
 		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
-			p.svc.Report.Emit(report.PlanApproximate{Unit: r.Unit, Reason: r.Reason})
+			p.svc.Report.Emit(report.Notef("APPROX", "%s: %s", r.Unit, r.Reason))
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -85,6 +86,7 @@ func (p *planning) reportCarried(results []report.UnitResult) {
 		}
 	}
 	if len(names) > 0 {
-		p.svc.Report.Emit(report.PlansSkipped{Units: names})
+		p.svc.Report.Emit(report.Notef("SAME", "%s will be re-stamped, as the values are the same: %s",
+			wording.Count(len(names), "Unit"), wording.List(names)))
 	}
 }

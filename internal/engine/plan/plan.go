@@ -353,7 +353,8 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
 	run.Problems = append(run.Problems, p.approvalWarnings(run.Units)...)
 	if p.declined != nil {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.WouldStop{Cause: p.declined}))
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("STALE", "converge would stop here: %s",
+			p.declined)))
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)

@@ -45,7 +45,7 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	if err := gate.CheckParent(ctx, p.svc.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
 		return err
 	}
-	p.svc.Report.Emit(report.PlanningCandidate{Revision: id, Subject: commit.Subject()})
+	p.svc.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(id), commit.Subject()))
 	next, err := observed.Next(p.view.State,
 		observed.Plane{Ref: p.scope.Refs.Desired, Revision: p.view.Desired.Revision(), Tree: commit}, p.view.State.Observed)
 	if err != nil {
@@ -64,7 +64,9 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	err = p.followChain(ctx, commit)
 	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
 		p.proposed.unverified = true
-		p.proposed.problems = append(p.proposed.problems, p.svc.Report.Problem(report.Warning, report.ChainNotPlanned{Cause: uncovered}))
+		note := report.Notef("CHAIN", "the later levels of this change are not planned, because its approval record cannot be verified: %s",
+			uncovered)
+		p.proposed.problems = append(p.proposed.problems, p.svc.Report.Problem(report.Warning, note))
 		return nil
 	}
 	return err

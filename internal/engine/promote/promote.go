@@ -107,7 +107,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	for _, text := range t.unproven {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.SourceUnproven{Environment: r.From, Finding: text}))
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("UNPROVEN", "%s (not proven in %s)", text, r.From)))
 	}
 	for _, text := range t.rebuilt {
 		problem := report.Problem{Severity: report.Warning, Message: text}

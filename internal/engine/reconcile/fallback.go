@@ -16,16 +16,14 @@ import (
 func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, unit string) (*environment.View, error) {
 	c, err := svc.dryCandidate(ctx, view, unit)
 	if err != nil {
-		svc.Report.Emit(report.UnitWarned{Unit: unit, Warning: "cannot look for a dryFallback: " + err.Error()})
+		svc.Report.Emit(report.Notef("WARN", "%s: %s", unit, "cannot look for a dryFallback: "+err.Error()))
 		return view, ctx.Err()
 	}
 	d, _ := c.Decision(unit)
 	if len(d.Fallbacks) == 0 || d.Reason != "" {
 		return view, nil
 	}
-	for _, ref := range d.Fallbacks {
-		svc.Report.Emit(report.FallbackUsed{Unit: unit, At: ref.At, Reference: ref.String()})
-	}
+	svc.Report.Fallbacks(d)
 	next := *view
 	next.State, err = apply.StateAfter(view.State, view, c)
 	return &next, err

@@ -88,7 +88,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
-			svc.Report.Emit(report.NotLeased{Ref: s.Leases.Ref(), Unit: unit})
+			svc.Report.Emit(notLeased(s, unit))
 		}
 	}
 	switch {
@@ -146,7 +146,7 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 		return nil, err
 	}
 	owner, _, _ := lease.Kept(l)
-	svc.Report.Emit(report.LeaseRecovered{Unit: l.QualifiedName, Owner: owner, Reason: why})
+	svc.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
 	result.Outcome, result.State, result.Reason = report.Unchanged, report.Ready, "released: "+why
 	return result, nil
 }
@@ -156,4 +156,8 @@ func by(who string) string {
 		return ""
 	}
 	return "by " + who
+}
+
+func notLeased(s *environment.Scope, unit string) report.Note {
+	return report.Notef("KEEP", "%s: Unit %s is not leased; nothing to recover", s.Leases.Ref(), unit)
 }

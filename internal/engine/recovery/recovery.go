@@ -47,7 +47,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	case err != nil:
 		return "", err
 	case revision == "":
-		svc.Report.Emit(report.NotLeased{Ref: s.Leases.Ref(), Unit: r.Unit})
+		svc.Report.Emit(notLeased(s, r.Unit))
 	default:
 		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
 			Message: "Recover abandoned effect lease for " + r.Unit, Units: []string{r.Unit}})

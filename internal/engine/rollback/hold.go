@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -31,7 +32,7 @@ func (svc *Service) LiftHold(ctx context.Context, r LiftRequest) (operation.Outc
 	run := operation.NewRun("lift-hold", view)
 	run.Result, run.Problems = report.RunUnchanged, nil
 	if held == nil {
-		svc.Report.Emit(report.NoHold{Environment: r.Environment})
+		svc.Report.Emit(report.Notef("NONE", "nothing holds %s", r.Environment))
 	} else {
 		if err := svc.Apply.LiftHold(ctx, view); err != nil {
 			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
@@ -77,7 +78,12 @@ func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) err
 		h.earlier = replaced
 	}
 	h.placed = placed
-	h.svc.Report.Emit(report.HoldPlaced{Environment: view.Environment, Units: c.Units, AfterMerge: view.Gated()})
+	when := ""
+	if view.Gated() {
+		when = "when the rollback is merged, "
+	}
+	h.svc.Report.Emit(report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (gitopsctr lift-hold --environment %s)",
+		when, wording.Some(c.Units, 5), view.Environment))
 	return nil
 }
 

@@ -119,7 +119,8 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	case r.Dry:
 		units := publish.Units(base, c.Edits)
 		svc.Report.Diffs(units)
-		svc.Report.Emit(report.WouldRollBack{Ref: s.Refs.Desired, Target: b.Target.Revision(), Changes: describeUnits(units)})
+		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
+			s.Refs.Desired, report.Abbreviate(b.Target.Revision()), describeUnits(units)))
 		run.Result = report.RunPlanned
 	case outcome.Publication.Revision != "":
 		run.Result = outcome.Publication.Result()

@@ -44,7 +44,7 @@ func TestSecretsAreRedactedBeforeTheyCanBeSplit(t *testing.T) {
 	problem := report.Problem{Severity: report.Error, Message: "cannot use user=a; password=b", Fix: "correct it"}
 	group := report.ProblemGroup{First: problem}
 	redact := strings.NewReplacer("user=a; password=b", "***").Replace
-	for _, event := range []report.Event{problem, group, report.DocumentInvalid{Problems: group}} {
+	for _, event := range []report.Event{problem, group.Note(), report.Notef("INVALID", "%s", group)} {
 		var transcript console.Transcript
 		if got := transcript.Lines(report.Masked(event, redact))[0].Text(); got != "cannot use ***\ncorrect it" {
 			t.Errorf("%T is rendered as %q", event, got)

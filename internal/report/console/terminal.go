@@ -144,8 +144,6 @@ func essential(event report.Event) bool {
 	switch e := event.(type) {
 	case report.Problem:
 		return e.Severity != report.Notice
-	case report.LogEvent:
-		return isProblem(report.NoteOf(e))
 	case report.Note:
 		return isProblem(e)
 	case report.RunFinished, report.UnitState, report.Preview:

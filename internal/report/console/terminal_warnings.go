@@ -13,8 +13,6 @@ func (p printed) event(event report.Event) {
 	switch e := event.(type) {
 	case report.Problem:
 		p[e.String()] = true
-	case report.LogEvent:
-		p[report.NoteOf(e).Text] = true
 	case report.Note:
 		p[e.Text] = true
 	}

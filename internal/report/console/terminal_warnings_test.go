@@ -1,7 +1,6 @@
 package console
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
@@ -14,14 +13,14 @@ func TestTerminalPrintsEveryWarningOnce(t *testing.T) {
 	finished := report.UnitResult{Unit: "db", Outcome: report.Applied, Warnings: []string{"Deprecated:\nfirst use", "Deprecated:\nsecond use", "from the driver"}}
 	final := finished
 	final.Warnings = append([]string{"added later"}, finished.Warnings...)
-	held, logged := report.DocumentsHeld{Cause: errors.New("frozen after rollback")}, report.Problem{Severity: report.Warning, Message: "also an event", Fix: "retry"}
+	held, logged := report.Notef("HELD", "frozen after rollback"), report.Problem{Severity: report.Warning, Message: "also an event", Fix: "retry"}
 	events := []report.Event{
 		report.RunStarted{Operation: "converge", Environment: "dev"}, held, logged,
 		report.UnitStarted{Unit: "db", Action: report.Apply},
 		report.UnitOutput{Unit: "db", Line: "Warning: Deprecated\nfirst use\nWarning: Deprecated\nsecond use"},
 		report.UnitFinished{Result: finished},
 		report.RunFinished{Run: report.Run{Operation: "converge", Result: report.RunHeld, Units: []report.UnitResult{final},
-			Problems: []report.Problem{report.ProblemOf(report.Warning, held), logged, {Severity: report.Warning, Message: "only in the result"}}}},
+			Problems: []report.Problem{held.Problem(report.Warning), logged, {Severity: report.Warning, Message: "only in the result"}}}},
 	}
 	for _, mode := range []string{"log", "quiet", "report", "verbose report"} {
 		var out strings.Builder

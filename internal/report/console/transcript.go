@@ -87,8 +87,6 @@ func (t *Transcript) Lines(e report.Event) []Line {
 		return []Line{unitFinished(e.Result)}
 	case report.Problem:
 		return []Line{{Word: e.Severity.Word(), spans: []span{{text, remedyBelow(e.String())}}}}
-	case report.LogEvent:
-		return t.Lines(report.NoteOf(e))
 	case report.Note:
 		if isProblem(e) {
 			e.Text = remedyBelow(e.Text)

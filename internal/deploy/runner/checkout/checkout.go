@@ -122,7 +122,8 @@ func (c *Checkout) Close() {
 	}
 	read, observed := c.files.Reads()
 	if !observed {
-		c.sources.Pool.noteOnce(report.ReadsUnobserved{})
+		c.sources.Pool.noteOnce(report.Notef("NOTE", "the temporary directory records no access times, so missing source.extraInputs go unnoticed; "+
+			"on Linux and macOS, set TMPDIR to a file system that is mounted without noatime"))
 		return
 	}
 	c.checkReads(read)

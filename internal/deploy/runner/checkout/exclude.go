@@ -3,6 +3,7 @@ package checkout
 import (
 	"path"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -57,6 +58,7 @@ func (c *Checkout) suggestExclusions(read []string) {
 		return
 	}
 	if unused, size := c.files.Unused(used, worthExcluding); len(unused) > 0 {
-		pool.emit(report.LargeCheckouts{Copies: copies, Size: size, Paths: unused, Setting: flowList(c.sources.Exclude, unused)})
+		pool.emit(report.Notef("NOTE", "each of %d checkouts has %d MB in %s; to write that only for Units that have it as an input, "+
+			"set in the Project's spec: checkout: {exclude: %s}", copies, size>>20, wording.Some(unused, 3), flowList(c.sources.Exclude, unused)))
 	}
 }

@@ -28,7 +28,10 @@ type holdingKey struct{}
 
 func (p *Pool) acquire(ctx context.Context, r source.Request) (context.Context, *source.Checkout, error) {
 	r.Holding, _ = ctx.Value(holdingKey{}).(int)
-	r.Waiting = func() { p.noteOnce(report.WaitingForDisk{}) }
+	r.Waiting = func() {
+		p.noteOnce(report.Notef("NOTE", "the temporary directory has no room for another checkout, so Units wait for each other; "+
+			"set TMPDIR to a larger disk, or list large paths in the Project's spec.checkout.exclude"))
+	}
 	files, err := p.checkouts.Acquire(ctx, r)
 	return context.WithValue(ctx, holdingKey{}, r.Holding+1), files, err
 }

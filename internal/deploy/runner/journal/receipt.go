@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -109,7 +110,8 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 		j.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
 			Message: message, Units: []string{j.Unit.Name}})
 		if len(renewed) > 0 {
-			j.Emit(report.ResultReplaced{Unit: j.Unit.Name, Changed: renewed})
+			j.Emit(report.Notef("RECORDED", "%s has a new result, which replaces the recorded one: %s; Units that read it get it with the next converge",
+				j.Unit.Name, wording.List(renewed)))
 		}
 	}
 	return out, nil

@@ -142,7 +142,7 @@ func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, lease
 			return released, err
 		}
 		released = true
-		in.Emit(report.LeftoverLeaseReleased{Unit: l.QualifiedName, Owner: l.Owner})
+		in.Emit(report.Notef("RELEASED", "%s: the lease that %s left behind; its effect had ended", l.QualifiedName, l.Owner))
 	}
 	return released, nil
 }
@@ -191,7 +191,7 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
-		in.Emit(report.UnitLeased{Unit: l.QualifiedName, Holder: text})
+		in.Emit(report.Notef("LEASED", "%s: %s", l.QualifiedName, text))
 	}
 	return nil
 }

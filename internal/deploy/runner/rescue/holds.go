@@ -192,7 +192,7 @@ func (h *Holds) Report(view *environment.View) error {
 			return err
 		}
 		if reason != "" {
-			h.Emit(report.RecoveryNeeded{Unit: name, Reason: reason})
+			h.Emit(report.Notef("HELD", "%s: %s", name, reason))
 		}
 	}
 	return nil
@@ -213,6 +213,6 @@ func (h *Holds) Confirm(s *environment.Scope, unit string) (released bool, err e
 	case err != nil:
 		return false, fmt.Errorf("release Unit %s: %w", unit, err)
 	}
-	h.Emit(report.RecoveryConfirmed{Unit: unit})
+	h.Emit(report.Notef("RELEASED", "%s: the next run resumes it", unit))
 	return true, nil
 }
