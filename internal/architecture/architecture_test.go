@@ -29,7 +29,7 @@ const module = "github.com/gitopsctr/gitopsctr"
 var layers = []string{
 	"schemas",
 	"base",
-	"api/document", "api/resource", "api/expression", "api/changeset",
+	"api/document", "api/shape", "api/resource", "api/expression", "api/changeset",
 	"git",
 	"forge",
 	"project",

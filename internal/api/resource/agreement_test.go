@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
@@ -237,7 +238,7 @@ func TestSchemasAgreeWithShapes(t *testing.T) {
 		if n.Path("spec", "subject", "kind").Str() == "KubernetesManifests" || n.Get("kind").Str() == "KubernetesManifests" {
 			enough = 3 // its documents have variants
 		}
-		if p, ok := entryOf(n); ok && seen[p.name()] < enough && checkShape("", "", p.shape, n) == nil {
+		if p, ok := entryOf(n); ok && seen[p.name()] < enough && shape.Check("", "", p.shape, n) == nil {
 			seen[p.name()]++
 			documents = append(documents, n)
 		}
@@ -259,7 +260,7 @@ func TestSchemasAgreeWithShapes(t *testing.T) {
 		}
 		for _, p := range entries {
 			agree(t, p, "as it is", n)
-			if err := checkShape("", "", p.shape, n); err != nil {
+			if err := shape.Check("", "", p.shape, n); err != nil {
 				t.Errorf("%s: %v", p.name(), err)
 			}
 			mutate(n, func(what string, changed *document.Node) { agree(t, p, what, changed) })
@@ -274,7 +275,7 @@ func TestSchemasAgreeWithShapes(t *testing.T) {
 
 func agree(t *testing.T, p published, what string, n *document.Node) {
 	t.Helper()
-	faults := checkShape("", "", p.shape, n)
+	faults := shape.Check("", "", p.shape, n)
 	violations, err := schemas.Validate(p.name(), n.Any())
 	if err != nil {
 		t.Fatal(err)

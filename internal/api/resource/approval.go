@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // An Approval records a gated change that one merge approves as a whole, although some of its Units still wait. It exists until the last of
@@ -67,11 +68,11 @@ func (a *Approval) LevelOf(units []string) int {
 	return 0
 }
 
-var approvalShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("ChangeApproval"), ""),
-	requiredField("covers", oneOf("chain"), ""),
-	requiredField("sourceRevision", text(objectID), ""),
-	optionalField("observedRevision", orNull(text(objectID)), ""),
-	optionalField("files", orNull(list(text(sourcePath))), ""),
-	optionalField("partition", orNull(anyText), ""),
-	requiredField("levels", list(list(text(qualifiedName))), ""))
+var approvalShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("ChangeApproval"), ""),
+	shape.Required("covers", shape.OneOf("chain"), ""),
+	shape.Required("sourceRevision", shape.Text(objectID), ""),
+	shape.Optional("observedRevision", shape.OrNull(shape.Text(objectID)), ""),
+	shape.Optional("files", shape.OrNull(shape.List(shape.Text(sourcePath))), ""),
+	shape.Optional("partition", shape.OrNull(shape.AnyText), ""),
+	shape.Required("levels", shape.List(shape.List(shape.Text(qualifiedName))), ""))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // An Artifact is a document that a Unit publishes beside its Receipt (docs/spec/a-documents.md, section 7).
@@ -74,14 +75,14 @@ func artifactFromNode(file string, n *document.Node) (*Artifact, error) {
 	if err != nil {
 		return nil, err
 	}
-	shape := artifactShapes[kind]
-	if err := checkShape(file, "", shape, n); err != nil {
+	declared := artifactShapes[kind]
+	if err := shape.Check(file, "", declared, n); err != nil {
 		return nil, err
 	}
 	if err := checkLocalName(file, n, "name", "producer"); err != nil {
 		return nil, err
 	}
-	n = complete(shape, n)
+	n = shape.Complete(declared, n)
 	p := n.Get("producer")
 	version, _ := p.Get("driverVersion").Int64()
 	a := &Artifact{
@@ -94,7 +95,7 @@ func artifactFromNode(file string, n *document.Node) (*Artifact, error) {
 	}
 	for _, f := range n.Fields() {
 		switch f.Key {
-		case schemaKey, "apiVersion", "kind", "metadata", "producer":
+		case shape.SchemaKey, "apiVersion", "kind", "metadata", "producer":
 		default:
 			a.Payload.Add(f)
 		}
@@ -117,7 +118,7 @@ func (a *Artifact) GVK() GVK { return GVK{ArtifactAPI, a.Kind} }
 // Node returns the whole document in written order, "$schema" included.
 func (a *Artifact) Node() *document.Node {
 	return document.NewMap(append([]document.Field{
-		document.NewField(schemaKey, document.NewString(SchemaURL(a.GVK(), NoProfile)))}, a.ReferenceValue().Fields()...)...)
+		document.NewField(shape.SchemaKey, document.NewString(SchemaURL(a.GVK(), NoProfile)))}, a.ReferenceValue().Fields()...)...)
 }
 
 // ReferenceValue is the value that fromArtifact points into: the document without "$schema".
@@ -195,41 +196,41 @@ func descriptorsNode(all []ArtifactDescriptor) *document.Node {
 	return n
 }
 
-var descriptorShape = object("Where an artifact is.",
-	requiredField("apiVersion", text(nonEmpty), "API version of the artifact."),
-	requiredField("kind", text(kindName), "Kind of the artifact."),
-	requiredField("path", text(portablePath), "Path in the observed tree."),
-	requiredField("digest", text(sha256Digest), "Digest of the file's bytes."),
-	requiredField("mediaType", anyText, "Media type of the file."))
+var descriptorShape = shape.Object("Where an artifact is.",
+	shape.Required("apiVersion", shape.Text(nonEmpty), "API version of the artifact."),
+	shape.Required("kind", shape.Text(kindName), "Kind of the artifact."),
+	shape.Required("path", shape.Text(portablePath), "Path in the observed tree."),
+	shape.Required("digest", shape.Text(sha256Digest), "Digest of the file's bytes."),
+	shape.Required("mediaType", shape.AnyText, "Media type of the file."))
 
-func descriptorOf(gvk GVK) *shape {
+func descriptorOf(gvk GVK) *shape.Shape {
 	s := *descriptorShape
-	s.fields = append([]field(nil), s.fields...)
-	s.fields[0].shape, s.fields[1].shape = oneOf(gvk.APIVersion), oneOf(gvk.Kind)
+	s.Fields = append([]shape.Field(nil), s.Fields...)
+	s.Fields[0].Shape, s.Fields[1].Shape = shape.OneOf(gvk.APIVersion), shape.OneOf(gvk.Kind)
 	return &s
 }
 
-var producerShape = object("The Unit, and the exact source of it, that published the artifact.",
-	requiredField("apiVersion", oneOf(UnitAPI), "API version of the Unit."),
-	requiredField("kind", text(kindName), "Kind of the Unit."),
-	requiredField("name", text(localName), "Local name of the Unit."),
-	requiredField("qualifiedName", text(qualifiedName), "NAME, or STACK/NAME."),
-	requiredField("driverVersion", anyInteger, "Version of the driver's behaviour."),
-	requiredField("sourceRevision", text(objectID), "Commit of the source, or 40 zeros for a Unit without one."),
-	requiredField("inputHashVersion", integer(1, 0), "Version of the input hash."),
-	requiredField("inputHash", text(sha256Digest), "Input hash of the Unit."))
+var producerShape = shape.Object("The Unit, and the exact source of it, that published the artifact.",
+	shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
+	shape.Required("kind", shape.Text(kindName), "Kind of the Unit."),
+	shape.Required("name", shape.Text(localName), "Local name of the Unit."),
+	shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME."),
+	shape.Required("driverVersion", shape.AnyInteger, "Version of the driver's behaviour."),
+	shape.Required("sourceRevision", shape.Text(objectID), "Commit of the source, or 40 zeros for a Unit without one."),
+	shape.Required("inputHashVersion", shape.Integer(1, 0), "Version of the input hash."),
+	shape.Required("inputHash", shape.Text(sha256Digest), "Input hash of the Unit."))
 
-var artifactShapes = map[string]*shape{
+var artifactShapes = map[string]*shape.Shape{
 	"ContainerImages": artifactShape("ContainerImages", "Images that an OciImages Unit published.",
-		requiredField("images", table("Images by target.", nil,
-			object("", requiredField("uri", anyText, "The image, by digest."))), "One image for each target of the Unit.")),
+		shape.Required("images", shape.Table("Images by target.", nil,
+			shape.Object("", shape.Required("uri", shape.AnyText, "The image, by digest."))), "One image for each target of the Unit.")),
 	"FrontendBundle": artifactShape("FrontendBundle", "The bundle that a ViteOciBundle Unit published.",
-		requiredField("bundle", object("The bundle.",
-			requiredField("uri", anyText, "The bundle, by digest."),
-			requiredField("artifactType", anyText, "Its OCI artifact type.")), "The bundle.")),
+		shape.Required("bundle", shape.Object("The bundle.",
+			shape.Required("uri", shape.AnyText, "The bundle, by digest."),
+			shape.Required("artifactType", shape.AnyText, "Its OCI artifact type.")), "The bundle.")),
 }
 
-func artifactShape(kind, doc string, payload field) *shape {
+func artifactShape(kind, doc string, payload shape.Field) *shape.Shape {
 	return envelopeShape(GVK{ArtifactAPI, kind}, doc, authoredMetadata(localName),
-		requiredField("producer", producerShape, "The Unit that published it."), payload)
+		shape.Required("producer", producerShape, "The Unit that published it."), payload)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // AttemptsPath is the directory of attempt records on the observed branch.
@@ -101,18 +102,18 @@ func (a *Attempt) Encode() ([]byte, error) {
 func (a *Attempt) Invalidates() bool { return a != nil && a.Dirty }
 
 // attemptShape accepts unknown fields and outcomes, so that a later version's record does not stop this one.
-var attemptShape = open(object("", needSchemaOne,
-	requiredField("kind", oneOf("UnitAttempt"), ""),
-	requiredField("unitBlob", text(objectID), ""),
-	requiredField("desiredRevision", text(objectID), ""),
-	requiredField("operation", text(nonEmpty), ""),
-	requiredField("outcome", text(nonEmpty), ""),
-	requiredField("time", anyText, ""),
-	requiredField("runUrl", anyText, ""),
-	requiredField("step", anyText, ""),
-	requiredField("planned", anyText, ""),
-	requiredField("dirty", anyFlag, ""),
-	defaultField("unrecordedOutputs", anyFlag, document.NewBool(false), ""),
-	requiredField("changed", anyTexts, ""),
-	requiredField("changedOmitted", anyInteger, ""),
-	requiredField("inventory", anyTexts, "")))
+var attemptShape = shape.Open(shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("UnitAttempt"), ""),
+	shape.Required("unitBlob", shape.Text(objectID), ""),
+	shape.Required("desiredRevision", shape.Text(objectID), ""),
+	shape.Required("operation", shape.Text(nonEmpty), ""),
+	shape.Required("outcome", shape.Text(nonEmpty), ""),
+	shape.Required("time", shape.AnyText, ""),
+	shape.Required("runUrl", shape.AnyText, ""),
+	shape.Required("step", shape.AnyText, ""),
+	shape.Required("planned", shape.AnyText, ""),
+	shape.Required("dirty", shape.AnyFlag, ""),
+	shape.Default("unrecordedOutputs", shape.AnyFlag, document.NewBool(false), ""),
+	shape.Required("changed", shape.AnyTexts, ""),
+	shape.Required("changedOmitted", shape.AnyInteger, ""),
+	shape.Required("inventory", shape.AnyTexts, "")))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // TransitionBlocks maps each waiting Unit to its reason (docs/spec/d-reconcile.md, section 2.3). The reason is free text, but part of the
@@ -16,15 +17,15 @@ func DecodeTransitionBlocks(file string, data []byte) (TransitionBlocks, error) 
 	if err != nil {
 		return nil, err
 	}
-	c := checker{file: file}
+	c := shape.Checker{File: file}
 	blocks := n.Get("blocks")
 	if blocks == nil {
-		c.addError(n, `missing field "blocks"`, "add it: a mapping")
-		return nil, c.err()
+		c.AddError(n, `missing field "blocks"`, "add it: a mapping")
+		return nil, c.Err()
 	}
-	c.in("blocks")
-	c.check(table("", nil, anyText), blocks)
-	if err := c.err(); err != nil {
+	c.In("blocks")
+	c.Check(shape.Table("", nil, shape.AnyText), blocks)
+	if err := c.Err(); err != nil {
 		return nil, err
 	}
 	all := TransitionBlocks{}

@@ -1,20 +1,23 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // Control files are the hidden records of the controller: {schema: 1, kind, …}. They are written as JSON whatever the Project's format,
 // opaque cleanup roots excepted (docs/spec/a-documents.md, section 6).
 
 // decodeControl reads, checks and completes a control file.
-func decodeControl(file string, data []byte, s *shape) (*document.Node, error) {
+func decodeControl(file string, data []byte, s *shape.Shape) (*document.Node, error) {
 	n, err := document.DecodeLenient(file, data)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkShape(file, "", s, n); err != nil {
+	if err := shape.Check(file, "", s, n); err != nil {
 		return nil, err
 	}
-	return complete(s, n), nil
+	return shape.Complete(s, n), nil
 }
 
 // encodeControl writes a control file.
@@ -24,7 +27,7 @@ func encodeControl(fields ...document.Field) ([]byte, error) {
 
 var (
 	schemaOne     = document.NewField("schema", document.NewInt(1))
-	needSchemaOne = requiredField("schema", integer(1, 0), "")
+	needSchemaOne = shape.Required("schema", shape.Integer(1, 0), "")
 )
 
 func controlKind(kind string) document.Field {

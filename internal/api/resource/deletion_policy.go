@@ -1,5 +1,7 @@
 package resource
 
+import "github.com/gitopsctr/gitopsctr/internal/api/shape"
+
 // A DeletionPolicy says what happens to the resources of a deleted Unit.
 type DeletionPolicy string
 
@@ -25,7 +27,7 @@ func (p DeletionPolicy) Or(deleteByDefault bool) DeletionPolicy {
 }
 
 // deletionPolicyField declares the field. variable is the environment variable that changes its default.
-func deletionPolicyField(variable string) field {
-	return addedField("deletionPolicy", oneOf(string(DeleteResources), string(OrphanResources), string(DeleteManually)),
+func deletionPolicyField(variable string) shape.Field {
+	return shape.Added("deletionPolicy", shape.OneOf(string(DeleteResources), string(OrphanResources), string(DeleteManually)),
 		"When the Unit is deleted: delete its objects, orphan them, or wait for manual removal. Default: manual, or delete if "+variable+" is true.")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // DeploymentsPath is the directory of deployment records on the observed branch.
@@ -65,10 +66,10 @@ func (d Deployment) Encode() ([]byte, error) {
 }
 
 // deploymentShape accepts unknown fields, so that a later version's record does not stop this one.
-var deploymentShape = open(object("", needSchemaOne,
-	requiredField("kind", oneOf("UnitDeployment"), ""),
-	requiredField("uid", anyText, ""),
-	requiredField("outputGeneration", anyInteger, ""),
-	requiredField("inputGenerations", table("", nil, anyInteger), ""),
-	requiredField("state", anyText, ""),
-	requiredField("deferred", anyText, "")))
+var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("UnitDeployment"), ""),
+	shape.Required("uid", shape.AnyText, ""),
+	shape.Required("outputGeneration", shape.AnyInteger, ""),
+	shape.Required("inputGenerations", shape.Table("", nil, shape.AnyInteger), ""),
+	shape.Required("state", shape.AnyText, ""),
+	shape.Required("deferred", shape.AnyText, "")))

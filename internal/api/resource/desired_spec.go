@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // BuildDesiredSpec builds a desired spec from an authored one whose references are resolved (docs/spec/g-drivers.md, section 1.3). source,
@@ -11,13 +12,13 @@ import (
 // documents.
 func BuildDesiredSpec(kind string, authored *document.Node, source *Source, resolvedInputs,
 	materialization *document.Node) (*document.Node, error) {
-	shape := shapesOf(kind).desired
+	desired := shapesOf(kind).desired
 	out := document.NewMap()
-	for _, f := range shape.fields {
+	for _, f := range desired.Fields {
 		var value *document.Node
-		switch f.name {
+		switch f.Name {
 		case "source":
-			if source != nil || f.presence != omitted {
+			if source != nil || f.Presence != shape.IsOmitted {
 				value = source.Node()
 			}
 		case "resolvedInputs":
@@ -25,17 +26,17 @@ func BuildDesiredSpec(kind string, authored *document.Node, source *Source, reso
 		case "materialization":
 			value = materialization
 		default:
-			value = authored.Get(f.name)
+			value = authored.Get(f.Name)
 		}
 		if value == nil {
-			if f.presence != optional {
+			if f.Presence != shape.IsOptional {
 				continue
 			}
 			value = document.NewNull()
 		}
-		out.Add(document.NewField(f.name, value))
+		out.Add(document.NewField(f.Name, value))
 	}
-	if err := checkShape("", "/spec", shape, out); err != nil {
+	if err := shape.Check("", "/spec", desired, out); err != nil {
 		var errs document.Errors
 		if errors.As(err, &errs) {
 			for _, failure := range errs {
@@ -44,5 +45,5 @@ func BuildDesiredSpec(kind string, authored *document.Node, source *Source, reso
 		}
 		return nil, err
 	}
-	return complete(shape, out), nil
+	return shape.Complete(desired, out), nil
 }

@@ -4,12 +4,11 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // SchemaRoot is the prefix of every "$schema" URL. It is never fetched.
 const SchemaRoot = "https://niklasrosenstein.github.io/gitopsctr/schemas"
-
-const schemaKey = "$schema"
 
 // A Profile distinguishes the schemas of one kind.
 type Profile string
@@ -38,7 +37,7 @@ func SchemaURL(gvk GVK, p Profile) string { return SchemaRoot + "/" + SchemaPath
 // envelope returns the fields that begin every written document.
 func envelope(gvk GVK, p Profile, metadata *document.Node) []document.Field {
 	return []document.Field{
-		document.NewField(schemaKey, document.NewString(SchemaURL(gvk, p))),
+		document.NewField(shape.SchemaKey, document.NewString(SchemaURL(gvk, p))),
 		document.NewField("apiVersion", document.NewString(gvk.APIVersion)),
 		document.NewField("kind", document.NewString(gvk.Kind)),
 		document.NewField("metadata", metadata),
@@ -46,42 +45,42 @@ func envelope(gvk GVK, p Profile, metadata *document.Node) []document.Field {
 }
 
 // envelopeShape returns the shape of a whole document: the common fields, then its own.
-func envelopeShape(gvk GVK, doc string, metadata *shape, body ...field) *shape {
-	return object(doc, append([]field{
-		omittedField(schemaKey, anyText, "The address of this schema, for editors."),
-		requiredField("apiVersion", oneOf(gvk.APIVersion), "Version of the document's format."),
-		requiredField("kind", oneOf(gvk.Kind), "Kind of the document."),
-		requiredField("metadata", metadata, "Identifying metadata."),
+func envelopeShape(gvk GVK, doc string, metadata *shape.Shape, body ...shape.Field) *shape.Shape {
+	return shape.Object(doc, append([]shape.Field{
+		shape.Omitted(shape.SchemaKey, shape.AnyText, "The address of this schema, for editors."),
+		shape.Required("apiVersion", shape.OneOf(gvk.APIVersion), "Version of the document's format."),
+		shape.Required("kind", shape.OneOf(gvk.Kind), "Kind of the document."),
+		shape.Required("metadata", metadata, "Identifying metadata."),
 	}, body...)...)
 }
 
 // kindOf returns the kind of a document that must have the API version and one of the kinds.
 func kindOf(file string, n *document.Node, api string, kinds []string) (string, error) {
-	c := checker{file: file}
+	c := shape.Checker{File: file}
 	for _, f := range []struct {
 		name    string
 		allowed []string
 	}{{"apiVersion", []string{api}}, {"kind", kinds}} {
 		v := n.Get(f.name)
 		if v == nil {
-			c.addError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+orQuoted(f.allowed))
+			c.AddError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+shape.OrQuoted(f.allowed))
 			continue
 		}
-		c.in(f.name)
-		c.check(oneOf(f.allowed...), v)
-		c.out()
+		c.In(f.name)
+		c.Check(shape.OneOf(f.allowed...), v)
+		c.Out()
 	}
-	return n.Get("kind").Str(), c.err()
+	return n.Get("kind").Str(), c.Err()
 }
 
 // errorAt returns an error located at the field with the given path.
 func errorAt(file string, n *document.Node, message, fix string, keys ...string) error {
-	c := checker{file: file}
+	c := shape.Checker{File: file}
 	for _, k := range keys {
-		c.in(k)
+		c.In(k)
 	}
-	c.addError(n.Path(keys...), message, fix)
-	return c.err()
+	c.AddError(n.Path(keys...), message, fix)
+	return c.Err()
 }
 
 // checkLocalName checks that the qualified name in the mapping below the keys ends in the local name there.
@@ -91,7 +90,7 @@ func checkLocalName(file string, n *document.Node, name string, keys ...string) 
 	if LocalName(qualified) == local {
 		return nil
 	}
-	return errorAt(file, n, quote(qualified)+" does not end in the local name, "+quote(local), "", append(keys, "qualifiedName")...)
+	return errorAt(file, n, shape.Quote(qualified)+" does not end in the local name, "+shape.Quote(local), "", append(keys, "qualifiedName")...)
 }
 
 // nullable returns a string node, or null for "".

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // An Environment is one target of delivery (docs/spec/a-documents.md, section 5).
@@ -53,15 +54,15 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 		return nil, err
 	}
 	acceptUnquotedOff(n)
-	if err := checkShape(file, "", environmentShape, n); err != nil {
+	if err := shape.Check(file, "", environmentShape, n); err != nil {
 		return nil, err
 	}
 	if name := n.Path("metadata", "name").Str(); name != dirName {
-		return nil, errorAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name), "", "metadata", "name")
+		return nil, errorAt(file, n, "must be "+shape.Quote(dirName)+", the name of the directory, not "+shape.Quote(name), "", "metadata", "name")
 	}
 	spec := n.Get("spec")
 	if name := spec.Get("name"); name != nil && name.Str() != dirName {
-		return nil, errorAt(file, n, "must be "+quote(dirName)+", the name of the directory, not "+quote(name.Str()),
+		return nil, errorAt(file, n, "must be "+shape.Quote(dirName)+", the name of the directory, not "+shape.Quote(name.Str()),
 			"correct or remove it", "spec", "name")
 	}
 	refs := spec.Get("refs")
@@ -112,23 +113,24 @@ func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
 }
 
 // environmentShape accepts and drops labels and unknown fields, as the Python implementation does.
-var environmentShape = open(envelopeShape(GVK{CoreAPI, "Environment"}, "A deployment target, such as dev or prod. Its directory contains its Units.",
-	open(authoredMetadata(localName)),
-	requiredField("spec", object("The environment.",
-		omittedField("name", text(localName), "Name of the environment. Must match its directory."),
-		defaultField("changeGate", oneOf(string(NoGate), string(PullRequestGate)), document.NewString(string(NoGate)),
+var environmentShape = shape.Open(envelopeShape(GVK{CoreAPI, "Environment"},
+	"A deployment target, such as dev or prod. Its directory contains its Units.",
+	shape.Open(authoredMetadata(localName)),
+	shape.Required("spec", shape.Object("The environment.",
+		shape.Omitted("name", shape.Text(localName), "Name of the environment. Must match its directory."),
+		shape.Default("changeGate", shape.OneOf(string(NoGate), string(PullRequestGate)), document.NewString(string(NoGate)),
 			"none: changes are published at once; pullRequest: they wait for a merge."),
-		optionalField("refs", object("Branches of this environment.",
-			optionalField("desired", text(literalRef), "Branch of the desired state."),
-			optionalField("observed", text(literalRef), "Branch of the observed state."),
-			optionalField("candidate", text(candidateTemplate),
+		shape.Optional("refs", shape.Object("Branches of this environment.",
+			shape.Optional("desired", shape.Text(literalRef), "Branch of the desired state."),
+			shape.Optional("observed", shape.Text(literalRef), "Branch of the observed state."),
+			shape.Optional("candidate", shape.Text(candidateTemplate),
 				"Branch of a change under review; must contain {environment}, may contain {id} and {operation}."),
 		), "Overrides the Project's branch names for this environment."),
-		optionalField("promotion", object("Promotion into this environment.",
-			requiredField("allowedSources", &shape{kind: listShape, elem: text(localName), minItems: 1, unique: true},
+		shape.Optional("promotion", shape.Object("Promotion into this environment.",
+			shape.Required("allowedSources", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(localName), MinItems: 1, Unique: true},
 				"Environments that may be promoted from.")), "Promotion into this environment."),
-		optionalField("promotionPolicy", object("Requirements on the source environment of a promotion.",
-			requiredField("minimumEvidence", oneOf(string(ReconciledEvidence), string(MaterializedEvidence)),
+		shape.Optional("promotionPolicy", shape.Object("Requirements on the source environment of a promotion.",
+			shape.Required("minimumEvidence", shape.OneOf(string(ReconciledEvidence), string(MaterializedEvidence)),
 				"reconciled: all Units have a current Receipt; materialized: their desired state is enough.")),
 			"Requirements on the source environment of a promotion."),
 		policyField(),

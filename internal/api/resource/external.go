@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // ExternalName returns the name by which other environments know a Unit: "shared:dns". No qualified name contains a colon.
@@ -39,9 +40,9 @@ func ExternalProducers(resolvedInputs *document.Node) []string {
 // them, so that it can be replayed after the other environments have changed.
 type ExternalReceipts map[string]string
 
-var externalReceiptsShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("ExternalReceipts"), ""),
-	requiredField("receipts", table("", nil, text(objectID)), ""))
+var externalReceiptsShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("ExternalReceipts"), ""),
+	shape.Required("receipts", shape.Table("", nil, shape.Text(objectID)), ""))
 
 // DecodeExternalReceipts reads the file at ExternalReceiptsPath.
 func DecodeExternalReceipts(data []byte) (ExternalReceipts, error) {

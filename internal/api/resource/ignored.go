@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -17,7 +18,7 @@ func Ignored(file string, n *document.Node) []*document.Error {
 		return ignored(file, "", unitDocuments[kind].authored, n)
 	case n.Get("apiVersion").Str() == CoreAPI && kind == "Environment":
 		return append(ignored(file, "", environmentShape, n),
-			ignored(file, "/metadata", environmentShape.field("metadata").shape, n.Get("metadata"))...)
+			ignored(file, "/metadata", environmentShape.Field("metadata").Shape, n.Get("metadata"))...)
 	}
 	return nil
 }
@@ -47,22 +48,22 @@ func (e *Environment) CheckPlacement() error {
 	return nil
 }
 
-func ignored(file, pointer string, s *shape, n *document.Node) []*document.Error {
+func ignored(file, pointer string, s *shape.Shape, n *document.Node) []*document.Error {
 	if n == nil || n.Kind != document.Map {
 		return nil
 	}
 	var out []*document.Error
 	for _, f := range n.Fields() {
-		if s.field(f.Key) != nil || f.Key == "labels" || f.Key == "annotations" {
+		if s.Field(f.Key) != nil || f.Key == "labels" || f.Key == "annotations" {
 			continue
 		}
-		names := s.fieldNames()
+		names := s.FieldNames()
 		fix := "remove it; known here: " + strings.Join(names, ", ")
 		if near := wording.Nearest(f.Key, names); near != "" {
 			fix = fmt.Sprintf("did you mean %q?", near)
 		}
 		out = append(out, &document.Error{File: file, Line: f.Line, Column: f.Column, Pointer: pointer + "/" + document.PointerToken(f.Key),
-			Message: fmt.Sprintf("the field %s means nothing here", quote(f.Key)), Fix: fix})
+			Message: fmt.Sprintf("the field %s means nothing here", shape.Quote(f.Key)), Fix: fix})
 	}
 	return out
 }

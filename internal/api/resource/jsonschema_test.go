@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // The published JSON Schemas are written from the shapes:
@@ -25,7 +26,7 @@ const schemaDir = "../../../schemas"
 type published struct {
 	gvk     GVK
 	profile Profile
-	shape   *shape
+	shape   *shape.Shape
 }
 
 func catalog() []published {
@@ -55,22 +56,24 @@ func (p published) name() string {
 	return strings.TrimSuffix(p.gvk.String()+"/"+string(p.profile), "/")
 }
 
-var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "ResourceList"}, "The output of gitopsctr get for multiple resources.", noMembers,
-	requiredField("items", list(object("A resource.",
-		requiredField("provenance", object("Where it was read from.",
-			requiredField("environment", orNull(text(localName)), "Its environment, null for the Project."),
-			requiredField("plane", oneOf("source", "desired", "observed"), "The plane that it belongs to."),
-			requiredField("ref", orNull(anyText), "The branch, null for the work tree."),
-			requiredField("revision", orNull(anyText), "The commit, null for the work tree."),
-			requiredField("path", anyText, "Path of the document.")), "Where it was read from."),
-		requiredField("address", object("Its address.",
-			requiredField("family", anyText, "Family of the kind."),
-			requiredField("scope", oneOf("project", "environment"), "Scope of the kind."),
-			requiredField("namespace", orNull(anyText), "Its environment, null for the Project."),
-			requiredField("qualifiedName", anyText, "Its qualified name.")), "Its address."),
-		requiredField("document", anyObject, "The document."),
-		requiredField("inspection", orNull(object("",
-			requiredField("authentication", oneOf("CURRENT", "STALE", "ORPHAN"), "Validity of the Receipt."))), "Status derived from the document."))), "The resources."))
+var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "ResourceList"},
+	"The output of gitopsctr get for multiple resources.", shape.NoMembers,
+	shape.Required("items", shape.List(shape.Object("A resource.",
+		shape.Required("provenance", shape.Object("Where it was read from.",
+			shape.Required("environment", shape.OrNull(shape.Text(localName)), "Its environment, null for the Project."),
+			shape.Required("plane", shape.OneOf("source", "desired", "observed"), "The plane that it belongs to."),
+			shape.Required("ref", shape.OrNull(shape.AnyText), "The branch, null for the work tree."),
+			shape.Required("revision", shape.OrNull(shape.AnyText), "The commit, null for the work tree."),
+			shape.Required("path", shape.AnyText, "Path of the document.")), "Where it was read from."),
+		shape.Required("address", shape.Object("Its address.",
+			shape.Required("family", shape.AnyText, "Family of the kind."),
+			shape.Required("scope", shape.OneOf("project", "environment"), "Scope of the kind."),
+			shape.Required("namespace", shape.OrNull(shape.AnyText), "Its environment, null for the Project."),
+			shape.Required("qualifiedName", shape.AnyText, "Its qualified name.")), "Its address."),
+		shape.Required("document", shape.AnyObject, "The document."),
+		shape.Required("inspection", shape.OrNull(shape.Object("",
+			shape.Required("authentication", shape.OneOf("CURRENT", "STALE", "ORPHAN"), "Validity of the Receipt."))),
+			"Status derived from the document."))), "The resources."))
 
 func TestPublishedSchemas(t *testing.T) {
 	t.Parallel()

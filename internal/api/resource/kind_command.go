@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // command is the kind of docs/spec/command.md.
 var command = UnitKind{
@@ -8,11 +11,11 @@ var command = UnitKind{
 	shapes: unitShapes{
 		authored: commandSpec(authoredSource, unitBindings),
 		desired:  commandSpec(desiredSource, materializedObject, resolvedInputsField()),
-		result: object("The result of the apply command.",
-			requiredField("applied", object("",
-				requiredField("sourceRevision", anyText, "Commit of the files that ran, or an empty string without a source.")),
+		result: shape.Object("The result of the apply command.",
+			shape.Required("applied", shape.Object("",
+				shape.Required("sourceRevision", shape.AnyText, "Commit of the files that ran, or an empty string without a source.")),
 				"The applied source."),
-			requiredField("outputs", anyObject, "The observed outputs."),
+			shape.Required("outputs", shape.AnyObject, "The observed outputs."),
 		),
 	},
 	templates: []templatePlace{{path: []string{"inputs"}}},
@@ -38,21 +41,21 @@ var command = UnitKind{
 `},
 }
 
-func commandSpec(source, inputs *shape, tail ...field) *shape {
-	script := text(nonEmpty)
-	return unitSpec("Shell commands that run when their files or inputs change.", append([]field{
+func commandSpec(source, inputs *shape.Shape, tail ...shape.Field) *shape.Shape {
+	script := shape.Text(nonEmpty)
+	return unitSpec("Shell commands that run when their files or inputs change.", append([]shape.Field{
 		specSchemaField,
-		optionalField("source", source, "The files of the commands. Without it they run in an empty directory."),
-		optionalField("inputs", inputs, "Environment variables of the commands. Values other than strings are passed as JSON."),
-		requiredField("commands", object("Scripts for sh -e.",
-			requiredField("apply", script, "Deploys the Unit. It may write a JSON object to the file $GITOPSCTR_OUTPUTS."),
-			omittedField("plan", script, "Previews apply without side effects. Exits with 0 for no changes and 2 for changes."),
-			omittedField("verify", script, "Checks for drift without side effects. Exits with 0 for no drift and 2 for drift."),
-			omittedField("destroy", script, "Runs when the Unit is deleted. Without it, the deletion runs nothing."),
+		shape.Optional("source", source, "The files of the commands. Without it they run in an empty directory."),
+		shape.Optional("inputs", inputs, "Environment variables of the commands. Values other than strings are passed as JSON."),
+		shape.Required("commands", shape.Object("Scripts for sh -e.",
+			shape.Required("apply", script, "Deploys the Unit. It may write a JSON object to the file $GITOPSCTR_OUTPUTS."),
+			shape.Omitted("plan", script, "Previews apply without side effects. Exits with 0 for no changes and 2 for changes."),
+			shape.Omitted("verify", script, "Checks for drift without side effects. Exits with 0 for no drift and 2 for drift."),
+			shape.Omitted("destroy", script, "Runs when the Unit is deleted. Without it, the deletion runs nothing."),
 		), "The commands, which run in source.path."),
-		omittedField("observeOutputs", &shape{kind: listShape, elem: text(nonEmpty), unique: true},
+		shape.Omitted("observeOutputs", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(nonEmpty), Unique: true},
 			"Names of the outputs to record in the Receipt, where other Units can read them."),
-		omittedField("rollbackPolicy", oneOf("apply", "skip"),
+		shape.Omitted("rollbackPolicy", shape.OneOf("apply", "skip"),
 			"What a rollback does: apply the earlier version (the default), or skip the Unit and keep its last outputs."),
 	}, append(tail, prepareField())...)...)
 }

@@ -1,34 +1,36 @@
 package resource
 
+import "github.com/gitopsctr/gitopsctr/internal/api/shape"
+
 // frontendS3Cloudfront is the kind of docs/spec/g-drivers.md, section 4.
 var frontendS3Cloudfront = UnitKind{
 	Kind: "FrontendS3Cloudfront", Driver: "frontend-s3-cloudfront", DriverVersion: 1,
 	shapes: unitShapes{
 		authored: unitSpec("A frontend bundle that is published to S3, optionally behind CloudFront.",
 			specSchemaField,
-			optionalField("source", authoredSource, "Optional files whose changes redeploy the Unit."),
-			optionalField("inputs", authoredFrontendInputs, "The bundle to publish and its destination. A Unit without inputs waits."),
-			optionalField("pull", frontendPull, "How the bundle is pulled."),
+			shape.Optional("source", authoredSource, "Optional files whose changes redeploy the Unit."),
+			shape.Optional("inputs", authoredFrontendInputs, "The bundle to publish and its destination. A Unit without inputs waits."),
+			shape.Optional("pull", frontendPull, "How the bundle is pulled."),
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
 			frontendHeaders,
 			frontendKeepAssets,
 		),
 		desired: unitSpec("A frontend on S3 and CloudFront.",
 			specSchemaField,
-			optionalField("source", desiredSource, "The exact source, null without one."),
-			requiredField("inputs", desiredFrontendInputs, "The bundle to publish and its destination."),
-			optionalField("pull", frontendPull, "How the bundle is pulled."),
+			shape.Optional("source", desiredSource, "The exact source, null without one."),
+			shape.Required("inputs", desiredFrontendInputs, "The bundle to publish and its destination."),
+			shape.Optional("pull", frontendPull, "How the bundle is pulled."),
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
 			frontendHeaders,
 			frontendKeepAssets,
 			resolvedInputsField(),
 		),
-		result: object("The published site.",
-			requiredField("published", object("",
-				requiredField("bundle", anyText, "The bundle, by digest."),
-				requiredField("artifactDigest", anyText, "Digest of the bundle."),
-				requiredField("runtimeConfigHash", anyText, "Hash of the runtime configuration; empty without one."),
-				requiredField("url", anyText, "Where it is served, or s3://BUCKET without a url.")), "The published site."),
+		result: shape.Object("The published site.",
+			shape.Required("published", shape.Object("",
+				shape.Required("bundle", shape.AnyText, "The bundle, by digest."),
+				shape.Required("artifactDigest", shape.AnyText, "Digest of the bundle."),
+				shape.Required("runtimeConfigHash", shape.AnyText, "Hash of the runtime configuration; empty without one."),
+				shape.Required("url", shape.AnyText, "Where it is served, or s3://BUCKET without a url.")), "The published site."),
 		),
 	},
 	templates: []templatePlace{{path: []string{"inputs"}, typed: authoredFrontendInputs}},
@@ -48,52 +50,52 @@ var frontendS3Cloudfront = UnitKind{
 }
 
 var (
-	referenceOrText        = either(anyText, unitReference)
-	authoredFrontendInputs = widened(originalFrontendInputs, object("The bundle to publish and its destination.",
-		optionalField("bundle", referenceOrText, "The bundle: REPOSITORY@sha256:DIGEST, usually a fromArtifact reference."),
-		optionalField("bucket", referenceOrText, "Name of the S3 bucket."),
-		optionalField("distributionId", referenceOrText, "ID of the CloudFront distribution to invalidate, if there is one."),
-		optionalField("url", referenceOrText, "URL at which the frontend is served. If it is set, it is checked after publication."),
-		optionalField("runtimeConfig", either(widened(authoredCognitoConfig, unitBindings), unitReference),
+	referenceOrText        = shape.Either(shape.AnyText, unitReference)
+	authoredFrontendInputs = shape.Widened(originalFrontendInputs, shape.Object("The bundle to publish and its destination.",
+		shape.Optional("bundle", referenceOrText, "The bundle: REPOSITORY@sha256:DIGEST, usually a fromArtifact reference."),
+		shape.Optional("bucket", referenceOrText, "Name of the S3 bucket."),
+		shape.Optional("distributionId", referenceOrText, "ID of the CloudFront distribution to invalidate, if there is one."),
+		shape.Optional("url", referenceOrText, "URL at which the frontend is served. If it is set, it is checked after publication."),
+		shape.Optional("runtimeConfig", shape.Either(shape.Widened(authoredCognitoConfig, unitBindings), unitReference),
 			"The content of runtime-config.json: any mapping, with references at any depth. Default: no such file is written."),
 	))
-	desiredFrontendInputs = object("The bundle to publish and its destination.",
-		requiredField("bundle", anyText, "The bundle, by digest."),
-		requiredField("bucket", anyText, "Name of the S3 bucket."),
-		optionalField("distributionId", anyText, "ID of the CloudFront distribution."),
-		optionalField("url", anyText, "URL at which the frontend is served."),
-		optionalField("runtimeConfig", widened(desiredCognitoConfig, materializedObject), "The content of runtime-config.json."),
+	desiredFrontendInputs = shape.Object("The bundle to publish and its destination.",
+		shape.Required("bundle", shape.AnyText, "The bundle, by digest."),
+		shape.Required("bucket", shape.AnyText, "Name of the S3 bucket."),
+		shape.Optional("distributionId", shape.AnyText, "ID of the CloudFront distribution."),
+		shape.Optional("url", shape.AnyText, "URL at which the frontend is served."),
+		shape.Optional("runtimeConfig", shape.Widened(desiredCognitoConfig, materializedObject), "The content of runtime-config.json."),
 	)
-	frontendPull    = object("How the bundle is pulled.", providerField())
-	frontendHeaders = addedField("headers", list(object("A rule for the HTTP headers of files.",
-		requiredField("path", text(nonEmpty), "Glob of files in the bundle, such as fonts/** or **/*.json."),
-		omittedField("cacheControl", anyText, "The Cache-Control header. An empty string sets none."),
-		omittedField("contentType", text(nonEmpty), "The Content-Type header."),
+	frontendPull    = shape.Object("How the bundle is pulled.", providerField())
+	frontendHeaders = shape.Added("headers", shape.List(shape.Object("A rule for the HTTP headers of files.",
+		shape.Required("path", shape.Text(nonEmpty), "Glob of files in the bundle, such as fonts/** or **/*.json."),
+		shape.Omitted("cacheControl", shape.AnyText, "The Cache-Control header. An empty string sets none."),
+		shape.Omitted("contentType", shape.Text(nonEmpty), "The Content-Type header."),
 	)), "Rules that override the default headers. For each header, the first matching rule that sets it wins.")
-	frontendKeepAssets = addedField("keepAssets", text(durationRule),
+	frontendKeepAssets = shape.Added("keepAssets", shape.Text(durationRule),
 		"How long the assets of earlier releases stay in the bucket, at least. 0s removes them at once. Default: 168h.")
 )
 
 // The Python implementation requires all inputs, and has one form of runtime configuration.
 var (
-	originalFrontendInputs = object("",
-		optionalField("bundle", referenceOrText, ""),
-		optionalField("bucket", referenceOrText, ""),
-		requiredField("distributionId", referenceOrText, ""),
-		requiredField("url", referenceOrText, ""),
-		requiredField("runtimeConfig", either(authoredCognitoConfig, unitReference), ""))
-	authoredCognitoConfig = object("",
-		requiredField("schema", either(anyInteger, unitReference), ""),
-		requiredField("apiBase", referenceOrText, ""),
-		requiredField("auth", either(object("",
-			requiredField("mode", referenceOrText, ""),
-			requiredField("issuer", referenceOrText, ""),
-			requiredField("clientId", referenceOrText, "")), unitReference), ""))
-	desiredCognitoConfig = object("",
-		requiredField("schema", integer(1, 0), ""),
-		requiredField("apiBase", anyText, ""),
-		requiredField("auth", object("",
-			requiredField("mode", oneOf("cognito"), ""),
-			requiredField("issuer", anyText, ""),
-			requiredField("clientId", anyText, "")), ""))
+	originalFrontendInputs = shape.Object("",
+		shape.Optional("bundle", referenceOrText, ""),
+		shape.Optional("bucket", referenceOrText, ""),
+		shape.Required("distributionId", referenceOrText, ""),
+		shape.Required("url", referenceOrText, ""),
+		shape.Required("runtimeConfig", shape.Either(authoredCognitoConfig, unitReference), ""))
+	authoredCognitoConfig = shape.Object("",
+		shape.Required("schema", shape.Either(shape.AnyInteger, unitReference), ""),
+		shape.Required("apiBase", referenceOrText, ""),
+		shape.Required("auth", shape.Either(shape.Object("",
+			shape.Required("mode", referenceOrText, ""),
+			shape.Required("issuer", referenceOrText, ""),
+			shape.Required("clientId", referenceOrText, "")), unitReference), ""))
+	desiredCognitoConfig = shape.Object("",
+		shape.Required("schema", shape.Integer(1, 0), ""),
+		shape.Required("apiBase", shape.AnyText, ""),
+		shape.Required("auth", shape.Object("",
+			shape.Required("mode", shape.OneOf("cognito"), ""),
+			shape.Required("issuer", shape.AnyText, ""),
+			shape.Required("clientId", shape.AnyText, "")), ""))
 )

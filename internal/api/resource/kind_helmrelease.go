@@ -1,24 +1,31 @@
 package resource
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // helmRelease is the kind of docs/spec/helm-release.md.
 var helmRelease = UnitKind{
 	Kind: "HelmRelease", Driver: "helm-release", DriverVersion: 1, added: true,
 	shapes: unitShapes{
 		authored: unitSpec("A Helm release of a chart in this repository, an HTTP repository or an OCI registry.", slices.Concat(
-			[]field{specSchemaField, optionalField("source", authoredSource, "The chart's directory or, with chart, that of the values files.")},
+			[]shape.Field{specSchemaField, shape.Optional("source", authoredSource,
+				"The chart's directory or, with chart, that of the values files.")},
 			helmFields(referenceOrText, unitBindings, authoredCluster))...),
 		desired: unitSpec("A Helm release.", slices.Concat(
-			[]field{specSchemaField, optionalField("source", desiredSource, "The exact source, null without one.")},
-			helmFields(anyText, materializedObject, desiredCluster), []field{resolvedInputsField()})...),
-		result: object("The deployed release.",
-			requiredField("release", object("",
-				requiredField("name", anyText, "Name of the release."),
-				requiredField("namespace", anyText, "Namespace of the release."),
-				requiredField("revision", anyInteger, "Helm's revision that deployed this document. Reapplying the document does not change it."),
-				requiredField("chart", anyText, "NAME-VERSION@DIGEST of the chart's archive, or source@DIGEST of the files at source.path."),
-				requiredField("appVersion", anyText, "The chart's appVersion.")), "The deployed release.")),
+			[]shape.Field{specSchemaField, shape.Optional("source", desiredSource, "The exact source, null without one.")},
+			helmFields(shape.AnyText, materializedObject, desiredCluster), []shape.Field{resolvedInputsField()})...),
+		result: shape.Object("The deployed release.",
+			shape.Required("release", shape.Object("",
+				shape.Required("name", shape.AnyText, "Name of the release."),
+				shape.Required("namespace", shape.AnyText, "Namespace of the release."),
+				shape.Required("revision", shape.AnyInteger,
+					"Helm's revision that deployed this document. Reapplying the document does not change it."),
+				shape.Required("chart", shape.AnyText,
+					"NAME-VERSION@DIGEST of the chart's archive, or source@DIGEST of the files at source.path."),
+				shape.Required("appVersion", shape.AnyText, "The chart's appVersion.")), "The deployed release.")),
 	},
 	templates: []templatePlace{
 		{path: []string{"chart"}, typed: helmChart(referenceOrText)},
@@ -43,34 +50,36 @@ var helmRelease = UnitKind{
 }
 
 // helmFields takes the shapes of a string, the values and the cluster, which accept references in an authored Unit.
-func helmFields(str, values, cluster *shape) []field {
-	return []field{
-		omittedField("chart", helmChart(str), "A published chart. Default: the chart at source.path."),
-		requiredField("releaseName", str, "Name of the release."),
-		requiredField("namespace", str, "Namespace of the release."),
-		omittedField("createNamespace", anyFlag, "Create the namespace at the installation. It is never deleted."),
-		omittedField("valuesFiles", list(text(nonEmpty)), "Values files, relative to source.path and optionally encrypted with SOPS. Later ones win."),
-		omittedField("values", values, "Values of the chart. They override valuesFiles."),
-		omittedField("secretValues", table("", helmValuePointer, secretSource),
+func helmFields(str, values, cluster *shape.Shape) []shape.Field {
+	return []shape.Field{
+		shape.Omitted("chart", helmChart(str), "A published chart. Default: the chart at source.path."),
+		shape.Required("releaseName", str, "Name of the release."),
+		shape.Required("namespace", str, "Namespace of the release."),
+		shape.Omitted("createNamespace", shape.AnyFlag, "Create the namespace at the installation. It is never deleted."),
+		shape.Omitted("valuesFiles", shape.List(shape.Text(nonEmpty)),
+			"Values files, relative to source.path and optionally encrypted with SOPS. Later ones win."),
+		shape.Omitted("values", values, "Values of the chart. They override valuesFiles."),
+		shape.Omitted("secretValues", shape.Table("", helmValuePointer, secretSource),
 			"Secret values by JSON Pointer, for example /auth/password. They override values, and are never stored in Git."),
-		requiredField("cluster", cluster, "The cluster of the release."),
-		omittedField("wait", anyFlag, "Wait until the objects are ready, or deleted. Default: true."),
-		omittedField("waitForJobs", anyFlag, "With wait, also wait until Jobs have completed."),
-		omittedField("timeoutSeconds", integer(0, 1), "Time limit of each hook and of waiting. Default: 300."),
-		omittedField("crds", oneOf("install", "upgrade", "skip"),
+		shape.Required("cluster", cluster, "The cluster of the release."),
+		shape.Omitted("wait", shape.AnyFlag, "Wait until the objects are ready, or deleted. Default: true."),
+		shape.Omitted("waitForJobs", shape.AnyFlag, "With wait, also wait until Jobs have completed."),
+		shape.Omitted("timeoutSeconds", shape.Integer(0, 1), "Time limit of each hook and of waiting. Default: 300."),
+		shape.Omitted("crds", shape.OneOf("install", "upgrade", "skip"),
 			"When the chart's crds/ directory is applied: at the installation (default), also at upgrades, or never."),
-		omittedField("forceConflicts", anyFlag, "Take back fields that another field manager has changed, in every run."),
-		omittedField("takeOwnership", anyFlag, "Adopt objects that exist outside the release, and the release of another environment's Unit."),
+		shape.Omitted("forceConflicts", shape.AnyFlag, "Take back fields that another field manager has changed, in every run."),
+		shape.Omitted("takeOwnership", shape.AnyFlag,
+			"Adopt objects that exist outside the release, and the release of another environment's Unit."),
 		deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"),
 	}
 }
 
-func helmChart(str *shape) *shape {
-	return object("A published chart.",
-		requiredField("repository", str, "URL of an HTTP repository, or oci://REGISTRY/PATH."),
-		requiredField("name", str, "Name of the chart."),
-		requiredField("version", str, "Exact version."),
-		omittedField("digest", str, "sha256:… of the chart's archive. Default: the digest that this Unit first deployed for the version."))
+func helmChart(str *shape.Shape) *shape.Shape {
+	return shape.Object("A published chart.",
+		shape.Required("repository", str, "URL of an HTTP repository, or oci://REGISTRY/PATH."),
+		shape.Required("name", str, "Name of the chart."),
+		shape.Required("version", str, "Exact version."),
+		shape.Omitted("digest", str, "sha256:… of the chart's archive. Default: the digest that this Unit first deployed for the version."))
 }
 
-var helmValuePointer = patternRule(`^(/([^/~]|~[01])+)+$`, "a JSON Pointer such as /auth/password")
+var helmValuePointer = shape.Pattern(`^(/([^/~]|~[01])+)+$`, "a JSON Pointer such as /auth/password")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // ociImages is the kind of docs/spec/g-drivers.md, section 3.1.
@@ -14,24 +15,24 @@ var ociImages = UnitKind{
 	shapes: unitShapes{
 		authored: unitSpec("Container images that are built from a Dockerfile and pushed to registries.",
 			specSchemaField,
-			requiredUnless("copy", authoredSourceField()),
-			optionalField("build", imageBuild(unitBindings), "How the image is built."),
-			optionalField("publish", authoredImagePublish, "Where the image is published."),
-			optionalField("environment", anyText, "Kept for old documents; it only enters the input hash."),
+			shape.RequiredUnless("copy", authoredSourceField()),
+			shape.Optional("build", imageBuild(unitBindings), "How the image is built."),
+			shape.Optional("publish", authoredImagePublish, "Where the image is published."),
+			shape.Optional("environment", shape.AnyText, "Kept for old documents; it only enters the input hash."),
 			imagePrepareField(),
-			imageCopyField(either(anyText, unitReference)),
+			imageCopyField(shape.Either(shape.AnyText, unitReference)),
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
-			requiredUnless("copy", desiredSourceField()),
-			optionalField("build", imageBuild(materializedObject), "How the image is built."),
-			optionalField("publish", imagePublish(anyText, anyText), "Where the image is published."),
+			shape.RequiredUnless("copy", desiredSourceField()),
+			shape.Optional("build", imageBuild(materializedObject), "How the image is built."),
+			shape.Optional("publish", imagePublish(shape.AnyText, shape.AnyText), "Where the image is published."),
 			desiredInputsField(),
 			resolvedInputsField(),
 			imagePrepareField(),
-			imageCopyField(anyText),
+			imageCopyField(shape.AnyText),
 		),
-		result: noMembers,
+		result: shape.NoMembers,
 	},
 	templates: []templatePlace{
 		{path: []string{"build", "args"}},
@@ -64,47 +65,48 @@ var ociImages = UnitKind{
 `},
 }
 
-var authoredImagePublish = imagePublish(widened(anyText, either(anyText, unitReference)), either(anyText, unitReference))
+var authoredImagePublish = imagePublish(shape.Widened(shape.AnyText, shape.Either(shape.AnyText, unitReference)), shape.Either(shape.AnyText, unitReference))
 
-func imageBuild(args *shape) *shape {
-	return object("How the image is built.",
-		requiredField("dockerfile", anyText, "Path of the Dockerfile, relative to the repository root."),
-		omittedField("platform", anyText, "Platform of the image, for example linux/amd64. Either this or platforms is required."),
-		addedField("platforms", &shape{kind: listShape, elem: anyText, minItems: 1, unique: true},
+func imageBuild(args *shape.Shape) *shape.Shape {
+	return shape.Object("How the image is built.",
+		shape.Required("dockerfile", shape.AnyText, "Path of the Dockerfile, relative to the repository root."),
+		shape.Omitted("platform", shape.AnyText, "Platform of the image, for example linux/amd64. Either this or platforms is required."),
+		shape.Added("platforms", &shape.Shape{Kind: shape.ListKind, Elem: shape.AnyText, MinItems: 1, Unique: true},
 			"Platforms of a multi-platform image. Several need docker buildx."),
-		addedField("context", text(sourcePath), "Directory that is sent to the builder, relative to the repository root. Default: the root."),
-		addedField("target", text(nonEmpty), "The stage to build. Default: the last."),
-		addedField("args", args,
+		shape.Added("context", shape.Text(sourcePath),
+			"Directory that is sent to the builder, relative to the repository root. Default: the root."),
+		shape.Added("target", shape.Text(nonEmpty), "The stage to build. Default: the last."),
+		shape.Added("args", args,
 			"Build arguments, which are visible in the image. {revision} and {shortRevision} in a value stand for the pinned commit."),
-		addedField("secrets", table("", nil, secretSource), "Secrets for RUN --mount=type=secret, by ID."))
+		shape.Added("secrets", shape.Table("", nil, secretSource), "Secrets for RUN --mount=type=secret, by ID."))
 }
 
-func imagePublish(repository, tag *shape) *shape {
-	return object("Where the image is published.",
-		requiredField("targets", table("Targets by name.", nil, union("A destination for the image.", "type",
-			variant{"registry", object("A registry.",
-				requiredField("type", oneOf("registry"), "registry: push to a container registry."),
-				requiredField("repository", repository, "REGISTRY/PATH, without tag or digest."))},
-			variant{"kind", object("A kind cluster.",
-				requiredField("type", oneOf("kind"), "kind: load into a local kind cluster."),
-				requiredField("cluster", anyText, "Name of the cluster."))},
-			variant{"minikube", object("A minikube profile.",
-				requiredField("type", oneOf("minikube"), "minikube: load into a local minikube."),
-				requiredField("profile", anyText, "Name of the profile."))},
+func imagePublish(repository, tag *shape.Shape) *shape.Shape {
+	return shape.Object("Where the image is published.",
+		shape.Required("targets", shape.Table("Targets by name.", nil, shape.Union("A destination for the image.", "type",
+			shape.Case("registry", shape.Object("A registry.",
+				shape.Required("type", shape.OneOf("registry"), "registry: push to a container registry."),
+				shape.Required("repository", repository, "REGISTRY/PATH, without tag or digest."))),
+			shape.Case("kind", shape.Object("A kind cluster.",
+				shape.Required("type", shape.OneOf("kind"), "kind: load into a local kind cluster."),
+				shape.Required("cluster", shape.AnyText, "Name of the cluster."))),
+			shape.Case("minikube", shape.Object("A minikube profile.",
+				shape.Required("type", shape.OneOf("minikube"), "minikube: load into a local minikube."),
+				shape.Required("profile", shape.AnyText, "Name of the profile."))),
 		)), "Targets by name; the artifact lists one image for each."),
 		providerField(),
-		addedField("tags", list(tag),
+		shape.Added("tags", shape.List(tag),
 			"Additional tags of the image in every registry. {revision} and {shortRevision} stand for the pinned commit."))
 }
 
-func imagePrepareField() field {
+func imagePrepareField() shape.Field {
 	f := prepareField()
-	f.doc = "Shell commands that run in source.path before a build, for example to compile a program that the Dockerfile copies."
+	f.Doc = "Shell commands that run in source.path before a build, for example to compile a program that the Dockerfile copies."
 	return f
 }
 
-func imageCopyField(uri *shape) field {
-	return addedField("copy", uri,
+func imageCopyField(uri *shape.Shape) shape.Field {
+	return shape.Added("copy", uri,
 		"An image to publish instead of building one: REPOSITORY@sha256:DIGEST, usually a fromPromotion reference. Excludes build.")
 }
 

@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // terraform is the kind of docs/spec/g-drivers.md, section 2.
@@ -13,24 +14,24 @@ var terraform = UnitKind{
 		authored: unitSpec("A Terraform or OpenTofu root module.",
 			specSchemaField,
 			authoredSourceField(),
-			optionalField("terraform", terraformSettings(unitBindings), "How terraform runs."),
-			optionalField("inputs", unitBindings,
+			shape.Optional("terraform", terraformSettings(unitBindings), "How terraform runs."),
+			shape.Optional("inputs", unitBindings,
 				"Further references that the Unit depends on. They are recorded, not passed to terraform."),
 			prepareField(),
 		),
 		desired: unitSpec("A Terraform or OpenTofu root module with resolved variables.",
 			specSchemaField,
 			desiredSourceField(),
-			optionalField("terraform", terraformSettings(materializedObject), "How terraform runs."),
+			shape.Optional("terraform", terraformSettings(materializedObject), "How terraform runs."),
 			desiredInputsField(),
 			resolvedInputsField(),
 			prepareField(),
 		),
-		result: object("What the apply left.",
-			requiredField("applied", object("",
-				requiredField("sourceRevision", anyText, "Commit of the applied source."),
-				optionalField("path", anyText, "Directory of the applied module.")), "The applied configuration."),
-			requiredField("outputs", anyObject, "The observed outputs."),
+		result: shape.Object("What the apply left.",
+			shape.Required("applied", shape.Object("",
+				shape.Required("sourceRevision", shape.AnyText, "Commit of the applied source."),
+				shape.Optional("path", shape.AnyText, "Directory of the applied module.")), "The applied configuration."),
+			shape.Required("outputs", shape.AnyObject, "The observed outputs."),
 		),
 	},
 	templates: []templatePlace{{path: []string{"terraform", "variables"}}, {path: []string{"inputs"}}},
@@ -64,26 +65,27 @@ var terraform = UnitKind{
 `},
 }
 
-func terraformSettings(variables *shape) *shape {
-	return object("How terraform runs.",
-		optionalField("backend", table("Backend settings; each becomes one -backend-config=NAME=VALUE.", nil, anyScalar),
+func terraformSettings(variables *shape.Shape) *shape.Shape {
+	return shape.Object("How terraform runs.",
+		shape.Optional("backend", shape.Table("Backend settings; each becomes one -backend-config=NAME=VALUE.", nil, shape.AnyScalar),
 			"Settings of the state backend, passed at init. Required to deploy; may be empty."),
-		optionalField("variables", variables, "Values of the input variables, passed in a file. Required to deploy; may be empty."),
-		optionalField("observeOutputs", anyTexts, "Names of the outputs to record in the Receipt, where other Units can read them. Required to deploy; may be empty."),
-		optionalField("checks", list(object("A check that runs after apply.",
-			requiredField("type", oneOf("http"), "http: a GET request that must succeed."),
-			requiredField("urlOutput", anyText, "The observed output that holds the URL."),
-			defaultField("path", anyText, document.NewString(""), "Text to append to the URL."))), "Checks that must pass after apply."),
-		addedField("workspace", text(workspaceName), "The workspace to select. It is created on first use."),
-		addedField("varFiles", list(text(moduleRelativePath)),
+		shape.Optional("variables", variables, "Values of the input variables, passed in a file. Required to deploy; may be empty."),
+		shape.Optional("observeOutputs", shape.AnyTexts,
+			"Names of the outputs to record in the Receipt, where other Units can read them. Required to deploy; may be empty."),
+		shape.Optional("checks", shape.List(shape.Object("A check that runs after apply.",
+			shape.Required("type", shape.OneOf("http"), "http: a GET request that must succeed."),
+			shape.Required("urlOutput", shape.AnyText, "The observed output that holds the URL."),
+			shape.Default("path", shape.AnyText, document.NewString(""), "Text to append to the URL."))), "Checks that must pass after apply."),
+		shape.Added("workspace", shape.Text(workspaceName), "The workspace to select. It is created on first use."),
+		shape.Added("varFiles", shape.List(shape.Text(moduleRelativePath)),
 			".tfvars or .tfvars.json files, relative to source.path. Later files override earlier ones, and variables override them all."),
-		addedField("backendFiles", list(text(moduleRelativePath)),
+		shape.Added("backendFiles", shape.List(shape.Text(moduleRelativePath)),
 			"Files of backend settings, relative to source.path. Later files override earlier ones, and backend overrides them all."),
-		addedField("tool", oneOf("terraform", "opentofu"), "The program that runs this Unit."),
-		addedField("version", text(toolVersion), "The exact version of the tool, downloaded if it is not on PATH. Requires tool."),
-		addedField("terragrunt", object("How Terragrunt runs.",
-			omittedField("version", text(toolVersion), "The exact version of Terragrunt, downloaded if it is not on PATH."),
-			addedField("unit", text(moduleRelativePath),
+		shape.Added("tool", shape.OneOf("terraform", "opentofu"), "The program that runs this Unit."),
+		shape.Added("version", shape.Text(toolVersion), "The exact version of the tool, downloaded if it is not on PATH. Requires tool."),
+		shape.Added("terragrunt", shape.Object("How Terragrunt runs.",
+			shape.Omitted("version", shape.Text(toolVersion), "The exact version of Terragrunt, downloaded if it is not on PATH."),
+			shape.Added("unit", shape.Text(moduleRelativePath),
 				"The directory that the terragrunt.stack.hcl in source.path generates for this Unit, such as .terragrunt-stack/db.")),
 			"Runs the tool through Terragrunt; source.path is the directory with terragrunt.hcl or terragrunt.stack.hcl. May be empty."),
 	)
@@ -100,7 +102,7 @@ func AppliedPath(spec *document.Node) string {
 }
 
 var (
-	workspaceName      = patternRule(`^[A-Za-z0-9_][A-Za-z0-9_.~:@+=-]*$`, "a workspace name: letters, digits and the characters _.~:@+=-")
-	moduleRelativePath = patternRule(`^[^/\\][^\\]*$`, `a path relative to source.path, with "/" as separator`)
-	toolVersion        = patternRule(`^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$`, "an exact version such as 1.11.4")
+	workspaceName      = shape.Pattern(`^[A-Za-z0-9_][A-Za-z0-9_.~:@+=-]*$`, "a workspace name: letters, digits and the characters _.~:@+=-")
+	moduleRelativePath = shape.Pattern(`^[^/\\][^\\]*$`, `a path relative to source.path, with "/" as separator`)
+	toolVersion        = shape.Pattern(`^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$`, "an exact version such as 1.11.4")
 )

@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // An EffectLease gives one run the exclusive right to change a Unit's infrastructure (docs/spec/d-reconcile.md, section 6.2).
 type EffectLease struct {
@@ -73,20 +76,20 @@ func (l *EffectLease) Encode() ([]byte, error) {
 	return encodeControl(fields...)
 }
 
-var leaseShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("UnitEffectLease"), ""),
-	requiredField("unitName", text(localName), ""),
-	requiredField("qualifiedName", text(qualifiedName), ""),
-	requiredField("uid", text(identifier), ""),
-	requiredField("token", text(leaseToken), ""),
-	requiredField("owner", text(nonEmpty), ""),
-	requiredField("desiredRevision", text(objectID), ""),
-	omittedField("snapshot", object("",
-		requiredField("unitPath", orNull(anyText), ""),
-		requiredField("unitBlob", orNull(text(objectID)), ""),
-		requiredField("apiVersion", orNull(anyText), ""),
-		requiredField("kind", orNull(anyText), ""),
-		requiredField("driver", orNull(anyText), ""),
-		requiredField("sourceRevision", orNull(text(objectID)), ""),
-		requiredField("cleanupPath", orNull(anyText), ""),
-		requiredField("cleanupBlob", orNull(text(objectID)), "")), ""))
+var leaseShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("UnitEffectLease"), ""),
+	shape.Required("unitName", shape.Text(localName), ""),
+	shape.Required("qualifiedName", shape.Text(qualifiedName), ""),
+	shape.Required("uid", shape.Text(identifier), ""),
+	shape.Required("token", shape.Text(leaseToken), ""),
+	shape.Required("owner", shape.Text(nonEmpty), ""),
+	shape.Required("desiredRevision", shape.Text(objectID), ""),
+	shape.Omitted("snapshot", shape.Object("",
+		shape.Required("unitPath", shape.OrNull(shape.AnyText), ""),
+		shape.Required("unitBlob", shape.OrNull(shape.Text(objectID)), ""),
+		shape.Required("apiVersion", shape.OrNull(shape.AnyText), ""),
+		shape.Required("kind", shape.OrNull(shape.AnyText), ""),
+		shape.Required("driver", shape.OrNull(shape.AnyText), ""),
+		shape.Required("sourceRevision", shape.OrNull(shape.Text(objectID)), ""),
+		shape.Required("cleanupPath", shape.OrNull(shape.AnyText), ""),
+		shape.Required("cleanupBlob", shape.OrNull(shape.Text(objectID)), "")), ""))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // PartitionLabel is the label that puts a root resource into a partition (docs/spec/b-apply-references.md, section 7).
@@ -125,32 +126,32 @@ func checkMetadata(file string, n *document.Node) error {
 	if partition == nil {
 		return nil
 	}
-	c := checker{file: file, path: []string{"metadata", "labels", PartitionLabel}}
-	c.check(text(identifier), partition)
+	c := shape.Checker{File: file, Path: []string{"metadata", "labels", PartitionLabel}}
+	c.Check(shape.Text(identifier), partition)
 	if n.Has("ownerReferences") {
-		c.addError(partition, "an owned resource has no partition of its own", "remove the label; the owner has it")
+		c.AddError(partition, "an owned resource has no partition of its own", "remove the label; the owner has it")
 	}
-	return c.err()
+	return c.Err()
 }
 
-func authoredMetadata(name *textRule) *shape {
-	return object("", requiredField("name", text(name), "Name of the document; its file has the same name."))
+func authoredMetadata(name *shape.Rule) *shape.Shape {
+	return shape.Object("", shape.Required("name", shape.Text(name), "Name of the document; its file has the same name."))
 }
 
-func desiredMetadata(name *textRule) *shape {
-	return named("metadata", object("Name, identity and owner of the resource.",
-		requiredField("name", text(name), "Name of the document; the last part of its path."),
-		requiredField("uid", text(identifier), "Identity of this incarnation of the resource."),
-		omittedField("labels", table("Labels. "+PartitionLabel+" puts a root resource into a partition.", nonEmpty, anyText),
+func desiredMetadata(name *shape.Rule) *shape.Shape {
+	return shape.Named("metadata", shape.Object("Name, identity and owner of the resource.",
+		shape.Required("name", shape.Text(name), "Name of the document; the last part of its path."),
+		shape.Required("uid", shape.Text(identifier), "Identity of this incarnation of the resource."),
+		shape.Omitted("labels", shape.Table("Labels. "+PartitionLabel+" puts a root resource into a partition.", nonEmpty, shape.AnyText),
 			"Labels, in written order."),
-		omittedField("ownerReferences", &shape{kind: listShape, minItems: 1, maxItems: 1, elem: object("The Stack that owns this Unit.",
-			requiredField("apiVersion", text(nonEmpty), "API version of the owner."),
-			requiredField("kind", text(nonEmpty), "Kind of the owner."),
-			requiredField("name", text(nonEmpty), "Name of the owner."),
-			requiredField("uid", text(identifier), "UID of the owner."))}, "The one owner; absent for a root resource."),
-		omittedField("deletion", object("The mark of a resource that is to be deleted.",
-			requiredField("generation", integer(0, 1), "Deletion generation, starting at 1."),
-			requiredField("resourceDigest", text(sha256Digest), "Content digest of the resource without this mark.")),
+		shape.Omitted("ownerReferences", &shape.Shape{Kind: shape.ListKind, MinItems: 1, MaxItems: 1, Elem: shape.Object("The Stack that owns this Unit.",
+			shape.Required("apiVersion", shape.Text(nonEmpty), "API version of the owner."),
+			shape.Required("kind", shape.Text(nonEmpty), "Kind of the owner."),
+			shape.Required("name", shape.Text(nonEmpty), "Name of the owner."),
+			shape.Required("uid", shape.Text(identifier), "UID of the owner."))}, "The one owner; absent for a root resource."),
+		shape.Omitted("deletion", shape.Object("The mark of a resource that is to be deleted.",
+			shape.Required("generation", shape.Integer(0, 1), "Deletion generation, starting at 1."),
+			shape.Required("resourceDigest", shape.Text(sha256Digest), "Content digest of the resource without this mark.")),
 			"Present if the resource is marked for deletion."),
 	))
 }

@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // An OpaqueRoot preserves an unreadable desired Unit, so that its resources are not forgotten (docs/spec/d-reconcile.md, section 7.6).
 type OpaqueRoot struct {
@@ -41,7 +44,7 @@ func (o *OpaqueRoot) Digest() string {
 	return document.Digest(o.node(m))
 }
 
-var opaqueShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("OpaqueCleanupRoot"), ""),
-	requiredField("metadata", desiredMetadata(localName), ""),
-	requiredField("payload", anyObject, ""))
+var opaqueShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("OpaqueCleanupRoot"), ""),
+	shape.Required("metadata", desiredMetadata(localName), ""),
+	shape.Required("payload", shape.AnyObject, ""))

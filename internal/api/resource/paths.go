@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // The collections of the desired and observed refs (docs/spec/a-documents.md, section 6).
@@ -109,7 +110,7 @@ func Index(paths []string, collection string) (map[string]string, error) {
 		case name == "":
 			continue
 		case !ok:
-			return nil, &document.Error{File: p, Message: quote(name) + " is not " + qualifiedName.says, Fix: "rename or remove the file"}
+			return nil, &document.Error{File: p, Message: shape.Quote(name) + " is not " + qualifiedName.Says, Fix: "rename or remove the file"}
 		}
 		if other, twice := found[name]; twice {
 			pair := []string{other, p}
@@ -127,5 +128,5 @@ func CheckPath(file, qualified, local string) error {
 		return nil
 	}
 	return &document.Error{File: file, Pointer: "/metadata/name",
-		Message: fmt.Sprintf("must be %s, the name of the file, not %s", quote(LocalName(qualified)), quote(local))}
+		Message: fmt.Sprintf("must be %s, the name of the file, not %s", shape.Quote(LocalName(qualified)), shape.Quote(local))}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
@@ -99,12 +100,12 @@ func acceptUnquotedOff(environment *document.Node) {
 	}
 }
 
-func policyField() field {
+func policyField() shape.Field {
 	const doc = "Rules for every deployment to this environment. Flags and Action inputs can only tighten them."
-	var fields []field
+	var fields []shape.Field
 	for _, r := range policyRules {
-		fields = append(fields, omittedField(r.name, oneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
+		fields = append(fields, shape.Omitted(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
 	}
-	fields = append(fields, omittedField("planCheck", text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
-	return addedField("policy", object(doc, fields...), doc)
+	fields = append(fields, shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
+	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Project is the configuration of a repository (docs/spec/a-documents.md, section 5).
@@ -100,10 +101,10 @@ func DecodeProject(file string, data []byte) (*Project, error) {
 	if _, err := kindOf(file, n, CoreAPI, []string{"Project"}); err != nil {
 		return nil, err
 	}
-	if err := checkShape(file, "", projectShape, n); err != nil {
+	if err := shape.Check(file, "", projectShape, n); err != nil {
 		return nil, err
 	}
-	spec := complete(projectShape, n).Get("spec")
+	spec := shape.Complete(projectShape, n).Get("spec")
 	refs, policy := spec.Path("environmentDefaults", "refs"), spec.Get("sourceRevisionPolicy")
 	return &Project{
 		File:               file,
@@ -133,36 +134,36 @@ func or(s, fallback string) string {
 }
 
 var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a repository whose environments gitopsctr delivers.",
-	object("", requiredField("name", text(projectName), "Name of the project.")),
-	requiredField("spec", object("The configuration.",
-		defaultField("writeFormat", oneOf("yaml", "json"), document.NewString("yaml"), "Format of the documents that are written."),
-		defaultField("environmentsPath", text(sourcePath), document.NewString("deployment/environments"),
+	shape.Object("", shape.Required("name", shape.Text(projectName), "Name of the project.")),
+	shape.Required("spec", shape.Object("The configuration.",
+		shape.Default("writeFormat", shape.OneOf("yaml", "json"), document.NewString("yaml"), "Format of the documents that are written."),
+		shape.Default("environmentsPath", shape.Text(sourcePath), document.NewString("deployment/environments"),
 			"Directory that holds one directory per environment."),
-		defaultField("stackTemplatesPath", text(sourcePath), document.NewString("deployment/stack-templates"),
+		shape.Default("stackTemplatesPath", shape.Text(sourcePath), document.NewString("deployment/stack-templates"),
 			"Directory of the StackTemplates."),
-		omittedField("environmentDefaults", object("Defaults of all environments.",
-			requiredField("refs", &shape{kind: objectShape, atLeastOne: true, doc: "Branches of an environment.", fields: []field{
-				omittedField("desired", text(environmentTemplate), "Branch of the desired state; must contain {environment}."),
-				omittedField("observed", text(environmentTemplate), "Branch of the observed state; must contain {environment}."),
-				omittedField("candidate", text(candidateTemplate),
+		shape.Omitted("environmentDefaults", shape.Object("Defaults of all environments.",
+			shape.Required("refs", &shape.Shape{Kind: shape.ObjectKind, AtLeastOne: true, Doc: "Branches of an environment.", Fields: []shape.Field{
+				shape.Omitted("desired", shape.Text(environmentTemplate), "Branch of the desired state; must contain {environment}."),
+				shape.Omitted("observed", shape.Text(environmentTemplate), "Branch of the observed state; must contain {environment}."),
+				shape.Omitted("candidate", shape.Text(candidateTemplate),
 					"Branch of a change under review; must contain {environment}, may contain {id} and {operation}."),
 			}}, "Branches of an environment.")), "Defaults of all environments."),
-		omittedField("sourceRevisionPolicy", object("How to handle a Unit whose source commit is unavailable.",
-			omittedField("unavailableWhen", oneOf(string(Missing), string(OutsideCandidateHistory)),
+		shape.Omitted("sourceRevisionPolicy", shape.Object("How to handle a Unit whose source commit is unavailable.",
+			shape.Omitted("unavailableWhen", shape.OneOf(string(Missing), string(OutsideCandidateHistory)),
 				"When a commit is unavailable. missing: it does not exist. outside-candidate-history (the default): also if it is not an ancestor of the applied commit."),
-			omittedField("whenUnavailableDuringApply", oneOf(string(Refresh), string(Refuse)),
+			shape.Omitted("whenUnavailableDuringApply", shape.OneOf(string(Refresh), string(Refuse)),
 				"refresh (the default): use the applied commit; error: fail."),
-			omittedField("whenUnavailableDuringPlan", oneOf(string(Refuse), string(Refresh)),
+			shape.Omitted("whenUnavailableDuringPlan", shape.OneOf(string(Refuse), string(Refresh)),
 				"error (the default): fail; refresh: use the applied commit."),
 		), "How to handle a Unit whose source commit is unavailable."),
-		requiredField("effectLease", orNull(object("Leases that keep two runs from changing the same Unit at once.",
-			requiredField("store", orNull(object("",
-				requiredField("branch", object("",
-					requiredField("ref", text(leaseTemplate), "Branch of the leases; may contain {environment}.")),
+		shape.Required("effectLease", shape.OrNull(shape.Object("Leases that keep two runs from changing the same Unit at once.",
+			shape.Required("store", shape.OrNull(shape.Object("",
+				shape.Required("branch", shape.Object("",
+					shape.Required("ref", shape.Text(leaseTemplate), "Branch of the leases; may contain {environment}.")),
 					"Leases are kept on a branch."),
 			)), "Where leases are kept; null: no leases."))), "Locks that stop two runs from changing a Unit at once. null disables them."),
-		addedField("checkout", object("The private copies of the repository in which drivers run.",
-			requiredField("exclude", list(text(sourcePath)),
+		shape.Added("checkout", shape.Object("The private copies of the repository in which drivers run.",
+			shape.Required("exclude", shape.List(shape.Text(sourcePath)),
 				"Globs, relative to the repository root, of large paths that are checked out only for Units that have them as inputs."),
 		), "The private copies of the repository in which drivers run."),
 	), "The configuration."))

@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // A Promotion records which state of another environment the desired state was taken from (docs/spec/f-promotion-git-action.md, section
 // 3.5).
@@ -24,7 +27,7 @@ func DecodePromotion(file string, data []byte) (*Promotion, error) {
 	if _, err := kindOf(file, n, CoreAPI, []string{"Promotion"}); err != nil {
 		return nil, err
 	}
-	if err := checkShape(file, "", promotionShape, n); err != nil {
+	if err := shape.Check(file, "", promotionShape, n); err != nil {
 		return nil, err
 	}
 	source := n.Path("spec", "source")
@@ -38,7 +41,7 @@ func DecodePromotion(file string, data []byte) (*Promotion, error) {
 		SpecificationRevision: n.Path("spec", "specificationRevision").Str(),
 	}
 	if name := n.Path("metadata", "name").Str(); name != p.Environment {
-		return nil, errorAt(file, n, "must be the source environment, "+quote(p.Environment), "", "metadata", "name")
+		return nil, errorAt(file, n, "must be the source environment, "+shape.Quote(p.Environment), "", "metadata", "name")
 	}
 	return p, nil
 }
@@ -69,17 +72,17 @@ func (p *Promotion) Encode(f document.Format) ([]byte, error) { return document.
 // (docs/spec/f-promotion-git-action.md, section 2.3).
 func (p *Promotion) CandidateContext() *document.Node {
 	return document.NewMap(append([]document.Field{
-		document.NewField(schemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)
+		document.NewField(shape.SchemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)
 }
 
 var promotionShape = envelopeShape(GVK{CoreAPI, "Promotion"}, "The record of a promotion from another environment.",
 	authoredMetadata(localName),
-	requiredField("spec", object("The promoted revisions.",
-		requiredField("source", object("The promoted state.",
-			requiredField("environment", text(localName), "The environment."),
-			requiredField("desiredRef", text(nonEmpty), "Its desired branch."),
-			requiredField("desiredRevision", text(objectID), "Commit of its desired state."),
-			requiredField("observedRef", text(nonEmpty), "Its observed branch."),
-			requiredField("observedRevision", orNull(text(objectID)),
+	shape.Required("spec", shape.Object("The promoted revisions.",
+		shape.Required("source", shape.Object("The promoted state.",
+			shape.Required("environment", shape.Text(localName), "The environment."),
+			shape.Required("desiredRef", shape.Text(nonEmpty), "Its desired branch."),
+			shape.Required("desiredRevision", shape.Text(objectID), "Commit of its desired state."),
+			shape.Required("observedRef", shape.Text(nonEmpty), "Its observed branch."),
+			shape.Required("observedRevision", shape.OrNull(shape.Text(objectID)),
 				"Commit of its observed state, null without one.")), "The promoted state."),
-		requiredField("specificationRevision", text(objectID), "Commit whose authored documents were used.")), "The promoted revisions."))
+		shape.Required("specificationRevision", shape.Text(objectID), "Commit whose authored documents were used.")), "The promoted revisions."))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Receipt records that one version of a desired Unit was deployed (docs/spec/d-reconcile.md, section 4).
@@ -77,20 +78,20 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 		return nil, err
 	}
 	kind := n.Path("spec", "subject", "kind").Str()
-	shape, ok := unitDocuments[kind]
+	shapes, ok := unitDocuments[kind]
 	if !ok {
-		shape.result = anyReceiptShape
+		shapes.result = anyReceiptShape
 	}
-	if err := checkShape(file, "", shape.result, n); err != nil {
+	if err := shape.Check(file, "", shapes.result, n); err != nil {
 		return nil, err
 	}
 	if err := checkLocalName(file, n, "name", "spec", "subject"); err != nil {
 		return nil, err
 	}
 	if name, subject := n.Path("metadata", "name").Str(), n.Path("spec", "subject", "name").Str(); name != subject {
-		return nil, errorAt(file, n, quote(name)+" is not the name of the subject, "+quote(subject), "", "metadata", "name")
+		return nil, errorAt(file, n, shape.Quote(name)+" is not the name of the subject, "+shape.Quote(subject), "", "metadata", "name")
 	}
-	return receiptOf(file, complete(shape.result, n)), nil
+	return receiptOf(file, shape.Complete(shapes.result, n)), nil
 }
 
 func receiptOf(file string, n *document.Node) *Receipt {
@@ -166,7 +167,7 @@ func (r *Receipt) Node() *document.Node {
 		status.Add(document.NewField("artifacts", descriptorsNode(r.Artifacts)))
 	}
 	return document.NewMap(
-		document.NewField(schemaKey, document.NewString(SchemaURL(gvk, Observed))),
+		document.NewField(shape.SchemaKey, document.NewString(SchemaURL(gvk, Observed))),
 		document.NewField("apiVersion", document.NewString(CoreAPI)),
 		document.NewField("kind", document.NewString("Receipt")),
 		document.NewField("metadata", document.NewMap(document.NewField("name", document.NewString(r.Subject.Name)))),
@@ -196,49 +197,49 @@ func (r *Receipt) SemanticResult() *document.Node {
 
 // anyReceiptShape is the shape of Receipts in general; unitDocuments has those of each kind.
 var anyReceiptShape = receiptDocument("The record of a successful deployment of one version of a Unit.",
-	object("The Unit.",
-		requiredField("apiVersion", oneOf(UnitAPI), "API version of the Unit."),
-		requiredField("kind", oneOf(UnitKinds()...), "Kind of the Unit."),
-		requiredField("name", text(localName), "Local name of the Unit."),
-		requiredField("qualifiedName", text(qualifiedName), "NAME, or STACK/NAME.")),
-	anyObject, table("Artifacts by name.", nil, descriptorShape))
+	shape.Object("The Unit.",
+		shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
+		shape.Required("kind", shape.OneOf(UnitKinds()...), "Kind of the Unit."),
+		shape.Required("name", shape.Text(localName), "Local name of the Unit."),
+		shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME.")),
+	shape.AnyObject, shape.Table("Artifacts by name.", nil, descriptorShape))
 
-func receiptShape(subject GVK, result *shape) *shape {
-	artifacts := object("Artifacts by name.")
+func receiptShape(subject GVK, result *shape.Shape) *shape.Shape {
+	artifacts := shape.Object("Artifacts by name.")
 	kind, _ := UnitKindOf(subject.Kind)
 	for _, name := range slices.Sorted(maps.Keys(kind.Artifacts)) {
-		artifacts.fields = append(artifacts.fields, requiredField(name, descriptorOf(kind.Artifacts[name]), "Where the artifact is."))
+		artifacts.Fields = append(artifacts.Fields, shape.Required(name, descriptorOf(kind.Artifacts[name]), "Where the artifact is."))
 	}
 	return receiptDocument("The record of a successful deployment of one "+subject.Kind+" Unit.",
-		object("The Unit.",
-			requiredField("apiVersion", oneOf(subject.APIVersion), "API version of the Unit."),
-			requiredField("kind", oneOf(subject.Kind), "Kind of the Unit."),
-			requiredField("name", text(localName), "Local name of the Unit."),
-			requiredField("qualifiedName", text(qualifiedName), "NAME, or STACK/NAME.")),
+		shape.Object("The Unit.",
+			shape.Required("apiVersion", shape.OneOf(subject.APIVersion), "API version of the Unit."),
+			shape.Required("kind", shape.OneOf(subject.Kind), "Kind of the Unit."),
+			shape.Required("name", shape.Text(localName), "Local name of the Unit."),
+			shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME.")),
 		result, artifacts)
 }
 
-func receiptDocument(doc string, subject, result, artifacts *shape) *shape {
-	published := omittedField("artifacts", orNull(artifacts), "Artifacts by name; absent when the kind has none.")
-	if artifacts.kind == objectShape && len(artifacts.fields) > 0 {
-		published = requiredField("artifacts", artifacts, "Artifacts by name.")
+func receiptDocument(doc string, subject, result, artifacts *shape.Shape) *shape.Shape {
+	published := shape.Omitted("artifacts", shape.OrNull(artifacts), "Artifacts by name; absent when the kind has none.")
+	if artifacts.Kind == shape.ObjectKind && len(artifacts.Fields) > 0 {
+		published = shape.Required("artifacts", artifacts, "Artifacts by name.")
 	}
-	resolved := object("Fingerprints of the referenced documents.")
-	for _, f := range resolvedInputsShape.fields {
-		f.shape, f.presence = orNull(f.shape), omitted
-		resolved.fields = append(resolved.fields, f)
+	resolved := shape.Object("Fingerprints of the referenced documents.")
+	for _, f := range resolvedInputsShape.Fields {
+		f.Shape, f.Presence = shape.OrNull(f.Shape), shape.IsOmitted
+		resolved.Fields = append(resolved.Fields, f)
 	}
 	return envelopeShape(GVK{CoreAPI, "Receipt"}, doc, authoredMetadata(localName),
-		requiredField("spec", object("The deployed Unit and its inputs.",
-			requiredField("subject", subject, "The Unit."),
-			requiredField("desired", object("The desired document that was applied.",
-				requiredField("unitBlob", text(objectID), "Git blob id of the desired document."),
-				omittedField("revision", orNull(text(objectID)), "Commit of the desired ref that held it.")),
+		shape.Required("spec", shape.Object("The deployed Unit and its inputs.",
+			shape.Required("subject", subject, "The Unit."),
+			shape.Required("desired", shape.Object("The desired document that was applied.",
+				shape.Required("unitBlob", shape.Text(objectID), "Git blob id of the desired document."),
+				shape.Omitted("revision", shape.OrNull(shape.Text(objectID)), "Commit of the desired ref that held it.")),
 				"The desired document that was applied."),
-			omittedField("resolvedInputs", orNull(resolved), "Fingerprints of the referenced documents.")),
+			shape.Omitted("resolvedInputs", shape.OrNull(resolved), "Fingerprints of the referenced documents.")),
 			"The deployed Unit and its inputs."),
-		requiredField("status", object("The outcome of the deployment.",
-			requiredField("controller", anyObject, "The controller that recorded the Receipt, and the time."),
-			requiredField("result", result, "The driver's result."),
+		shape.Required("status", shape.Object("The outcome of the deployment.",
+			shape.Required("controller", shape.AnyObject, "The controller that recorded the Receipt, and the time."),
+			shape.Required("result", result, "The driver's result."),
 			published), "The outcome of the deployment."))
 }

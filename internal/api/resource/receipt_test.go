@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // TestNewReceipt makes the Receipts of a run again from their parts.
@@ -173,7 +174,7 @@ func TestCompleteSharesNormalForm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if spec := n.Get("spec"); complete(terraform.shapes.desired, spec) != spec {
+	if spec := n.Get("spec"); shape.Complete(terraform.shapes.desired, spec) != spec {
 		t.Error("want the same node")
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // Refs are the branches of one environment, in canonical form.
@@ -73,17 +75,17 @@ func CanonicalRef(name string) (string, error) {
 	case short == "":
 		return "", fmt.Errorf("the ref is empty")
 	case strings.HasPrefix(short, "refs/"):
-		return "", fmt.Errorf("%s is not a branch; use a branch name", quote(name))
+		return "", fmt.Errorf("%s is not a branch; use a branch name", shape.Quote(name))
 	case short == "HEAD" || strings.HasPrefix(short, "-"):
-		return "", fmt.Errorf("%s cannot be a branch here; use another name", quote(name))
+		return "", fmt.Errorf("%s cannot be a branch here; use another name", shape.Quote(name))
 	}
 	for _, reserved := range []string{"gitopsctr/pins", "gitopsctr/owners", "gitopsctr/locks", "gitopsctr/holds"} {
 		if short == reserved || strings.HasPrefix(short, reserved+"/") {
-			return "", fmt.Errorf("%s is reserved; use a name outside %s", quote(name), reserved)
+			return "", fmt.Errorf("%s is reserved; use a name outside %s", shape.Quote(name), reserved)
 		}
 	}
 	if why := refError(short); why != "" {
-		return "", fmt.Errorf("%s is not a valid branch name: %s", quote(name), why)
+		return "", fmt.Errorf("%s is not a valid branch name: %s", shape.Quote(name), why)
 	}
 	return short, nil
 }
@@ -118,8 +120,8 @@ func refError(name string) string {
 }
 
 // literalRef is the rule for the refs of an Environment: no template, and a branch that CanonicalRef takes.
-var literalRef = &textRule{pattern: `^[^{}]*$`, says: "a branch name (placeholders are only for the Project's refs and for candidate)",
-	ok: func(s string) bool { return !strings.ContainsAny(s, "{}") }}
+var literalRef = &shape.Rule{Pattern: `^[^{}]*$`, Says: "a branch name (placeholders are only for the Project's refs and for candidate)",
+	OK: func(s string) bool { return !strings.ContainsAny(s, "{}") }}
 
 // A RefRole names the purpose of a branch for CheckDistinct.
 type RefRole struct{ Role, Ref string }

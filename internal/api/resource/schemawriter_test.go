@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A schemaWriter turns one shape into one self-contained schema file.
@@ -29,78 +30,78 @@ func str(s string) *document.Node                      { return document.NewStri
 func mapping(f ...document.Field) *document.Node       { return document.NewMap(f...) }
 func member(k string, v *document.Node) document.Field { return document.NewField(k, v) }
 
-func (w schemaWriter) schema(s *shape) *document.Node {
-	if s.name == "" {
+func (w schemaWriter) schema(s *shape.Shape) *document.Node {
+	if s.Name == "" {
 		return w.inline(s)
 	}
-	if !w.defs.Has(s.name) {
-		w.defs.Add(member(s.name, document.NewNull())) // ends recursion
+	if !w.defs.Has(s.Name) {
+		w.defs.Add(member(s.Name, document.NewNull())) // ends recursion
 		done := w.inline(s)
 		for i := range w.defs.Fields() {
-			if w.defs.Fields()[i].Key == s.name {
+			if w.defs.Fields()[i].Key == s.Name {
 				w.defs.Fields()[i].Value = done
 			}
 		}
 	}
-	return mapping(member("$ref", str("#/$defs/"+s.name)))
+	return mapping(member("$ref", str("#/$defs/"+s.Name)))
 }
 
-func (w schemaWriter) inline(s *shape) *document.Node {
+func (w schemaWriter) inline(s *shape.Shape) *document.Node {
 	n := mapping()
 	set := func(key string, v *document.Node) { n = n.With(key, v) }
-	if s.doc != "" {
-		set("description", str(s.doc))
+	if s.Doc != "" {
+		set("description", str(s.Doc))
 	}
-	switch s.kind {
-	case objectShape:
+	switch s.Kind {
+	case shape.ObjectKind:
 		w.object(s, set)
-	case tableShape:
+	case shape.TableKind:
 		set("type", str("object"))
-		if s.keys != nil {
-			set("propertyNames", withRule(mapping(), s.keys))
+		if s.Keys != nil {
+			set("propertyNames", withRule(mapping(), s.Keys))
 		}
-		set("additionalProperties", w.schema(s.elem))
-		if s.minItems > 0 {
-			set("minProperties", document.NewInt(int64(s.minItems)))
+		set("additionalProperties", w.schema(s.Elem))
+		if s.MinItems > 0 {
+			set("minProperties", document.NewInt(int64(s.MinItems)))
 		}
-	case listShape:
+	case shape.ListKind:
 		set("type", str("array"))
-		set("items", w.schema(s.elem))
-		if s.minItems > 0 {
-			set("minItems", document.NewInt(int64(s.minItems)))
+		set("items", w.schema(s.Elem))
+		if s.MinItems > 0 {
+			set("minItems", document.NewInt(int64(s.MinItems)))
 		}
-		if s.maxItems > 0 {
-			set("maxItems", document.NewInt(int64(s.maxItems)))
+		if s.MaxItems > 0 {
+			set("maxItems", document.NewInt(int64(s.MaxItems)))
 		}
-		if s.unique {
+		if s.Unique {
 			set("uniqueItems", document.NewBool(true))
 		}
-	case textShape:
+	case shape.TextKind:
 		set("type", str("string"))
 		switch {
-		case s.rule != nil:
-			n = withRule(n, s.rule)
-		case len(s.allowed) == 1:
-			set("const", str(s.allowed[0]))
-		case s.allowed != nil:
-			set("enum", document.NewStrings(s.allowed))
+		case s.Rule != nil:
+			n = withRule(n, s.Rule)
+		case len(s.Allowed) == 1:
+			set("const", str(s.Allowed[0]))
+		case s.Allowed != nil:
+			set("enum", document.NewStrings(s.Allowed))
 		}
-	case flagShape:
+	case shape.FlagKind:
 		set("type", str("boolean"))
-	case integerShape:
+	case shape.IntegerKind:
 		set("type", str("integer"))
-		if s.exactly != nil {
-			set("const", document.NewInt(*s.exactly))
+		if s.Exactly != nil {
+			set("const", document.NewInt(*s.Exactly))
 		}
-		if s.atLeast != nil {
-			set("minimum", document.NewInt(*s.atLeast))
+		if s.AtLeast != nil {
+			set("minimum", document.NewInt(*s.AtLeast))
 		}
-	case scalarShape:
+	case shape.ScalarKind:
 		set("type", document.NewStrings([]string{"string", "number", "boolean"}))
-	case freeShape:
+	case shape.FreeKind:
 		set("type", str("object"))
-	case valueShape:
-	case resolvedShape:
+	case shape.ValueKind:
+	case shape.ResolvedKind:
 		set("type", str("object"))
 		set("$ref", str("#/$defs/resolvedValue"))
 		if !w.defs.Has("resolvedValue") {
@@ -111,72 +112,72 @@ func (w schemaWriter) inline(s *shape) *document.Node {
 					member("errorMessage", str("references have become values here")))),
 				member("additionalProperties", self), member("items", self))))
 		}
-	case templateShape:
+	case shape.TemplateKind:
 		set("if", isReference())
-		set("then", w.schema(s.reference))
-		self := mapping(member("$ref", str("#/$defs/"+s.name)))
+		set("then", w.schema(s.Reference))
+		self := mapping(member("$ref", str("#/$defs/"+s.Name)))
 		set("else", mapping(member("additionalProperties", self), member("items", self)))
-	case bindingsShape:
+	case shape.BindingsKind:
 		set("type", str("object"))
 		set("not", isReference())
 		set("errorMessage", str("must not itself be a reference"))
-		set("additionalProperties", w.schema(s.reference.template()))
-	case typedShape:
+		set("additionalProperties", w.schema(s.Reference.Template()))
+	case shape.TypedKind:
 		set("if", isReference())
-		set("then", w.schema(s.reference))
-		set("else", w.schema(s.elem))
-	case unionShape:
-		if s.elem == nil {
+		set("then", w.schema(s.Reference))
+		set("else", w.schema(s.Elem))
+	case shape.UnionKind:
+		if s.Elem == nil {
 			w.union(s, set)
 			break
 		}
 		set("if", mapping(member("type", str("object"))))
-		set("then", w.inline(union("", s.by, s.variants...)))
-		set("else", w.schema(s.elem))
+		set("then", w.inline(shape.Union("", s.By, s.Variants...)))
+		set("else", w.schema(s.Elem))
 	}
 	return n
 }
 
-func (w schemaWriter) object(s *shape, set func(string, *document.Node)) {
+func (w schemaWriter) object(s *shape.Shape, set func(string, *document.Node)) {
 	set("type", str("object"))
 	properties, need := mapping(), document.NewList()
-	for i := range s.fields {
-		f := &s.fields[i]
+	for i := range s.Fields {
+		f := &s.Fields[i]
 		property := w.property(f)
-		if f.added {
+		if f.Added {
 			property = property.With("x-gitopsctr-added", document.NewBool(true))
 		}
-		properties.Add(member(f.name, property))
-		if f.presence == required {
-			need.Append(str(f.name))
+		properties.Add(member(f.Name, property))
+		if f.Presence == shape.IsRequired {
+			need.Append(str(f.Name))
 		}
-		if f.unless != "" {
-			set("if", mapping(member("not", mapping(member("required", document.NewList(str(f.unless)))))))
-			set("then", mapping(member("required", document.NewList(str(f.name)))))
+		if f.Unless != "" {
+			set("if", mapping(member("not", mapping(member("required", document.NewList(str(f.Unless)))))))
+			set("then", mapping(member("required", document.NewList(str(f.Name)))))
 		}
 	}
 	set("properties", properties)
-	if !s.open {
+	if !s.Open {
 		set("additionalProperties", document.NewBool(false))
 	}
 	if len(need.Items()) > 0 {
 		set("required", need)
 	}
-	if s.atLeastOne {
+	if s.AtLeastOne {
 		set("minProperties", document.NewInt(1))
 	}
 }
 
-func (w schemaWriter) property(f *field) *document.Node {
-	n := w.schema(f.shape)
-	if f.allowsNull() {
+func (w schemaWriter) property(f *shape.Field) *document.Node {
+	n := w.schema(f.Shape)
+	if f.AllowsNull() {
 		n = allowNull(n)
 	}
-	if f.doc != "" {
-		n = n.With("description", str(f.doc))
+	if f.Doc != "" {
+		n = n.With("description", str(f.Doc))
 	}
-	if f.fallback != nil {
-		n = n.With("default", f.fallback)
+	if f.Fallback != nil {
+		n = n.With("default", f.Fallback)
 	}
 	return n
 }
@@ -200,42 +201,42 @@ func allowNull(n *document.Node) *document.Node {
 	return n.With("type", document.NewStrings(append(types, "null")))
 }
 
-func (w schemaWriter) union(s *shape, set func(string, *document.Node)) {
+func (w schemaWriter) union(s *shape.Shape, set func(string, *document.Node)) {
 	set("type", str("object"))
-	if s.by != "" {
-		set("required", document.NewStrings([]string{s.by}))
-		set("properties", mapping(member(s.by, mapping(member("enum", document.NewStrings(s.selectors()))))))
+	if s.By != "" {
+		set("required", document.NewStrings([]string{s.By}))
+		set("properties", mapping(member(s.By, mapping(member("enum", document.NewStrings(s.Selectors()))))))
 		all := document.NewList()
-		for _, v := range s.variants {
+		for _, v := range s.Variants {
 			all.Append(mapping(
 				member("if", mapping(
-					member("required", document.NewStrings([]string{s.by})),
-					member("properties", mapping(member(s.by, mapping(member("const", str(v.name)))))))),
-				member("then", w.schema(v.shape))))
+					member("required", document.NewStrings([]string{s.By})),
+					member("properties", mapping(member(s.By, mapping(member("const", str(v.Name)))))))),
+				member("then", w.schema(v.Shape))))
 		}
 		set("allOf", all)
 		return
 	}
 	known := mapping()
 	last := mapping(member("anyOf", document.NewList()))
-	for _, v := range s.variants {
-		if v.name == "" {
-			last = w.schema(v.shape)
+	for _, v := range s.Variants {
+		if v.Name == "" {
+			last = w.schema(v.Shape)
 		}
 	}
-	for _, v := range slices.Backward(s.variants) {
-		if v.name == "" {
+	for _, v := range slices.Backward(s.Variants) {
+		if v.Name == "" {
 			continue
 		}
-		has := mapping(member("required", document.NewStrings([]string{v.name})))
+		has := mapping(member("required", document.NewStrings([]string{v.Name})))
 		if alternatives := last.Get("anyOf"); alternatives != nil {
-			for _, name := range s.selectors() {
+			for _, name := range s.Selectors() {
 				alternatives.Append(mapping(member("required", document.NewStrings([]string{name}))))
 			}
 		}
-		last = mapping(member("if", has), member("then", w.schema(v.shape)), member("else", last))
-		if len(v.shape.fields) > 0 {
-			known.Add(member(v.name, mapping(member("description", str(v.shape.field(v.name).doc)))))
+		last = mapping(member("if", has), member("then", w.schema(v.Shape)), member("else", last))
+		if len(v.Shape.Fields) > 0 {
+			known.Add(member(v.Name, mapping(member("description", str(v.Shape.Field(v.Name).Doc)))))
 		}
 	}
 	set("properties", known) // for completion in editors; the variants say what is in them
@@ -247,22 +248,22 @@ func (w schemaWriter) union(s *shape, set func(string, *document.Node)) {
 // isReference is the condition of hasReferenceKey.
 func isReference() *document.Node {
 	keys := document.NewList()
-	for _, key := range referenceKeys {
+	for _, key := range shape.ReferenceKeys {
 		keys.Append(mapping(member("required", document.NewStrings([]string{key}))))
 	}
 	return mapping(member("type", str("object")), member("anyOf", keys))
 }
 
-func withRule(n *document.Node, r *textRule) *document.Node {
+func withRule(n *document.Node, r *shape.Rule) *document.Node {
 	if r == nonEmpty {
 		return n.With("minLength", document.NewInt(1))
 	}
-	n = n.With("pattern", str(r.pattern)).With("patternErrorMessage", str("must be "+r.says))
-	if r.not != "" {
-		n = n.With("not", mapping(member("pattern", str(r.not)))).With("errorMessage", str("must be "+r.says))
+	n = n.With("pattern", str(r.Pattern)).With("patternErrorMessage", str("must be "+r.Says))
+	if r.Not != "" {
+		n = n.With("not", mapping(member("pattern", str(r.Not)))).With("errorMessage", str("must be "+r.Says))
 	}
-	if r.longest > 0 {
-		n = n.With("maxLength", document.NewInt(int64(r.longest)))
+	if r.Longest > 0 {
+		n = n.With("maxLength", document.NewInt(int64(r.Longest)))
 	}
 	return n
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A SecretSource names the place from which a secret is read when a driver runs (docs/spec/unit-settings.md). At most one field
@@ -56,21 +57,22 @@ func (s SecretSource) String() string {
 
 // secretSource is the shape of a SecretSource. A kind may use it anywhere in its spec outside free-form values, at the same place
 // in the authored and the desired shape. The controller finds it there, orders the Units and resolves it for the driver.
-var secretSource = &shape{kind: unionShape, name: "secretSource", elem: text(envNameRule),
-	doc: "A secret that is read when the Unit runs and never stored: the name of a variable of the job, fromOutput or fromSops.",
-	variants: []variant{
-		{"fromOutput", object("An output of another Unit, read from its state.",
-			requiredField("fromOutput", object("",
-				omittedField("environment", text(localName), "The environment of that Unit. Default: this environment."),
-				requiredField("unit", text(qualifiedName), "The Terraform Unit that is read: NAME, or STACK/NAME."),
-				requiredField("name", text(nonEmpty), "The name of the output. It need not be in observeOutputs."),
-				omittedField("pointer", text(jsonPointer), "JSON Pointer into the output's value. Default: the whole value."),
-			), "An output of another Unit, which is deployed first. This Unit runs again when it changes."))},
-		{"fromSops", object("A value in a SOPS-encrypted file.",
-			requiredField("fromSops", object("",
-				requiredField("file", text(moduleRelativePath), "The encrypted file, relative to source.path."),
-				omittedField("pointer", text(jsonPointer), "JSON Pointer into the decrypted document, for example /password. Default: the whole file."),
-			), "A value in a SOPS-encrypted file. This Unit runs again when the file changes."))},
+var secretSource = &shape.Shape{Kind: shape.UnionKind, Name: "secretSource", Elem: shape.Text(envNameRule),
+	Doc: "A secret that is read when the Unit runs and never stored: the name of a variable of the job, fromOutput or fromSops.",
+	Variants: []shape.Variant{
+		shape.Case("fromOutput", shape.Object("An output of another Unit, read from its state.",
+			shape.Required("fromOutput", shape.Object("",
+				shape.Omitted("environment", shape.Text(localName), "The environment of that Unit. Default: this environment."),
+				shape.Required("unit", shape.Text(qualifiedName), "The Terraform Unit that is read: NAME, or STACK/NAME."),
+				shape.Required("name", shape.Text(nonEmpty), "The name of the output. It need not be in observeOutputs."),
+				shape.Omitted("pointer", shape.Text(jsonPointer), "JSON Pointer into the output's value. Default: the whole value."),
+			), "An output of another Unit, which is deployed first. This Unit runs again when it changes."))),
+		shape.Case("fromSops", shape.Object("A value in a SOPS-encrypted file.",
+			shape.Required("fromSops", shape.Object("",
+				shape.Required("file", shape.Text(moduleRelativePath), "The encrypted file, relative to source.path."),
+				shape.Omitted("pointer", shape.Text(jsonPointer),
+					"JSON Pointer into the decrypted document, for example /password. Default: the whole file."),
+			), "A value in a SOPS-encrypted file. This Unit runs again when the file changes."))),
 	}}
 
 // A SecretUse is a secret source at its place in a spec.
@@ -83,9 +85,9 @@ type SecretUse struct {
 
 // SecretsOf returns the secret sources of an authored, desired or templated spec, in document order.
 func SecretsOf(kind string, spec *document.Node) (uses []SecretUse) {
-	shapesOf(kind).authored.eachSecret(make([]string, 0, 8), spec, func(path []string, n *document.Node) {
+	eachSecret(shapesOf(kind).authored, make([]string, 0, 8), spec, func(path []string, n *document.Node) {
 		if source := document.As[SecretSource](n); !source.IsZero() {
-			at := (&checker{path: path}).pointer()
+			at := (&shape.Checker{Path: path}).Pointer()
 			uses = append(uses, SecretUse{SecretSource: source, At: at, Node: n})
 		}
 	})
@@ -136,27 +138,27 @@ func LocalizeOutputs(kind string, spec *document.Node, own string) *document.Nod
 
 // eachSecret tolerates nodes that do not fit the shape, because a template may have a parameter anywhere. It runs for every
 // Unit of every state, so the path is joined only for a match.
-func (s *shape) eachSecret(at []string, n *document.Node, visit func(at []string, n *document.Node)) {
+func eachSecret(s *shape.Shape, at []string, n *document.Node, visit func(at []string, n *document.Node)) {
 	switch {
 	case s == nil || n.IsNull():
-	case s.name == secretSource.name:
+	case s.Name == secretSource.Name:
 		visit(at, n)
-	case s.kind == unionShape:
-		s.choose(n).eachSecret(at, n, visit)
-	case s.kind == typedShape:
-		s.elem.eachSecret(at, n, visit)
-	case s.kind == listShape:
+	case s.Kind == shape.UnionKind:
+		eachSecret(s.Choose(n), at, n, visit)
+	case s.Kind == shape.TypedKind:
+		eachSecret(s.Elem, at, n, visit)
+	case s.Kind == shape.ListKind:
 		for i, item := range n.Items() {
-			s.elem.eachSecret(append(at, strconv.Itoa(i)), item, visit)
+			eachSecret(s.Elem, append(at, strconv.Itoa(i)), item, visit)
 		}
-	case s.kind == objectShape, s.kind == tableShape:
+	case s.Kind == shape.ObjectKind, s.Kind == shape.TableKind:
 		for _, f := range n.Fields() {
-			below := s.elem
-			if declared := s.field(f.Key); declared != nil {
-				below = declared.shape
+			below := s.Elem
+			if declared := s.Field(f.Key); declared != nil {
+				below = declared.Shape
 			}
-			if below != nil && below.kind != textShape {
-				below.eachSecret(append(at, f.Key), f.Value, visit)
+			if below != nil && below.Kind != shape.TextKind {
+				eachSecret(below, append(at, f.Key), f.Value, visit)
 			}
 		}
 	}

@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // A Stack is a desired set of Units made from a StackTemplate (docs/spec/e-stacks.md, section 3). The projection checks the consistency of
 // its spec.
@@ -64,28 +67,28 @@ func AuthoredStackFromNode(file string, n *document.Node) (*AuthoredStack, error
 func (s *AuthoredStack) Node() *document.Node { return authoredNode(stackGVK, s.Name, s.Spec) }
 
 // desiredRoot checks and completes a desired Stack or StackTemplate.
-func desiredRoot(file string, n *document.Node, kind string, s *shape) (Metadata, *document.Node, error) {
+func desiredRoot(file string, n *document.Node, kind string, s *shape.Shape) (Metadata, *document.Node, error) {
 	if _, err := kindOf(file, n, CoreAPI, []string{kind}); err != nil {
 		return Metadata{}, nil, err
 	}
-	if err := checkShape(file, "", s, n); err != nil {
+	if err := shape.Check(file, "", s, n); err != nil {
 		return Metadata{}, nil, err
 	}
 	if err := checkMetadata(file, n.Get("metadata")); err != nil {
 		return Metadata{}, nil, err
 	}
-	n = complete(s, n)
+	n = shape.Complete(s, n)
 	return metadataOf(n.Get("metadata")), n.Get("spec"), nil
 }
 
-func authoredRoot(file string, n *document.Node, kind string, s *shape) (string, *document.Node, error) {
+func authoredRoot(file string, n *document.Node, kind string, s *shape.Shape) (string, *document.Node, error) {
 	if _, err := kindOf(file, n, CoreAPI, []string{kind}); err != nil {
 		return "", nil, err
 	}
-	if err := checkShape(file, "", s, n); err != nil {
+	if err := shape.Check(file, "", s, n); err != nil {
 		return "", nil, err
 	}
-	n = complete(s, n)
+	n = shape.Complete(s, n)
 	return n.Path("metadata", "name").Str(), n.Get("spec"), nil
 }
 
@@ -94,75 +97,77 @@ func authoredNode(gvk GVK, name string, spec *document.Node) *document.Node {
 	return document.NewMap(append(envelope(gvk, Authored, metadata), document.NewField("spec", spec))...)
 }
 
-var artifactImport = object("An artifact of the environment that is promoted from.",
-	requiredField("unit", text(identifier), "The Unit that the reference names."),
-	requiredField("name", text(identifier), "Name of the artifact."),
-	requiredField("apiVersion", text(apiVersion), "API version of the artifact."),
-	requiredField("kind", text(kindName), "Kind of the artifact."),
-	requiredField("fromPromotion", object("",
-		requiredField("stack", text(identifier), "The Stack of the source environment.")), "Where it comes from."))
+var artifactImport = shape.Object("An artifact of the environment that is promoted from.",
+	shape.Required("unit", shape.Text(identifier), "The Unit that the reference names."),
+	shape.Required("name", shape.Text(identifier), "Name of the artifact."),
+	shape.Required("apiVersion", shape.Text(apiVersion), "API version of the artifact."),
+	shape.Required("kind", shape.Text(kindName), "Kind of the artifact."),
+	shape.Required("fromPromotion", shape.Object("",
+		shape.Required("stack", shape.Text(identifier), "The Stack of the source environment.")), "Where it comes from."))
 
-var stackParts = []field{
-	defaultField("parameters", anyObject, document.NewMap(), "A value for each parameter of the template."),
-	optionalField("units", &shape{kind: listShape, elem: text(identifier), minItems: 1, unique: true},
+var stackParts = []shape.Field{
+	shape.Default("parameters", shape.AnyObject, document.NewMap(), "A value for each parameter of the template."),
+	shape.Optional("units", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(identifier), MinItems: 1, Unique: true},
 		"The template's Units to include. null includes all."),
-	defaultField("artifactImports", list(artifactImport), document.NewList(),
+	shape.Default("artifactImports", shape.List(artifactImport), document.NewList(),
 		"Artifacts to import from the source environment of a promotion, for Units that this Stack omits."),
 }
 
 var authoredStackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate.", authoredMetadata(identifier),
-	requiredField("spec", object("", append([]field{requiredField("template", text(identifier),
+	shape.Required("spec", shape.Object("", append([]shape.Field{shape.Required("template", shape.Text(identifier),
 		"Name of the StackTemplate.")}, stackParts...)...), "The Stack."))
 
 var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate, as published.", desiredMetadata(identifier),
-	requiredField("spec", object("", append(append([]field{
-		requiredField("templateRef", object("The exact template.",
-			requiredField("name", text(identifier), "Name of the template."),
-			requiredField("uid", text(identifier), "UID of the template."),
-			requiredField("contentDigest", text(sha256Digest), "Content digest of the template.")), "The exact template.")},
+	shape.Required("spec", shape.Object("", append(append([]shape.Field{
+		shape.Required("templateRef", shape.Object("The exact template.",
+			shape.Required("name", shape.Text(identifier), "Name of the template."),
+			shape.Required("uid", shape.Text(identifier), "UID of the template."),
+			shape.Required("contentDigest", shape.Text(sha256Digest), "Content digest of the template.")), "The exact template.")},
 		stackParts...),
-		optionalField("resolvedArtifactImports", table("", nil, importedArtifact), "Evidence of the imported artifacts, by UNIT/NAME."),
-		requiredField("structuralProjection", structuralProjection, "The Units as the template declares them."),
-		optionalField("activeProjection", activeProjection, "The Stack's current desired Units."))...), "The Stack."))
+		shape.Optional("resolvedArtifactImports", shape.Table("", nil, importedArtifact), "Evidence of the imported artifacts, by UNIT/NAME."),
+		shape.Required("structuralProjection", structuralProjection, "The Units as the template declares them."),
+		shape.Optional("activeProjection", activeProjection, "The Stack's current desired Units."))...), "The Stack."))
 
-var importedArtifact = object("Evidence of an imported artifact.",
-	requiredField("sourceStack", text(identifier), "Stack of the source environment."),
-	requiredField("sourceStackUid", text(identifier), "UID of that Stack."),
-	requiredField("sourceUnit", text(identifier), "Local name of its Unit."),
-	requiredField("sourceUnitUid", text(identifier), "UID of that Unit."),
-	requiredField("sourceDesiredRevision", text(objectID), "Desired commit of the source environment."),
-	requiredField("sourceObservedRevision", text(objectID), "Observed commit of the source environment."),
-	requiredField("receiptUnitBlob", text(objectID), "Blob id in the Receipt of that Unit."),
-	requiredField("artifactName", text(identifier), "Name of the artifact."),
-	requiredField("apiVersion", text(apiVersion), "API version of the artifact."),
-	requiredField("kind", text(kindName), "Kind of the artifact."),
-	requiredField("artifactDigest", text(anyDigest), "Digest of the artifact's file."),
-	requiredField("targetStackUid", text(identifier), "UID of this Stack."),
-	requiredField("artifactDocument", anyObject, "The artifact."))
+var importedArtifact = shape.Object("Evidence of an imported artifact.",
+	shape.Required("sourceStack", shape.Text(identifier), "Stack of the source environment."),
+	shape.Required("sourceStackUid", shape.Text(identifier), "UID of that Stack."),
+	shape.Required("sourceUnit", shape.Text(identifier), "Local name of its Unit."),
+	shape.Required("sourceUnitUid", shape.Text(identifier), "UID of that Unit."),
+	shape.Required("sourceDesiredRevision", shape.Text(objectID), "Desired commit of the source environment."),
+	shape.Required("sourceObservedRevision", shape.Text(objectID), "Observed commit of the source environment."),
+	shape.Required("receiptUnitBlob", shape.Text(objectID), "Blob id in the Receipt of that Unit."),
+	shape.Required("artifactName", shape.Text(identifier), "Name of the artifact."),
+	shape.Required("apiVersion", shape.Text(apiVersion), "API version of the artifact."),
+	shape.Required("kind", shape.Text(kindName), "Kind of the artifact."),
+	shape.Required("artifactDigest", shape.Text(anyDigest), "Digest of the artifact's file."),
+	shape.Required("targetStackUid", shape.Text(identifier), "UID of this Stack."),
+	shape.Required("artifactDocument", shape.AnyObject, "The artifact."))
 
-var structuralProjection = object("The Units as the template declares them.",
-	requiredField("identity", object("",
-		requiredField("stackUid", text(identifier), "UID of this Stack."),
-		requiredField("templateUid", text(identifier), "UID of the template."),
-		requiredField("templateContentDigest", text(sha256Digest), "Content digest of the template."),
-		requiredField("projectionContextDigest", text(sha256Digest), "Digest of the projection context."),
-		requiredField("projectionDigest", text(sha256Digest), "Digest of this projection.")), "The inputs of the projection."),
-	requiredField("units", table("Units by local name.", identifier, object("",
-		requiredField("apiVersion", text(apiVersion), "API version of the Unit."),
-		requiredField("kind", text(kindName), "Kind of the Unit."),
-		requiredField("spec", anyObject, "Spec of the Unit; parameters are replaced, other references are not."),
-		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that are deployed first."))), "Units by local name."))
+var structuralProjection = shape.Object("The Units as the template declares them.",
+	shape.Required("identity", shape.Object("",
+		shape.Required("stackUid", shape.Text(identifier), "UID of this Stack."),
+		shape.Required("templateUid", shape.Text(identifier), "UID of the template."),
+		shape.Required("templateContentDigest", shape.Text(sha256Digest), "Content digest of the template."),
+		shape.Required("projectionContextDigest", shape.Text(sha256Digest), "Digest of the projection context."),
+		shape.Required("projectionDigest", shape.Text(sha256Digest), "Digest of this projection.")), "The inputs of the projection."),
+	shape.Required("units", shape.Table("Units by local name.", identifier, shape.Object("",
+		shape.Required("apiVersion", shape.Text(apiVersion), "API version of the Unit."),
+		shape.Required("kind", shape.Text(kindName), "Kind of the Unit."),
+		shape.Required("spec", shape.AnyObject, "Spec of the Unit; parameters are replaced, other references are not."),
+		shape.Default("dependsOn", shape.List(shape.Text(identifier)), document.NewList(), "Units that are deployed first."))),
+		"Units by local name."))
 
-var activeProjection = object("The desired Units that stand for the declared ones.",
-	requiredField("sourceProjectionDigest", text(sha256Digest), "Digest of the structural projection."),
-	requiredField("projectionContextDigest", text(sha256Digest), "Digest of the projection context."),
-	requiredField("units", table("Bindings by local name.", identifier, object("",
-		requiredField("apiVersion", text(apiVersion), "API version of the Unit."),
-		requiredField("kind", text(kindName), "Kind of the Unit."),
-		requiredField("name", text(identifier), "Local name of the Unit."),
-		requiredField("uid", text(identifier), "UID of the Unit."),
-		requiredField("desiredDigest", text(sha256Digest), "Binding digest of the desired Unit."),
-		requiredField("sourceProjectionDigest", text(sha256Digest), "Digest of the structural projection that it was made from."),
-		requiredField("projectionContextDigest", text(sha256Digest), "Digest of the projection context that it was made in."),
-		defaultField("dependsOn", list(text(identifier)), document.NewList(), "Units that are deployed first."))), "Bindings by local name."),
-	requiredField("projectionDigest", text(sha256Digest), "Digest of this projection."))
+var activeProjection = shape.Object("The desired Units that stand for the declared ones.",
+	shape.Required("sourceProjectionDigest", shape.Text(sha256Digest), "Digest of the structural projection."),
+	shape.Required("projectionContextDigest", shape.Text(sha256Digest), "Digest of the projection context."),
+	shape.Required("units", shape.Table("Bindings by local name.", identifier, shape.Object("",
+		shape.Required("apiVersion", shape.Text(apiVersion), "API version of the Unit."),
+		shape.Required("kind", shape.Text(kindName), "Kind of the Unit."),
+		shape.Required("name", shape.Text(identifier), "Local name of the Unit."),
+		shape.Required("uid", shape.Text(identifier), "UID of the Unit."),
+		shape.Required("desiredDigest", shape.Text(sha256Digest), "Binding digest of the desired Unit."),
+		shape.Required("sourceProjectionDigest", shape.Text(sha256Digest), "Digest of the structural projection that it was made from."),
+		shape.Required("projectionContextDigest", shape.Text(sha256Digest), "Digest of the projection context that it was made in."),
+		shape.Default("dependsOn", shape.List(shape.Text(identifier)), document.NewList(), "Units that are deployed first."))),
+		"Bindings by local name."),
+	shape.Required("projectionDigest", shape.Text(sha256Digest), "Digest of this projection."))

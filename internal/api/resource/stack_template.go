@@ -1,6 +1,9 @@
 package resource
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
 
 // A StackTemplate is a desired StackTemplate: parameters and Unit templates, as they were acquired (docs/spec/e-stacks.md, section 3).
 type StackTemplate struct {
@@ -66,73 +69,73 @@ func (s *AuthoredStackTemplate) Node() *document.Node {
 	return authoredNode(stackTemplateGVK, s.Name, s.Spec)
 }
 
-var templateParameters = list(object("A parameter; each Stack gives it a value.",
-	requiredField("name", text(identifier), "Name of the parameter."),
-	requiredField("type", oneOf("string", "integer", "number", "boolean", "object", "array"), "Type of its values.")))
+var templateParameters = shape.List(shape.Object("A parameter; each Stack gives it a value.",
+	shape.Required("name", shape.Text(identifier), "Name of the parameter."),
+	shape.Required("type", shape.OneOf("string", "integer", "number", "boolean", "object", "array"), "Type of its values.")))
 
-func unitTemplates(spec *shape) *shape {
-	s := table("Unit templates by local name.", identifier, object("A Unit of each Stack.",
-		requiredField("apiVersion", text(apiVersion), "API version of the Unit, unit.gitopsctr.io/v1."),
-		requiredField("kind", text(kindName), "Kind of the Unit."),
-		requiredField("spec", spec, "Spec of the Unit, in which values may be parameters."),
-		defaultField("dependsOn", &shape{kind: listShape, elem: text(identifier), unique: true}, document.NewList(),
+func unitTemplates(spec *shape.Shape) *shape.Shape {
+	s := shape.Table("Unit templates by local name.", identifier, shape.Object("A Unit of each Stack.",
+		shape.Required("apiVersion", shape.Text(apiVersion), "API version of the Unit, unit.gitopsctr.io/v1."),
+		shape.Required("kind", shape.Text(kindName), "Kind of the Unit."),
+		shape.Required("spec", spec, "Spec of the Unit, in which values may be parameters."),
+		shape.Default("dependsOn", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(identifier), Unique: true}, document.NewList(),
 			"Units of the template that are deployed before this one.")))
-	s.minItems = 1
+	s.MinItems = 1
 	return s
 }
 
-var gitTemplateSource = object("A document in a Git repository.",
-	requiredField("repository", text(gitRepository), "URL or path of the repository; . is this one."),
-	requiredField("revision", text(gitRevision), "Branch, tag or commit."),
-	requiredField("path", text(portablePath), "Path of the document in the repository."),
-	optionalField("documentDigest", text(sha256Digest), "Digest that the document must have; null: any."))
+var gitTemplateSource = shape.Object("A document in a Git repository.",
+	shape.Required("repository", shape.Text(gitRepository), "URL or path of the repository; . is this one."),
+	shape.Required("revision", shape.Text(gitRevision), "Branch, tag or commit."),
+	shape.Required("path", shape.Text(portablePath), "Path of the document in the repository."),
+	shape.Optional("documentDigest", shape.Text(sha256Digest), "Digest that the document must have; null: any."))
 
 var authoredStackTemplateShape = envelopeShape(stackTemplateGVK,
 	"Parameters and Unit templates, from which Stacks are made.", authoredMetadata(identifier),
-	requiredField("spec", union("The template, or where it comes from.", "",
-		variant{"source", object("Where the template comes from.",
-			requiredField("source", union("", "",
-				variant{"fromGit", object("", requiredField("fromGit", gitTemplateSource, "A document in a Git repository."))},
-				variant{"fromPromotion", object("", requiredField("fromPromotion", object("",
-					requiredField("stack", text(identifier),
-						"The Stack of the promoted environment whose template is taken.")), "The template of a promoted Stack."))},
-			), "Where the template comes from."))},
-		variant{"", object("The template itself.",
-			requiredField("parameters", templateParameters, "Parameters of the template."),
-			requiredField("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."))},
+	shape.Required("spec", shape.Union("The template, or where it comes from.", "",
+		shape.Case("source", shape.Object("Where the template comes from.",
+			shape.Required("source", shape.Union("", "",
+				shape.Case("fromGit", shape.Object("", shape.Required("fromGit", gitTemplateSource, "A document in a Git repository."))),
+				shape.Case("fromPromotion", shape.Object("", shape.Required("fromPromotion", shape.Object("",
+					shape.Required("stack", shape.Text(identifier),
+						"The Stack of the promoted environment whose template is taken.")), "The template of a promoted Stack."))),
+			), "Where the template comes from."))),
+		shape.Case("", shape.Object("The template itself.",
+			shape.Required("parameters", templateParameters, "Parameters of the template."),
+			shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."))),
 	), "The template."))
 
 var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit templates, as published.", desiredMetadata(identifier),
-	requiredField("spec", object("",
-		requiredField("parameters", templateParameters, "Parameters of the template."),
-		requiredField("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."),
-		requiredField("contentDigest", text(sha256Digest), "Digest of parameters and Unit templates."),
-		requiredField("acquisition", object("How the template was acquired.",
-			requiredField("documentDigest", text(sha256Digest), "Digest of the document as it was found."),
-			requiredField("requestedSource", union("", "",
-				variant{"fromInput", object("", requiredField("fromInput", noMembers, "From the applied document."))},
-				variant{"fromGit", object("", requiredField("fromGit", gitTemplateSource, "From a Git repository."))},
-				variant{"fromPromotion", object("", requiredField("fromPromotion", object("",
-					requiredField("stack", text(identifier), "The Stack of the promoted environment.")), "From a promoted Stack."))},
+	shape.Required("spec", shape.Object("",
+		shape.Required("parameters", templateParameters, "Parameters of the template."),
+		shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."),
+		shape.Required("contentDigest", shape.Text(sha256Digest), "Digest of parameters and Unit templates."),
+		shape.Required("acquisition", shape.Object("How the template was acquired.",
+			shape.Required("documentDigest", shape.Text(sha256Digest), "Digest of the document as it was found."),
+			shape.Required("requestedSource", shape.Union("", "",
+				shape.Case("fromInput", shape.Object("", shape.Required("fromInput", shape.NoMembers, "From the applied document."))),
+				shape.Case("fromGit", shape.Object("", shape.Required("fromGit", gitTemplateSource, "From a Git repository."))),
+				shape.Case("fromPromotion", shape.Object("", shape.Required("fromPromotion", shape.Object("",
+					shape.Required("stack", shape.Text(identifier), "The Stack of the promoted environment.")), "From a promoted Stack."))),
 			), "The requested source."),
-			requiredField("resolvedSource", union("", "",
-				variant{"fromInput", object("", requiredField("fromInput", noMembers, "From the applied document."))},
-				variant{"fromGit", object("", requiredField("fromGit", object("",
-					requiredField("repository", text(gitRepository), "Identity of the repository."),
-					requiredField("revision", text(objectID), "Commit."),
-					requiredField("path", text(portablePath), "Path of the document.")), "From a Git repository."))},
-				variant{"fromPromotion", object("", requiredField("fromPromotion", object("",
-					requiredField("environment", text(localName), "The promoted environment."),
-					requiredField("desiredRef", text(nonEmpty), "Its desired branch."),
-					requiredField("desiredRevision", text(objectID), "Its desired commit."),
-					requiredField("stack", text(identifier), "Its Stack."),
-					requiredField("stackUid", text(identifier), "UID of the Stack."),
-					requiredField("template", text(identifier), "Its StackTemplate."),
-					requiredField("templateUid", text(identifier), "UID of the StackTemplate."),
-					requiredField("templateContentDigest", text(sha256Digest), "Content digest of the StackTemplate.")),
-					"From a promoted Stack."))},
+			shape.Required("resolvedSource", shape.Union("", "",
+				shape.Case("fromInput", shape.Object("", shape.Required("fromInput", shape.NoMembers, "From the applied document."))),
+				shape.Case("fromGit", shape.Object("", shape.Required("fromGit", shape.Object("",
+					shape.Required("repository", shape.Text(gitRepository), "Identity of the repository."),
+					shape.Required("revision", shape.Text(objectID), "Commit."),
+					shape.Required("path", shape.Text(portablePath), "Path of the document.")), "From a Git repository."))),
+				shape.Case("fromPromotion", shape.Object("", shape.Required("fromPromotion", shape.Object("",
+					shape.Required("environment", shape.Text(localName), "The promoted environment."),
+					shape.Required("desiredRef", shape.Text(nonEmpty), "Its desired branch."),
+					shape.Required("desiredRevision", shape.Text(objectID), "Its desired commit."),
+					shape.Required("stack", shape.Text(identifier), "Its Stack."),
+					shape.Required("stackUid", shape.Text(identifier), "UID of the Stack."),
+					shape.Required("template", shape.Text(identifier), "Its StackTemplate."),
+					shape.Required("templateUid", shape.Text(identifier), "UID of the StackTemplate."),
+					shape.Required("templateContentDigest", shape.Text(sha256Digest), "Content digest of the StackTemplate.")),
+					"From a promoted Stack."))),
 			), "The resolved source.")), "How the template was acquired."),
-		optionalField("sourceContext", object("The repository and commit that sources of the Unit templates are taken from.",
-			requiredField("repository", text(gitRepository), "Identity of the repository; . is this one."),
-			requiredField("revision", text(objectID), "Commit.")),
+		shape.Optional("sourceContext", shape.Object("The repository and commit that sources of the Unit templates are taken from.",
+			shape.Required("repository", shape.Text(gitRepository), "Identity of the repository; . is this one."),
+			shape.Required("revision", shape.Text(objectID), "Commit.")),
 			"Where sources are taken from; null when no Unit has one.")), "The template."))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A TeardownEvidence records on the observed ref that a Unit was torn down (docs/spec/d-reconcile.md, section 7.4).
@@ -56,12 +57,12 @@ func (e *TeardownEvidence) Encode() ([]byte, error) {
 		document.NewField("details", details))
 }
 
-var teardownShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("UnitTeardownEvidence"), ""),
-	requiredField("unitName", text(localName), ""),
-	requiredField("qualifiedName", text(qualifiedName), ""),
-	requiredField("uid", text(identifier), ""),
-	requiredField("deletionGeneration", integer(0, 1), ""),
-	requiredField("desiredRevision", text(objectID), ""),
-	requiredField("effectLeaseRef", orNull(text(nonEmpty)), ""),
-	defaultField("details", anyObject, document.NewMap(), ""))
+var teardownShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("UnitTeardownEvidence"), ""),
+	shape.Required("unitName", shape.Text(localName), ""),
+	shape.Required("qualifiedName", shape.Text(qualifiedName), ""),
+	shape.Required("uid", shape.Text(identifier), ""),
+	shape.Required("deletionGeneration", shape.Integer(0, 1), ""),
+	shape.Required("desiredRevision", shape.Text(objectID), ""),
+	shape.Required("effectLeaseRef", shape.OrNull(shape.Text(nonEmpty)), ""),
+	shape.Default("details", shape.AnyObject, document.NewMap(), ""))

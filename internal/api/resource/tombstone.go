@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/d-reconcile.md, section 7.5).
@@ -56,14 +57,14 @@ func (t *Tombstone) Encode() ([]byte, error) {
 	return encodeControl(schemaOne, controlKind("ResourceIncarnationTombstone"), document.NewField("resource", resource))
 }
 
-var tombstoneShape = object("", needSchemaOne,
-	requiredField("kind", oneOf("ResourceIncarnationTombstone"), ""),
-	requiredField("resource", object("",
-		requiredField("apiVersion", text(nonEmpty), ""),
-		requiredField("kind", text(nonEmpty), ""),
-		requiredField("name", text(localName), ""),
-		requiredField("uid", text(identifier), ""),
-		requiredField("deletionGeneration", integer(0, 1), ""),
-		requiredField("qualifiedName", text(qualifiedName), ""),
-		omittedField("partition", orNull(text(identifier)), ""),
-		requiredField("effectLeaseRef", orNull(text(nonEmpty)), "")), ""))
+var tombstoneShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("ResourceIncarnationTombstone"), ""),
+	shape.Required("resource", shape.Object("",
+		shape.Required("apiVersion", shape.Text(nonEmpty), ""),
+		shape.Required("kind", shape.Text(nonEmpty), ""),
+		shape.Required("name", shape.Text(localName), ""),
+		shape.Required("uid", shape.Text(identifier), ""),
+		shape.Required("deletionGeneration", shape.Integer(0, 1), ""),
+		shape.Required("qualifiedName", shape.Text(qualifiedName), ""),
+		shape.Omitted("partition", shape.OrNull(shape.Text(identifier)), ""),
+		shape.Required("effectLeaseRef", shape.OrNull(shape.Text(nonEmpty)), "")), ""))

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Unit is a desired Unit, which a driver deploys (docs/spec/a-documents.md, section 7).
@@ -32,7 +33,7 @@ func UnitFromNode(file string, n *document.Node) (*Unit, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkShape(file, "", unitDocuments[kind].desired, n); err != nil {
+	if err := shape.Check(file, "", unitDocuments[kind].desired, n); err != nil {
 		return nil, err
 	}
 	if err := checkMetadata(file, n.Get("metadata")); err != nil {
@@ -40,7 +41,7 @@ func UnitFromNode(file string, n *document.Node) (*Unit, error) {
 	}
 	return &Unit{
 		File: file, Kind: kind, Metadata: metadataOf(n.Get("metadata")),
-		Spec: complete(shapesOf(kind).desired, n.Get("spec")),
+		Spec: shape.Complete(shapesOf(kind).desired, n.Get("spec")),
 	}, nil
 }
 
@@ -74,7 +75,7 @@ func (u *Unit) Node() *document.Node {
 func (u *Unit) Encode(f document.Format) ([]byte, error) { return document.Encode(f, u.Node()) }
 
 // HasReferences reports whether the spec still holds a reference expression.
-func (u *Unit) HasReferences() bool { return hasReferences(u.Spec) }
+func (u *Unit) HasReferences() bool { return shape.HasReferences(u.Spec) }
 
 // Source returns the source of the Unit, nil for one without.
 func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
@@ -171,10 +172,10 @@ var unitDocuments = func() map[string]unitShapes {
 	for _, kind := range UnitKinds() {
 		gvk, spec := GVK{UnitAPI, kind}, shapesOf(kind)
 		all[kind] = unitShapes{
-			authored: open(envelopeShape(gvk, spec.authored.doc, authoredMetadata(localName),
-				requiredField("spec", spec.authored, "The Unit's configuration."))),
-			desired: open(envelopeShape(gvk, spec.desired.doc, desiredMetadata(localName),
-				requiredField("spec", spec.desired, "The Unit's configuration, with references resolved."))),
+			authored: shape.Open(envelopeShape(gvk, spec.authored.Doc, authoredMetadata(localName),
+				shape.Required("spec", spec.authored, "The Unit's configuration."))),
+			desired: shape.Open(envelopeShape(gvk, spec.desired.Doc, desiredMetadata(localName),
+				shape.Required("spec", spec.desired, "The Unit's configuration, with references resolved."))),
 			result: receiptShape(gvk, spec.result),
 		}
 	}

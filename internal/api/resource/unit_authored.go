@@ -2,6 +2,7 @@ package resource
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // An AuthoredUnit is a Unit as users write it, or as a Stack generates it.
@@ -32,7 +33,7 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := checkShape(file, "", unitDocuments[kind].authored, n); err != nil {
+	if err := shape.Check(file, "", unitDocuments[kind].authored, n); err != nil {
 		return nil, err
 	}
 	if err := checkSettings(file, n); err != nil {
@@ -45,7 +46,7 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 // (docs/spec/b-apply-references.md, section 2.3).
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
-		return errorAt(u.File, nil, quote(u.Name)+" is not "+identifier.says, "shorten it", "metadata", "name")
+		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+identifier.Says, "shorten it", "metadata", "name")
 	}
 	if revision := u.Spec.Path("source", "revision"); !revision.IsNull() {
 		spec := document.NewMap(document.NewField("spec", u.Spec))
@@ -100,7 +101,7 @@ func (u *AuthoredUnit) Substitute(resolved map[string]*document.Node) *document.
 // references in normal form. The hook normalizes what may hold references: a value of a template, or (typed) a single expression in a typed
 // position, where the normal form keeps an empty pointer. A nil hook keeps them as authored.
 func (u *AuthoredUnit) Normal(normalize func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {
-	spec, err := completion{reference: normalize}.node(shapesOf(u.Kind).authored, u.Spec)
+	spec, err := shape.Normalize(shapesOf(u.Kind).authored, u.Spec, normalize)
 	if err != nil {
 		return nil, err
 	}

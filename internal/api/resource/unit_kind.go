@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A UnitKind describes a kind independently of its driver (docs/spec/g-drivers.md, section 1). Each has a file kind_*.go and an entry in
@@ -45,12 +46,12 @@ type Scaffold struct {
 }
 
 // unitShapes are the shapes of one Unit kind: its authored and desired spec, and the result in its Receipts.
-type unitShapes struct{ authored, desired, result *shape }
+type unitShapes struct{ authored, desired, result *shape.Shape }
 
 // A templatePlace is the path of a template in an authored spec and, for typed positions, its shape.
 type templatePlace struct {
 	path  []string
-	typed *shape
+	typed *shape.Shape
 }
 
 // unitKinds are the installed kinds in code point order.
@@ -95,14 +96,14 @@ func shapesOf(kind string) unitShapes {
 	if k := unitKindOf(kind); k != nil {
 		return k.shapes
 	}
-	return unitShapes{authored: noMembers, desired: noMembers, result: noMembers}
+	return unitShapes{authored: shape.NoMembers, desired: shape.NoMembers, result: shape.NoMembers}
 }
 
 // place finds a template in a spec.
 func (t templatePlace) node(spec *document.Node) *document.Node {
 	n := spec.Path(t.path...)
 	if t.typed != nil && !n.IsNull() {
-		return complete(t.typed, n)
+		return shape.Complete(t.typed, n)
 	}
 	return n
 }

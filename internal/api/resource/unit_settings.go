@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // Settings are the fields of a Unit's spec that control how its driver runs, whatever the kind.
@@ -43,33 +44,33 @@ func SettingsOf(spec *document.Node) Settings {
 
 var (
 	// The bounds on digits and parts keep every match within time.Duration.
-	durationRule = patternRule(`^([0-9]{1,5}(ms|s|m|h)){1,3}$`, "a duration such as 90s, 20m or 1h30m")
-	envNameRule  = patternRule(`^[A-Za-z_][A-Za-z0-9_-]*$`, "the name of an environment variable")
+	durationRule = shape.Pattern(`^([0-9]{1,5}(ms|s|m|h)){1,3}$`, "a duration such as 90s, 20m or 1h30m")
+	envNameRule  = shape.Pattern(`^[A-Za-z_][A-Za-z0-9_-]*$`, "the name of an environment variable")
 )
 
 // unitSpec is the shape of a Unit's spec: the fields of its kind, followed by the settings that every kind has.
-func unitSpec(doc string, fields ...field) *shape {
-	return object(doc, append(fields,
-		addedField("dependsOn", &shape{kind: listShape, elem: text(qualifiedName), unique: true},
+func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
+	return shape.Object(doc, append(fields,
+		shape.Added("dependsOn", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), Unique: true},
 			"Units that are deployed before this one and destroyed after it. A reference implies this order already."),
-		addedField("timeout", text(durationRule),
+		shape.Added("timeout", shape.Text(durationRule),
 			"Time limit for one operation, including retries, for example 30m. The tool is then interrupted and may stop gracefully."),
-		addedField("retry", object("When a failed operation is retried.",
-			requiredField("attempts", integer(0, 1), "Total number of attempts, including the first."),
-			omittedField("errors", list(text(nonEmpty)),
+		shape.Added("retry", shape.Object("When a failed operation is retried.",
+			shape.Required("attempts", shape.Integer(0, 1), "Total number of attempts, including the first."),
+			shape.Omitted("errors", shape.List(shape.Text(nonEmpty)),
 				"Regular expressions (RE2). Only errors that match one are retried. Default: all errors."),
-			omittedField("delay", text(durationRule), "Pause before the second attempt; it doubles after each attempt. Default: 5s."),
+			shape.Omitted("delay", shape.Text(durationRule), "Pause before the second attempt; it doubles after each attempt. Default: 5s."),
 		), "Retries a failed operation. Each attempt starts from a clean checkout and plans again."),
-		addedField("env", table("", envNameRule, anyText),
+		shape.Added("env", shape.Table("", envNameRule, shape.AnyText),
 			"Environment variables for this Unit's tools and API clients. The values are stored in Git."),
-		addedField("secretEnv", table("", envNameRule, secretSource),
+		shape.Added("secretEnv", shape.Table("", envNameRule, secretSource),
 			"Secret environment variables, each from a variable of the job, fromOutput or fromSops. The values are redacted and never stored."),
 	)...)
 }
 
 // prepareField is for kinds whose driver works in a writable checkout and has no build step of its own.
-func prepareField() field {
-	return addedField("prepare", list(text(nonEmpty)),
+func prepareField() shape.Field {
+	return shape.Added("prepare", shape.List(shape.Text(nonEmpty)),
 		"Shell commands that run in source.path before every operation, for example to build a zip file.")
 }
 

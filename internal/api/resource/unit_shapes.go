@@ -1,57 +1,59 @@
 package resource
 
+import "github.com/gitopsctr/gitopsctr/internal/api/shape"
+
 // The parts that all Unit kinds share (docs/spec/a-documents.md, section 7; docs/spec/g-drivers.md, section 1.3).
 var (
-	authoredSource = named("source", object("Where the files of the Unit are, and which of them are its inputs.",
-		requiredField("path", text(sourcePath),
+	authoredSource = shape.Named("source", shape.Object("Where the files of the Unit are, and which of them are its inputs.",
+		shape.Required("path", shape.Text(sourcePath),
 			"Directory of the Unit, relative to the repository root. It is kept as written: ./net and net are different inputs."),
-		optionalField("revision", text(objectID), "Commit of the source. Only in StackTemplates."),
-		optionalField("inputs", list(text(sourcePath)),
+		shape.Optional("revision", shape.Text(objectID), "Commit of the source. Only in StackTemplates."),
+		shape.Optional("inputs", shape.List(shape.Text(sourcePath)),
 			"Globs and paths, relative to path, of the files whose changes redeploy the Unit. Default: all files under path. An empty list selects none."),
-		addedField("extraInputs", list(text(sourcePath)),
+		shape.Added("extraInputs", shape.List(shape.Text(sourcePath)),
 			"Globs and paths, relative to the repository root, of files outside path whose changes also redeploy the Unit."),
 	))
-	desiredSource = named("source", object("The exact source of the Unit.",
-		requiredField("path", text(sourcePath), "Directory of the Unit, as authored."),
-		requiredField("revision", text(objectID), "Commit that the source is taken from."),
-		optionalField("driverVersion", anyInteger, "Version of the driver's behaviour that entered the input hash."),
-		optionalField("inputHash", anyText, "Hash of the authored spec and the input files."),
-		optionalField("inputs", anyTexts, "Inputs, as authored."),
-		addedField("extraInputs", anyTexts, "Inputs outside path, as authored."),
+	desiredSource = shape.Named("source", shape.Object("The exact source of the Unit.",
+		shape.Required("path", shape.Text(sourcePath), "Directory of the Unit, as authored."),
+		shape.Required("revision", shape.Text(objectID), "Commit that the source is taken from."),
+		shape.Optional("driverVersion", shape.AnyInteger, "Version of the driver's behaviour that entered the input hash."),
+		shape.Optional("inputHash", shape.AnyText, "Hash of the authored spec and the input files."),
+		shape.Optional("inputs", shape.AnyTexts, "Inputs, as authored."),
+		shape.Added("extraInputs", shape.AnyTexts, "Inputs outside path, as authored."),
 	))
-	resolvedInputsShape = named("resolvedInputs", object("Fingerprints of the documents that references were resolved from.",
-		optionalField("promotions", table("", nil, anyText), "Blob ids of the promoted Units, by UNIT#POINTER."),
-		optionalField("receipts", table("", nil, anyText), "Blob ids of Receipts, by Unit."),
-		optionalField("artifacts", table("", nil, anyText), "Digests of artifacts, by UNIT/NAME."),
-		optionalField("importedArtifacts", table("", nil, anyText), "Digests of artifacts that a Stack imported, by UNIT/NAME."),
-		optionalField("importedArtifactEvidence", table("", nil, anyObject), "Evidence of imported artifacts, by UNIT/NAME."),
+	resolvedInputsShape = shape.Named("resolvedInputs", shape.Object("Fingerprints of the documents that references were resolved from.",
+		shape.Optional("promotions", shape.Table("", nil, shape.AnyText), "Blob ids of the promoted Units, by UNIT#POINTER."),
+		shape.Optional("receipts", shape.Table("", nil, shape.AnyText), "Blob ids of Receipts, by Unit."),
+		shape.Optional("artifacts", shape.Table("", nil, shape.AnyText), "Digests of artifacts, by UNIT/NAME."),
+		shape.Optional("importedArtifacts", shape.Table("", nil, shape.AnyText), "Digests of artifacts that a Stack imported, by UNIT/NAME."),
+		shape.Optional("importedArtifactEvidence", shape.Table("", nil, shape.AnyObject), "Evidence of imported artifacts, by UNIT/NAME."),
 	))
 	// materializedObject is a mapping of a desired document, where references have become values.
-	materializedObject = named("resolved", &shape{kind: resolvedShape, doc: "A mapping in which all references have become values."})
-	credentialProvider = named("credentialProvider", object("How registry credentials are found.",
-		requiredField("type", oneOf("aws-ecr"), "aws-ecr: a login token of Amazon ECR, from the ambient AWS credentials.")))
+	materializedObject = shape.Named("resolved", &shape.Shape{Kind: shape.ResolvedKind, Doc: "A mapping in which all references have become values."})
+	credentialProvider = shape.Named("credentialProvider", shape.Object("How registry credentials are found.",
+		shape.Required("type", shape.OneOf("aws-ecr"), "aws-ecr: a login token of Amazon ECR, from the ambient AWS credentials.")))
 )
 
 // specSchemaField accepts and drops a "$schema" inside spec, as the Python implementation does.
-var specSchemaField = field{name: schemaKey, shape: anyText, presence: dropped}
+var specSchemaField = shape.Field{Name: shape.SchemaKey, Shape: shape.AnyText, Presence: shape.IsDropped}
 
-func authoredSourceField() field {
-	return requiredField("source", authoredSource, "Where the files of the Unit are.")
+func authoredSourceField() shape.Field {
+	return shape.Required("source", authoredSource, "Where the files of the Unit are.")
 }
 
-func desiredSourceField() field {
-	return requiredField("source", desiredSource, "The exact source of the Unit.")
+func desiredSourceField() shape.Field {
+	return shape.Required("source", desiredSource, "The exact source of the Unit.")
 }
 
-func desiredInputsField() field {
-	return optionalField("inputs", materializedObject, "Resolved inputs.")
+func desiredInputsField() shape.Field {
+	return shape.Optional("inputs", materializedObject, "Resolved inputs.")
 }
 
-func resolvedInputsField() field {
-	return optionalField("resolvedInputs", resolvedInputsShape, "Fingerprints of the referenced documents; null if there are none.")
+func resolvedInputsField() shape.Field {
+	return shape.Optional("resolvedInputs", resolvedInputsShape, "Fingerprints of the referenced documents; null if there are none.")
 }
 
-func providerField() field {
-	return optionalField("credentialProvider", credentialProvider,
+func providerField() shape.Field {
+	return shape.Optional("credentialProvider", credentialProvider,
 		"Provider of registry credentials. null uses the existing credentials.")
 }

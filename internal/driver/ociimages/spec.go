@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -90,7 +91,7 @@ func decodeSpec(n *document.Node) spec {
 // pending reports whether the value at a pointer is still a reference, or stands for one in a plan.
 func (s *spec) pending(pointer string) bool {
 	n, _ := s.node.At(pointer) // nil if absent
-	return resource.HasReferences(n) || n != nil && len(expression.Placeholders(n)) > 0
+	return shape.HasReferences(n) || n != nil && len(expression.Placeholders(n)) > 0
 }
 
 // parseSpec returns the spec of a Unit that can be built.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // Placed moves the errors of a Stack's Unit to their position in the StackTemplate.
@@ -72,7 +72,7 @@ func (in *unitInput) typeError(err error) error {
 // refuse records resolved values that look like references, and reports whether there are any. A desired document with such a value
 // would be unreadable or wait forever (docs/spec/b-apply-references.md, section 5.2).
 func (in *unitInput) refuse(spec *document.Node) bool {
-	if !resource.HasReferences(spec) {
+	if !shape.HasReferences(spec) {
 		return false
 	}
 	references := in.references()
@@ -88,7 +88,7 @@ func (in *unitInput) refuse(spec *document.Node) bool {
 		for i := range n.Fields() {
 			f := &n.Fields()[i]
 			at := pointer + "/" + document.PointerToken(f.Key)
-			if !resource.IsReferenceKey(f.Key) {
+			if !shape.IsReferenceKey(f.Key) {
 				walk(at, f.Value)
 				continue
 			}

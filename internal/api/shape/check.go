@@ -1,0 +1,282 @@
+package shape
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// A Checker walks a document along its shape and collects every error, in document order.
+type Checker struct {
+	File string
+	// Path holds the tokens of the JSON Pointer of the value under check, unescaped.
+	Path []string
+	errs document.Errors
+}
+
+// Check returns all violations as document.Errors, or nil. base is the node's JSON Pointer, such as "/spec".
+func Check(file, base string, s *Shape, n *document.Node) error {
+	c := Checker{File: file}
+	if base != "" {
+		c.Path = append(c.Path, strings.TrimPrefix(base, "/"))
+	}
+	c.Check(s, n)
+	if len(c.errs) > 0 {
+		c.errs = append(document.NoBreakSpaces(file, n), c.errs...) // the likely cause comes first
+	}
+	return c.Err()
+}
+
+// Err returns the collected errors as document.Errors, or nil.
+func (c *Checker) Err() error {
+	if len(c.errs) == 0 {
+		return nil
+	}
+	return c.errs
+}
+
+// Check checks the value at the current path.
+func (c *Checker) Check(s *Shape, n *document.Node) {
+	if n.IsNull() {
+		if !s.Nullable && s.Kind != ValueKind && s.Kind != TemplateKind {
+			c.AddError(n, "must be "+s.expects()+", not null", "")
+		}
+		return
+	}
+	switch s.Kind {
+	case ObjectKind:
+		c.object(s, n)
+	case TableKind:
+		c.table(s, n)
+	case ListKind:
+		c.list(s, n)
+	case TextKind:
+		c.text(s, n)
+	case IntegerKind:
+		c.integer(s, n)
+	case FlagKind:
+		c.want(s, n, n.Kind == document.Bool)
+	case ScalarKind:
+		c.want(s, n, n.Kind != document.List && n.Kind != document.Map)
+	case FreeKind:
+		c.want(s, n, n.Kind == document.Map)
+	case ResolvedKind:
+		if c.want(s, n, n.Kind == document.Map) {
+			c.resolved(n)
+		}
+	case TemplateKind:
+		c.templated(s, n)
+	case BindingsKind:
+		c.bindings(s, n)
+	case TypedKind:
+		if HasReferenceKey(n) {
+			c.Check(s.Reference, n)
+		} else {
+			c.Check(s.Elem, n)
+		}
+	case UnionKind:
+		c.union(s, n)
+	case ValueKind:
+	}
+}
+
+func (c *Checker) object(s *Shape, n *document.Node) {
+	if !c.want(s, n, n.Kind == document.Map) {
+		return
+	}
+	for i := range s.Fields {
+		if f := &s.Fields[i]; (f.Presence == IsRequired || f.Unless != "" && !n.Has(f.Unless)) && !n.Has(f.Name) {
+			c.AddError(n, fmt.Sprintf("missing field %q", f.Name), "add it: "+f.Shape.expects())
+		}
+	}
+	for i := range n.Fields() {
+		f := &n.Fields()[i]
+		declared := s.Field(f.Key)
+		if declared == nil {
+			if !s.Open {
+				c.unknown(s, f)
+			}
+			continue
+		}
+		if f.Value.IsNull() && declared.AllowsNull() {
+			continue
+		}
+		c.In(f.Key)
+		c.Check(declared.Shape, f.Value)
+		c.Out()
+	}
+	if s.AtLeastOne && len(n.Fields()) == 0 {
+		c.AddError(n, "must not be empty", "set one of "+wording.Either(s.FieldNames())+", or remove it")
+	}
+}
+
+func (c *Checker) unknown(s *Shape, f *document.Field) {
+	fix := "remove it; no fields are known here"
+	if names := s.FieldNames(); len(names) > 0 {
+		fix = "known here: " + strings.Join(names, ", ")
+		if near := wording.Nearest(f.Key, names); near != "" {
+			fix = fmt.Sprintf("did you mean %q?", near)
+		}
+	}
+	c.In(f.Key)
+	c.Add(f.Line, f.Column, fmt.Sprintf("unknown field %s", Quote(f.Key)), fix)
+	c.Out()
+}
+
+// FieldNames returns the declared fields of an object shape.
+func (s *Shape) FieldNames() []string {
+	var names []string
+	for i := range s.Fields {
+		if s.Fields[i].Name != SchemaKey {
+			names = append(names, s.Fields[i].Name)
+		}
+	}
+	return names
+}
+
+func (c *Checker) table(s *Shape, n *document.Node) {
+	if !c.want(s, n, n.Kind == document.Map) {
+		return
+	}
+	for i := range n.Fields() {
+		f := &n.Fields()[i]
+		c.In(f.Key)
+		if s.Keys != nil && !s.Keys.OK(f.Key) {
+			c.Add(f.Line, f.Column, fmt.Sprintf("the key %s is not %s", Quote(f.Key), s.Keys.Says), "")
+		}
+		c.Check(s.Elem, f.Value)
+		c.Out()
+	}
+	c.count(s, n, len(n.Fields()), "entry", "entries")
+}
+
+func (c *Checker) list(s *Shape, n *document.Node) {
+	if !c.want(s, n, n.Kind == document.List) {
+		return
+	}
+	for i, item := range n.Items() {
+		c.In(strconv.Itoa(i))
+		c.Check(s.Elem, item)
+		if s.Unique {
+			for _, earlier := range n.Items()[:i] {
+				if document.Equal(earlier, item) {
+					c.AddError(item, "is listed twice", "remove one of the two")
+					break
+				}
+			}
+		}
+		c.Out()
+	}
+	c.count(s, n, len(n.Items()), "item", "items")
+}
+
+func (c *Checker) count(s *Shape, n *document.Node, have int, one, many string) {
+	if s.MinItems > 0 && have < s.MinItems {
+		c.AddError(n, fmt.Sprintf("needs at least %s", plural(s.MinItems, one, many)), "")
+	}
+	if s.MaxItems > 0 && have > s.MaxItems {
+		c.AddError(n, fmt.Sprintf("holds %s, at most %d allowed", plural(have, one, many), s.MaxItems), "")
+	}
+}
+
+func (c *Checker) text(s *Shape, n *document.Node) {
+	if !c.want(s, n, n.Kind == document.String) {
+		return
+	}
+	switch {
+	case s.Rule != nil && !s.Rule.OK(n.Text):
+		c.AddError(n, Quote(n.Text)+" is not "+s.Rule.Says, "")
+	case s.Allowed != nil && !slices.Contains(s.Allowed, n.Text):
+		c.AddError(n, "must be "+s.expects()+", not "+Quote(n.Text), "")
+	}
+}
+
+func (c *Checker) integer(s *Shape, n *document.Node) {
+	whole := n.Kind == document.Int || n.Kind == document.Float && n.Float() == math.Trunc(n.Float())
+	if !c.want(s, n, whole) {
+		return
+	}
+	value, fits := n.Int64()
+	negative := n.Kind == document.Int && strings.HasPrefix(n.Text, "-") || n.Kind == document.Float && n.Float() < 0
+	switch {
+	case s.Exactly != nil && (!fits || value != *s.Exactly):
+		c.AddError(n, "must be "+s.expects(), "")
+	case s.AtLeast != nil && (fits && value < *s.AtLeast || !fits && negative):
+		c.AddError(n, "must be "+s.expects(), "")
+	}
+}
+
+func (c *Checker) union(s *Shape, n *document.Node) {
+	if s.Elem != nil && n.Kind == document.String {
+		c.Check(s.Elem, n)
+		return
+	}
+	if !c.want(s, n, n.Kind == document.Map) {
+		return
+	}
+	if v := s.Choose(n); v != nil {
+		c.Check(v, n)
+		return
+	}
+	if s.By == "" {
+		c.AddError(n, "must hold "+wording.Either(s.Selectors()), "")
+		return
+	}
+	selector := n.Get(s.By)
+	if selector == nil {
+		c.AddError(n, fmt.Sprintf("missing field %q", s.By), "add it: "+OrQuoted(s.Selectors()))
+		return
+	}
+	c.In(s.By)
+	c.Check(&Shape{Kind: TextKind, Allowed: s.Selectors()}, selector)
+	c.Out()
+}
+
+// want reports a node of the wrong type.
+func (c *Checker) want(s *Shape, n *document.Node, ok bool) bool {
+	if !ok {
+		fix := ""
+		if s.Kind == TextKind && (n.Kind == document.Int || n.Kind == document.Float || n.Kind == document.Bool) {
+			fix = "put it in quotes"
+		}
+		c.AddError(n, "must be "+s.expects()+", not "+article(n.Kind), fix)
+	}
+	return ok
+}
+
+// In descends to a field or item.
+func (c *Checker) In(token string) { c.Path = append(c.Path, token) }
+
+// Out undoes the last In.
+func (c *Checker) Out() { c.Path = c.Path[:len(c.Path)-1] }
+
+// AddError adds an error at the position of a node, which may be nil.
+func (c *Checker) AddError(n *document.Node, message, fix string) {
+	var line, column int32
+	if n != nil {
+		line, column = n.Line, n.Column
+	}
+	c.Add(line, column, message, fix)
+}
+
+// Add adds an error at the current path.
+func (c *Checker) Add(line, column int32, message, fix string) {
+	c.errs = append(c.errs, &document.Error{
+		File: c.File, Line: line, Column: column, Pointer: c.Pointer(), Message: message, Fix: fix,
+	})
+}
+
+// Pointer returns the current path as a JSON Pointer.
+func (c *Checker) Pointer() string {
+	var b strings.Builder
+	for _, token := range c.Path {
+		b.WriteByte('/')
+		b.WriteString(document.PointerToken(token))
+	}
+	return b.String()
+}

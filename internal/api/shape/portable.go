@@ -1,0 +1,72 @@
+package shape
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Portable reports the fields that the Python implementation lacks.
+// It tolerates nodes that do not fit the shape, because a template may have a parameter anywhere.
+func (c *Checker) Portable(s *Shape, n *document.Node) {
+	if s == nil || n.IsNull() {
+		return
+	}
+	if s.Original != nil {
+		if hasParameter(n) || c.fitsOriginal(s, n) {
+			c.Portable(Widened(nil, s), n) // its references may have added fields
+		}
+		return
+	}
+	if s.Reference != nil && HasReferenceKey(n) {
+		s = s.Reference
+	}
+	switch s.Kind {
+	case BindingsKind, TemplateKind:
+		if n.Kind == document.List {
+			c.Portable(List(s), n)
+		} else if !s.AnyKind {
+			c.Portable(Table("", nil, s), n)
+		}
+	case UnionKind:
+		c.Portable(s.Choose(n), n)
+	case TypedKind:
+		c.Portable(s.Elem, n)
+	case ListKind:
+		for i, item := range n.Items() {
+			c.In(strconv.Itoa(i))
+			c.Portable(s.Elem, item)
+			c.Out()
+		}
+	case ObjectKind, TableKind:
+		for _, f := range n.Fields() {
+			c.In(f.Key)
+			switch declared := s.Field(f.Key); {
+			case declared == nil:
+				c.Portable(s.Elem, f.Value)
+			case declared.Added:
+				c.Add(f.Line, f.Column, "not portable: the Python implementation does not support this setting",
+					"remove it, or validate without --portable")
+			default:
+				c.Portable(declared.Shape, f.Value)
+			}
+			c.Out()
+		}
+	}
+}
+
+// fitsOriginal reports the parts of a value that only a widened shape accepts.
+func (c *Checker) fitsOriginal(s *Shape, n *document.Node) bool {
+	before := len(c.errs)
+	c.Check(s.Original, n)
+	for _, e := range c.errs[before:] {
+		e.Message, e.Fix = "not portable: for the Python implementation, "+e.Message, "change it, or validate without --portable"
+	}
+	return len(c.errs) == before
+}
+
+func hasParameter(n *document.Node) bool {
+	return n.Has("fromParameter") || slices.ContainsFunc(n.Items(), hasParameter) ||
+		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return hasParameter(f.Value) })
+}

@@ -1,0 +1,75 @@
+package shape
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Reach checks that a JSON Pointer leads to a place that the shape allows.
+func (s *Shape) Reach(pointer string) error {
+	tokens, err := document.ParsePointer(pointer)
+	if err != nil {
+		return err
+	}
+	at := []*Shape{s} // more than one behind a union
+	for i, token := range tokens {
+		var next []*Shape
+		var known []string
+		for _, s := range at {
+			below, names := s.step(token)
+			next, known = append(next, below...), append(known, names...)
+		}
+		if len(next) == 0 {
+			return &document.PointerError{Pointer: pointer, Token: token, Index: i, Reason: nothingThere(known)}
+		}
+		at = next
+	}
+	return nil
+}
+
+// step returns the shapes that one token leads to, and the names that are known when it leads nowhere.
+func (s *Shape) step(token string) (below []*Shape, known []string) {
+	switch s.Kind {
+	case ObjectKind:
+		f := s.Field(token)
+		if f == nil || token == SchemaKey || f.Presence == IsDropped {
+			return nil, s.FieldNames()
+		}
+		return []*Shape{f.Shape}, nil
+	case TableKind:
+		return []*Shape{s.Elem}, nil
+	case ListKind:
+		if isIndex(token) {
+			return []*Shape{s.Elem}, nil
+		}
+		return nil, []string{"0"}
+	case ValueKind, FreeKind, ResolvedKind, TemplateKind, BindingsKind:
+		return []*Shape{AnyValue}, nil
+	case TypedKind:
+		return s.Elem.step(token)
+	case UnionKind:
+		for _, v := range s.Variants {
+			more, names := v.Shape.step(token)
+			below, known = append(below, more...), append(known, names...)
+		}
+	}
+	return below, known
+}
+
+func nothingThere(known []string) string {
+	if len(known) == 0 {
+		return "there is nothing below that place"
+	}
+	slices.Sort(known)
+	return "is not there; available keys: " + strings.Join(slices.Compact(known), ", ")
+}
+
+// isIndex reports whether a reference token can be a list index.
+func isIndex(token string) bool {
+	if token == "" || len(token) > 1 && token[0] == '0' {
+		return false
+	}
+	return !strings.ContainsFunc(token, func(r rune) bool { return r < '0' || r > '9' })
+}

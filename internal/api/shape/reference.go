@@ -1,0 +1,136 @@
+package shape
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// This file checks values that may hold references (docs/spec/b-apply-references.md, section 5.1).
+
+// ReferenceKeys are the keys that make a mapping a reference expression.
+var ReferenceKeys = []string{"fromReceipt", "fromArtifact", "fromPromotion", "fromEnvironment", "fromParameter"}
+
+// IsReferenceKey reports whether a mapping with this key is meant as a reference expression.
+func IsReferenceKey(key string) bool {
+	return strings.HasPrefix(key, "from") && slices.Contains(ReferenceKeys, key)
+}
+
+// HasReferenceKey reports whether the node is meant as a reference expression.
+func HasReferenceKey(n *document.Node) bool {
+	if n == nil || n.Kind != document.Map {
+		return false
+	}
+	return slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return IsReferenceKey(f.Key) })
+}
+
+// HasReferences reports whether the node contains a reference.
+func HasReferences(n *document.Node) bool {
+	switch {
+	case n == nil:
+		return false
+	case n.Kind == document.List:
+		return slices.ContainsFunc(n.Items(), HasReferences)
+	case n.Kind == document.Map:
+		return HasReferenceKey(n) || slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return HasReferences(f.Value) })
+	}
+	return false
+}
+
+// Template returns the shape of values that may hold this reference.
+func (s *Shape) Template() *Shape {
+	return s.Variants[0].Shape.Fields[0].Shape.Field("dryFallback").Shape
+}
+
+func (c *Checker) templated(s *Shape, n *document.Node) {
+	switch {
+	case HasReferenceKey(n):
+		c.reference(s.Reference, n)
+	case misspeltReference(n) != "":
+		f := &n.Fields()[0]
+		c.In(f.Key)
+		c.Add(f.Line, f.Column, "unknown reference "+Quote(f.Key), fmt.Sprintf("did you mean %q?", misspeltReference(n)))
+		c.Out()
+	case n.Kind == document.Map:
+		for _, f := range n.Fields() {
+			c.In(f.Key)
+			c.Check(s, f.Value)
+			c.Out()
+		}
+	case n.Kind == document.List:
+		for i, item := range n.Items() {
+			c.In(strconv.Itoa(i))
+			c.Check(s, item)
+			c.Out()
+		}
+	}
+}
+
+func (c *Checker) bindings(s *Shape, n *document.Node) {
+	if !c.want(s, n, n.Kind == document.Map) {
+		return
+	}
+	if HasReferenceKey(n) {
+		c.AddError(n, "cannot itself be a reference", "make it a mapping and put references in its values")
+		return
+	}
+	c.templated(s.Reference.Template(), n)
+}
+
+// misspeltReference returns the reference key that a mapping probably misspells, or "". A typo would be deployed as a literal.
+func misspeltReference(n *document.Node) string {
+	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 || n.Fields()[0].Value == nil || n.Fields()[0].Value.Kind != document.Map {
+		return ""
+	}
+	key := n.Fields()[0].Key
+	if len(key) < len("from") || !strings.EqualFold(key[:1], "f") {
+		return ""
+	}
+	return wording.Nearest(key, ReferenceKeys)
+}
+
+func (c *Checker) reference(s *Shape, n *document.Node) {
+	var keys []string
+	for _, f := range n.Fields() {
+		if IsReferenceKey(f.Key) {
+			keys = append(keys, f.Key)
+		}
+	}
+	if len(keys) > 1 {
+		c.AddError(n, "exactly one reference is allowed here, not "+wording.All(keys), "keep one of them")
+		return
+	}
+	if s.Choose(n) == nil && n.Has("fromParameter") {
+		c.AddError(n, "fromParameter is only for StackTemplates", "write the value itself")
+		return
+	}
+	c.Check(s, n)
+}
+
+// resolved refuses reference expressions in a desired document (docs/spec/b-apply-references.md, section 5.2; fromEnvironment is not
+// refused).
+func (c *Checker) resolved(n *document.Node) {
+	switch n.Kind {
+	case document.Map:
+		for i := range n.Fields() {
+			f := &n.Fields()[i]
+			c.In(f.Key)
+			switch f.Key {
+			case "fromReceipt", "fromArtifact", "fromPromotion":
+				c.Add(f.Line, f.Column, fmt.Sprintf("a desired document must not hold the key %q", f.Key), "")
+			}
+			c.resolved(f.Value)
+			c.Out()
+		}
+	case document.List:
+		for i, item := range n.Items() {
+			c.In(strconv.Itoa(i))
+			c.resolved(item)
+			c.Out()
+		}
+	}
+}

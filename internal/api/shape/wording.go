@@ -1,0 +1,78 @@
+package shape
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// expects names the shape's type, with its article.
+func (s *Shape) expects() string {
+	switch s.Kind {
+	case ListKind:
+		return "a list"
+	case TextKind:
+		if s.Allowed != nil {
+			return OrQuoted(s.Allowed)
+		}
+		return "a string"
+	case FlagKind:
+		return "true or false"
+	case IntegerKind:
+		switch {
+		case s.Exactly != nil:
+			return "the integer " + strconv.FormatInt(*s.Exactly, 10)
+		case s.AtLeast != nil:
+			return "an integer of at least " + strconv.FormatInt(*s.AtLeast, 10)
+		}
+		return "an integer"
+	case ScalarKind:
+		return "a string, a number, true or false"
+	case ValueKind, TemplateKind:
+		return "a value"
+	case TypedKind:
+		return s.Elem.expects() + " or a reference"
+	case UnionKind:
+		if s.Elem != nil {
+			return s.Elem.Rule.Says + " or a mapping with " + wording.Either(s.Selectors())
+		}
+	}
+	return "a mapping"
+}
+
+func article(k document.Kind) string {
+	switch k {
+	case document.Null:
+		return "null"
+	case document.Int:
+		return "an integer"
+	}
+	return "a " + k.String()
+}
+
+// OrQuoted lists quoted alternatives.
+func OrQuoted(names []string) string {
+	quoted := make([]string, len(names))
+	for i, n := range names {
+		quoted[i] = strconv.Quote(n)
+	}
+	return wording.Either(quoted)
+}
+
+func plural(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// Quote quotes and shortens a string for an error message.
+func Quote(s string) string {
+	const limit = 60
+	if r := []rune(s); len(r) > limit {
+		s = string(r[:limit]) + "…"
+	}
+	return strconv.Quote(s)
+}
