@@ -213,7 +213,7 @@ func problemsOf(err error) []report.Problem {
 // raise logs problems and keeps them for the annotations.
 func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
 	for _, group := range report.GroupProblems(problems) {
-		bus.Event(group)
+		bus.Event(group.Note())
 	}
 	s.all.Problems = append(s.all.Problems, problems...)
 }
