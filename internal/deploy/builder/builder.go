@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
@@ -124,15 +123,7 @@ type Inputs struct {
 }
 
 // Predictions stand in for Receipts in a plan.
-type Predictions struct {
-	// Planned returns a producer's planned outputs. Changed are the Units whose answer differs from the last Build.
-	Planned func(unit string) (expression.Evidence, bool)
-	Changed []string
-	// Assumed supplies the values that no plan knows.
-	Assumed expression.Assumer
-	// Payloads are earlier renderings that a driver may keep.
-	Payloads desired.ProposedPayloads
-}
+type Predictions = desired.Predictions
 
 // A Builder builds the candidates of one request.
 type Builder struct {
@@ -196,32 +187,22 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	}
 	analysisErr := b.analyze(ctx)
 	input := desired.Input{
-		Project:        b.Scope.Project.Project,
-		Environment:    b.Scope.Configuration,
-		Declarations:   b.Documents.Declarations,
-		Projection:     projection,
-		Source:         b.Documents.Index,
-		SourceRevision: b.Documents.Revision,
-		Sources:        b.Analyzer.Index,
-		Materializer:   b.renderer(),
-		Proposed:       values.Payloads,
-		Hasher:         b.cache.hasher,
-		State:          view.State,
-		Usable:         b.revisionUsable,
-		ExternalInputs: b.changedExternalInputs,
-		Partition:      b.Request.Partition,
-
+		Project:      b.Scope.Project.Project,
+		Environment:  b.Scope.Configuration,
+		Declarations: b.Documents.Declarations,
+		Projection:   projection,
+		Source: desired.Source{Tree: b.Documents.Index, Revision: b.Documents.Revision, At: b.Analyzer.Index, Hasher: b.cache.hasher,
+			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs},
+		Materializer:      b.renderer(),
+		State:             view.State,
+		Promotion:         promoted,
+		Partition:         b.Request.Partition,
+		Partial:           b.partial,
 		FinishesDeletions: b.FinishesDeletions,
 		Runnable:          b.runnable,
-
-		Dry:       b.Request.Dry,
-		DryPlan:   b.Request.Dry,
-		Promotion: promoted,
-		Planned:   values.Planned,
-		Assumed:   values.Assumed,
-		Previous:  b.cache.last,
-		Changed:   values.Changed,
-		Partial:   b.partial,
+		Dry:               b.Request.Dry,
+		Previous:          b.cache.last,
+		Predictions:       values,
 	}
 	var candidate *desired.Candidate
 	if b.StacksOnly && view.Hold != nil {

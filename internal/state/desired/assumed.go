@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"context"
 	"errors"
 	"slices"
 
@@ -51,14 +52,13 @@ func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, 
 
 // assume resolves a waiting Unit with assumed values. If one is missing or has the wrong type, the Unit keeps waiting and gets a draft
 // instead.
-func (b *builder) assume(in *unitInput, lookup expression.Lookup) {
+func (r *resolver) assume(ctx context.Context, in *unitInput, lookup expression.Lookup) {
 	attempt := *in
 	attempt.waits, attempt.fallbacks = nil, nil
-	if err := b.fill(&attempt, lookup); err == nil && len(attempt.waits) == 0 && attempt.refused == nil {
+	if err := r.fill(ctx, &attempt, lookup); err == nil && len(attempt.waits) == 0 && attempt.refused == nil {
 		*in = attempt
 		return
 	}
-	b.candidate.dropUnit(in.name)
 	values := map[string]*document.Node{}
 	for _, template := range in.doc.Unit.Templates() {
 		if value, err := expression.Draft(template.Pointer, in.name, template.Node, lookup); err == nil {

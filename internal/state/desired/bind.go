@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,16 +25,25 @@ func (e *IncompatibleStackError) Error() string {
 		e.Stack, e.Unit, e.Waits, e.Reason)
 }
 
-// bind writes the projected Stacks with the bindings of their Units (docs/spec/e-stacks.md, section 7.5).
-func (b *builder) bind() error {
-	if b.Projection == nil {
+// A binder writes the projected Stacks with the bindings of their Units (docs/spec/e-stacks.md, section 7.5).
+type binder struct {
+	*Input
+	candidate *Candidate
+	units     outcomes
+	roots     map[string]*observed.Root // the current Stacks and StackTemplates
+	replaced  int                       // counts the outcomes that omit and retain have replaced
+}
+
+// bind adds the projection to a candidate. It replaces the outcomes of Units that cannot be bound yet.
+func bind(in *Input, c *Candidate, units outcomes) error {
+	if in.Projection == nil {
 		return nil
 	}
-	roots, err := b.State.Roots.All()
+	roots, err := in.State.Roots.All()
 	if err != nil {
 		return err
 	}
-	b.roots = roots
+	b := &binder{Input: in, candidate: c, units: units, roots: roots}
 	for path, f := range b.Projection.files {
 		b.writeRoot(path, f)
 	}
@@ -46,17 +56,15 @@ func (b *builder) bind() error {
 }
 
 // writeRoot writes a Stack or StackTemplate, and removes copies in other formats.
-func (b *builder) writeRoot(path string, f File) {
+func (b *binder) writeRoot(path string, f File) {
 	if stem, dotted := strings.CutSuffix(path, path[strings.LastIndexByte(path, '.'):]); dotted && !isControl(path) {
 		for _, other := range resource.Representations(stem) {
 			if other != path {
-				if _, exists := b.candidate.Files[other]; exists {
-					b.candidate.drop(other)
-				}
+				b.candidate.Remove(other)
 			}
 		}
 	}
-	b.candidate.set(path, f)
+	b.candidate.Put(path, f)
 }
 
 // boundStack caches the document of a Stack. from is its bindingKey.
@@ -66,7 +74,7 @@ type boundStack struct {
 }
 
 // bindingKey identifies the parts of the candidate that determine a Stack's document.
-func (b *builder) bindingKey(s *projected) string {
+func (b *binder) bindingKey(s *projected) string {
 	name := s.resource.Metadata.Name
 	var from strings.Builder
 	if was := b.roots["Stack "+name]; was != nil {
@@ -74,10 +82,10 @@ func (b *builder) bindingKey(s *projected) string {
 	}
 	for _, u := range s.declared {
 		from.WriteByte('\n')
-		if unit := b.candidate.units[name+"/"+u.Name]; unit != nil {
+		if unit := b.units[name+"/"+u.Name].unit; unit != nil {
 			from.WriteString(unit.blob)
 		}
-		if b.candidate.Blocks[name+"/"+u.Name] != "" {
+		if b.units[name+"/"+u.Name].block != "" {
 			from.WriteString(" waits")
 		}
 	}
@@ -85,24 +93,22 @@ func (b *builder) bindingKey(s *projected) string {
 }
 
 // bindStack writes one Stack. The cache keeps a rebuild proportional to the Stacks that changed.
-func (b *builder) bindStack(s *projected) error {
+func (b *binder) bindStack(s *projected) error {
 	from := b.bindingKey(s)
 	if s.bound.path != "" && s.bound.from == from {
 		b.writeRoot(s.bound.path, s.bound.file)
 		return nil
 	}
-	before := b.unstable
-	b.unstable = false
+	before := b.replaced
 	err := b.bindUnits(s)
-	if err == nil && !b.unstable {
+	if err == nil && b.replaced == before {
 		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
 		s.bound = boundStack{from, path, b.candidate.Files[path]}
 	}
-	b.unstable = b.unstable || before
 	return err
 }
 
-func (b *builder) bindUnits(s *projected) error {
+func (b *binder) bindUnits(s *projected) error {
 	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
 	var previous *document.Node
 	if was := b.roots["Stack "+name]; was != nil {
@@ -112,7 +118,7 @@ func (b *builder) bindUnits(s *projected) error {
 	waits := ""
 	for _, u := range s.declared {
 		qualified := name + "/" + u.Name
-		if b.candidate.Blocks[qualified] != "" {
+		if b.units[qualified].block != "" {
 			if waits == "" {
 				waits = qualified
 			}
@@ -126,7 +132,7 @@ func (b *builder) bindUnits(s *projected) error {
 			}
 			continue
 		}
-		unit := b.candidate.units[qualified]
+		unit := b.units[qualified].unit
 		if unit == nil {
 			return fmt.Errorf("Stack %s: its Unit %s has neither a document nor a reason to wait", name, u.Name)
 		}
@@ -150,7 +156,7 @@ func sameDependencies(binding *document.Node, u stack.Unit) bool {
 }
 
 // writeStack writes a Stack with an active projection. An equal document keeps its bytes.
-func (b *builder) writeStack(s *projected, active *document.Node) error {
+func (b *binder) writeStack(s *projected, active *document.Node) error {
 	d, path := *s.resource, rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
 	d.Spec = d.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
 	was := b.roots["Stack "+d.Metadata.Name]
@@ -167,10 +173,14 @@ func (b *builder) writeStack(s *projected, active *document.Node) error {
 }
 
 // incompatible refuses a change of dependencies that would deadlock. A run without documents keeps the previous bindings instead.
-func (b *builder) incompatible(s *projected, unit, waits string, previous *document.Node) error {
+func (b *binder) incompatible(s *projected, unit, waits string, previous *document.Node) error {
 	name := s.resource.Metadata.Name
 	if s.asked || b.Projection.moved != nil {
-		return &IncompatibleStackError{Stack: name, File: s.file, Unit: unit, Waits: waits, Reason: b.candidate.Blocks[waits]}
+		refusal := &IncompatibleStackError{Stack: name, File: s.file, Unit: unit, Waits: waits}
+		if waiting := b.units[waits]; waiting != nil {
+			refusal.Reason = waiting.block
+		}
+		return refusal
 	}
 	for _, f := range previous.Get("units").Fields() {
 		b.retain(name + "/" + f.Key)
@@ -184,91 +194,25 @@ func (b *builder) incompatible(s *projected, unit, waits string, previous *docum
 }
 
 // omit removes a Unit whose dependency has no document yet.
-func (b *builder) omit(name, waitsFor string) {
-	b.decide(name, func(d *Decision) {
-		d.Disposition, d.Changed = Omitted, false
-		if d.Reason == "" {
-			d.Reason = "depends on Units that do not exist yet: " + waitsFor + " waits"
-		}
-	})
-	b.discard(name)
+func (b *binder) omit(name, waitsFor string) {
+	o := b.replace(name, Omitted)
+	o.Reason = cmp.Or(o.Reason, "depends on Units that do not exist yet: "+waitsFor+" waits")
 }
 
 // retain keeps a Unit's current files.
-func (b *builder) retain(name string) {
-	current := b.State.Unit(name)
-	if current == nil {
-		return
-	}
-	b.discard(name)
-	b.candidate.setFor(name, current.Path, File{Blob: current.Blob})
-	b.carryPayload(name)
-	b.decide(name, func(d *Decision) { d.Disposition, d.Changed = Retained, false })
-}
-
-// discard removes a Unit's files. The candidate cannot be rebuilt incrementally afterwards.
-func (b *builder) discard(name string) {
-	b.unstable = true
-	b.candidate.dropUnit(name)
-}
-
-func (b *builder) decide(name string, change func(*Decision)) {
-	for i := range b.decisions {
-		if b.decisions[i].Unit == name {
-			change(&b.decisions[i])
-			return
-		}
+func (b *binder) retain(name string) {
+	if current := b.State.Unit(name); current != nil {
+		o := b.replace(name, Retained)
+		o.keepDocument(current)
+		o.keepPayload(b.State)
 	}
 }
 
-// released reports whether a Unit's Stack no longer declares it.
-func (b *builder) released(u *observed.Unit) bool {
-	owner := u.Metadata.Owner
-	if owner == nil || u.Metadata.Deletion != nil || b.Projection == nil {
-		return false
-	}
-	at, found := slices.BinarySearchFunc(b.Projection.stacks, owner.Name, func(s *projected, name string) int { // they are sorted
-		return strings.Compare(s.resource.Metadata.Name, name)
-	})
-	return found && b.Projection.stacks[at].resource.Metadata.UID == owner.UID
-}
-
-// prune finds the partition's Stacks and StackTemplates that have no document (docs/spec/e-stacks.md, section 10).
-func (b *builder) prune() error {
-	if b.Partition == "" {
-		return nil
-	}
-	roots, err := b.State.Roots.All()
-	if err != nil {
-		return err
-	}
-	b.pruned = map[string]bool{}
-	for name, root := range roots {
-		if root.Metadata.Partition() == b.Partition && root.Metadata.Deletion == nil && (b.Projection == nil || !b.Projection.given[name]) {
-			b.pruned[name] = true
-		}
-	}
-	return nil
-}
-
-// markPruned marks the pruned roots for deletion.
-func (b *builder) markPruned() error {
-	roots, err := b.State.Roots.All()
-	if err != nil || len(b.pruned) == 0 {
-		return err
-	}
-	for name := range b.pruned {
-		root := roots[name]
-		var data []byte
-		if root.Kind == "Stack" {
-			data, err = (&resource.Stack{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
-		} else {
-			data, err = (&resource.StackTemplate{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
-		}
-		if err != nil {
-			return fmt.Errorf("mark %s for deletion: %w", name, err)
-		}
-		b.candidate.set(root.Path, written(data))
-	}
-	return nil
+// replace gives a Unit a new outcome without files, and returns it.
+func (b *binder) replace(name string, disposition Disposition) *outcome {
+	o := &outcome{Decision: b.units[name].Decision, block: b.units[name].block}
+	o.Disposition, o.Changed = disposition, false
+	b.units[name] = o
+	b.replaced++
+	return o
 }

@@ -13,18 +13,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// outcome is the part of a Decision that tests compare.
-type outcome struct {
+// verdict is the part of a Decision that tests compare.
+type verdict struct {
 	Unit        string
 	Disposition Disposition
 	Reason      string
 	Changed     bool
 }
 
-func outcomes(c *Candidate) []outcome {
-	var out []outcome
+func verdicts(c *Candidate) []verdict {
+	var out []verdict
 	for _, d := range c.Decisions {
-		out = append(out, outcome{d.Unit, d.Disposition, d.Reason, d.Changed})
+		out = append(out, verdict{d.Unit, d.Disposition, d.Reason, d.Changed})
 	}
 	return out
 }
@@ -48,28 +48,28 @@ func TestDispositions(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		change func(*setting, *Input)
-		want   []outcome
+		want   []verdict
 	}{
-		{"nothing", func(*setting, *Input) {}, []outcome{{"app", Resolved, "", false}, {"net", Resolved, "", false}}},
-		{"an unrelated commit", func(_ *setting, in *Input) { in.SourceRevision = other }, []outcome{{"app", Resolved, "", false}, {"net", Resolved, "", false}}},
+		{"nothing", func(*setting, *Input) {}, []verdict{{"app", Resolved, "", false}, {"net", Resolved, "", false}}},
+		{"an unrelated commit", func(_ *setting, in *Input) { in.Source.Revision = other }, []verdict{{"app", Resolved, "", false}, {"net", Resolved, "", false}}},
 		{"the producer's source", func(s *setting, _ *Input) { s.source["net/main.tf"] = "2" },
-			[]outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Resolved, "", true}}},
+			[]verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Resolved, "", true}}},
 		{"the consumer's source while its producer changes", func(s *setting, _ *Input) { s.source["net/main.tf"], s.source["app/main.tf"] = "2", "2" },
-			[]outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Resolved, "", true}}},
+			[]verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Resolved, "", true}}},
 		{"a history without the old commit", func(_ *setting, in *Input) {
-			in.SourceRevision, in.Usable = other, func(context.Context, string) (bool, error) { return false, nil }
-		}, []outcome{{"app", CarriedForward, "receipt is stale: net", true}, {"net", Resolved, "", true}}},
+			in.Source.Revision, in.Source.Usable = other, func(context.Context, string) (bool, error) { return false, nil }
+		}, []verdict{{"app", CarriedForward, "receipt is stale: net", true}, {"net", Resolved, "", true}}},
 		{"a new Unit that waits", func(s *setting, _ *Input) {
 			s.source["web/main.tf"], s.authored["web.yaml"] = "1", terraformUnit("web", "a: {fromReceipt: {unit: app}}")
-		}, []outcome{{"app", Resolved, "", false}, {"net", Resolved, "", false}, {"web", Omitted, "receipt does not exist: app", false}}},
+		}, []verdict{{"app", Resolved, "", false}, {"net", Resolved, "", false}, {"web", Omitted, "receipt does not exist: app", false}}},
 		{"the kind", func(s *setting, _ *Input) { s.becomesImages() },
-			[]outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Marked, kindChanges, true}}},
+			[]verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Marked, kindChanges, true}}},
 		{"the consumer alone is given: its producer counts as it is", func(s *setting, _ *Input) { delete(s.authored, "net.yaml") },
-			[]outcome{{"app", Resolved, "", false}, {"net", Untouched, "", false}}},
+			[]verdict{{"app", Resolved, "", false}, {"net", Untouched, "", false}}},
 		{"the partition adopts what it is given", func(s *setting, in *Input) {
 			in.Partition = "p"
 			delete(s.authored, "app.yaml")
-		}, []outcome{{"app", Untouched, "", false}, {"net", Resolved, "", true}}},
+		}, []verdict{{"app", Untouched, "", false}, {"net", Resolved, "", true}}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -77,16 +77,16 @@ func TestDispositions(t *testing.T) {
 			probe := Input{}
 			tt.change(&s, &probe)
 			in := s.input(t)
-			if probe.SourceRevision != "" {
-				in.SourceRevision = probe.SourceRevision
+			if probe.Source.Revision != "" {
+				in.Source.Revision = probe.Source.Revision
 			}
-			if probe.Usable != nil {
-				in.Usable = probe.Usable
+			if probe.Source.Usable != nil {
+				in.Source.Usable = probe.Source.Usable
 			}
 			in.Partition = probe.Partition
 			c, err := Build(t.Context(), in)
 			check(t, err)
-			if diff := cmp.Diff(tt.want, outcomes(c)); diff != "" {
+			if diff := cmp.Diff(tt.want, verdicts(c)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
@@ -98,7 +98,7 @@ func TestCarriedForward(t *testing.T) {
 	t.Parallel()
 	s := pair(t)
 	in := s.input(t)
-	in.SourceRevision, in.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
+	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
 	c, err := Build(t.Context(), in)
 	check(t, err)
 	want := strings.Replace(s.desired["units/app.yaml"], "revision: "+revision, "revision: "+strings.Repeat("b", 40), 1)
@@ -153,15 +153,15 @@ func TestPromotedUnitsStayWithTheirValues(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
 		promotion *Promotion
-		want      []outcome
+		want      []verdict
 	}{
-		{"it holds", s.promotion, []outcome{{"web", Resolved, "", false}}},
-		{"it has lapsed", &Promotion{Environment: "test", Lapsed: "the branch is gone"}, []outcome{{"web", Retained, "promotion is no longer valid (the branch is gone)", false}}},
-		{"none is recorded", nil, []outcome{{"web", Retained, "no promotion is active", false}}},
+		{"it holds", s.promotion, []verdict{{"web", Resolved, "", false}}},
+		{"it has lapsed", &Promotion{Environment: "test", Lapsed: "the branch is gone"}, []verdict{{"web", Retained, "promotion is no longer valid (the branch is gone)", false}}},
+		{"none is recorded", nil, []verdict{{"web", Retained, "no promotion is active", false}}},
 	} {
 		s.promotion = tt.promotion
 		c := s.build(t)
-		if diff := cmp.Diff(tt.want, outcomes(c)); diff != "" {
+		if diff := cmp.Diff(tt.want, verdicts(c)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", tt.name, diff)
 		}
 		if diff := cmp.Diff(s.desired["units/web.yaml"], after(c, s.desired)["units/web.yaml"]); diff != "" {
@@ -240,7 +240,7 @@ func TestSourceUnavailable(t *testing.T) {
 	s := pair(t)
 	s.project = replaceAll(projectText, "{effectLease: null}", "{effectLease: null, sourceRevisionPolicy: {whenUnavailableDuringApply: error}}")
 	in := s.input(t)
-	in.SourceRevision, in.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
+	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
 	_, err := Build(t.Context(), in)
 	var refused *SourceUnavailableError
 	if !errors.As(err, &refused) {

@@ -73,10 +73,9 @@ type Candidate struct {
 
 	current observed.Tree
 	units   map[string]*candidateUnit
-	owned   map[string][]string // the files of each Unit
-	differs map[string]bool     // the paths that differ from the current tree
-	// built is the builder to continue from. Modifying the candidate clears it.
-	built *builder
+	differs map[string]bool // the paths that differ from the current tree
+	// resolved is the resolver that a later build can resume, or nil.
+	resolved *resolver
 }
 
 type candidateUnit struct {
@@ -101,12 +100,10 @@ func (c *Candidate) Edits() []gitstate.Edit {
 func (c *Candidate) compare() {
 	c.differs = map[string]bool{}
 	for path := range c.Files {
-		c.differs[path] = true
+		c.compareAt(path)
 	}
 	for _, f := range c.current.Files("") {
-		if c.Files[f.Path].Blob == f.Blob {
-			delete(c.differs, f.Path)
-		} else {
+		if _, kept := c.Files[f.Path]; !kept {
 			c.differs[f.Path] = true
 		}
 	}
@@ -137,33 +134,22 @@ func blobIn(t observed.Tree, path string) string {
 	return ""
 }
 
-// Put adds or replaces a file.
-func (c *Candidate) Put(path string, f File) {
-	c.built = nil
-	c.set(path, f)
-}
-
-// Remove removes a file.
-func (c *Candidate) Remove(path string) {
-	c.built = nil
-	c.drop(path)
-}
-
 // Clear removes all files.
 func (c *Candidate) Clear() {
-	c.built = nil
 	clear(c.Files)
 	c.compare()
 }
 
-func (c *Candidate) set(path string, f File) {
+// Put adds or replaces a file.
+func (c *Candidate) Put(path string, f File) {
 	c.Files[path] = f
 	if c.differs != nil { // otherwise Build compares everything at the end
 		c.compareAt(path)
 	}
 }
 
-func (c *Candidate) drop(path string) {
+// Remove removes a file.
+func (c *Candidate) Remove(path string) {
 	delete(c.Files, path)
 	if c.differs != nil {
 		c.compareAt(path)
@@ -227,24 +213,7 @@ func (c *Candidate) ChangedUnits() []string {
 	return slices.Compact(out)
 }
 
-// setFor sets a file that belongs to a Unit.
-func (c *Candidate) setFor(unit, path string, f File) {
-	if !slices.Contains(c.owned[unit], path) {
-		c.owned[unit] = append(c.owned[unit], path)
-	}
-	c.set(path, f)
-}
-
 // written returns a File with new content.
 func written(content []byte) File { return File{Blob: document.BlobID(content), Content: content} }
 
-func (c *Candidate) carry(f gitstate.File) { c.set(f.Path, File{Blob: f.Blob}) }
-
-// dropUnit removes a Unit's document and payload.
-func (c *Candidate) dropUnit(name string) {
-	for _, path := range c.owned[name] {
-		c.drop(path)
-	}
-	delete(c.owned, name)
-	delete(c.units, name)
-}
+func (c *Candidate) carry(f gitstate.File) { c.Put(f.Path, File{Blob: f.Blob}) }

@@ -30,7 +30,7 @@ func ownedInput(t testing.TB, desired plane, revision, apiAt string) Input {
 	s := setting{authored: plane{"api.yaml": terraformUnit("api", "size: 1")}, source: plane{"api/main.tf": "# of the run"}, desired: desired, revision: revision}
 	in := s.input(t)
 	in.Declarations = append(in.Declarations, owned(t, "api", apiAt))
-	in.Sources = func(_ context.Context, asked string) (*source.Index, error) {
+	in.Source.At = func(_ context.Context, asked string) (*source.Index, error) {
 		return source.NewIndex(sources{plane{"api/main.tf": "# of " + asked}})
 	}
 	return in
@@ -80,7 +80,7 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 	}
 
 	in = ownedInput(t, before, later, later)
-	in.Sources = func(context.Context, string) (*source.Index, error) {
+	in.Source.At = func(context.Context, string) (*source.Index, error) {
 		return source.NewIndex(sources{plane{"api/main.tf": "# of " + templateRevision}}) // the same files
 	}
 	c, err = Build(t.Context(), in)
@@ -97,7 +97,7 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 func TestRevisionOfAnOwnedUnitThatCannotBeRead(t *testing.T) {
 	t.Parallel()
 	in := ownedInput(t, nil, revision, templateRevision)
-	in.Sources = nil
+	in.Source.At = nil
 	_, err := Build(t.Context(), in)
 	if err == nil || !strings.Contains(err.Error(), "Unit shop/api: its source revision "+templateRevision+" cannot be read") {
 		t.Errorf("want an error that names the Unit and the revision, got %v", err)

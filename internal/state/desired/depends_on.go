@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -10,11 +11,11 @@ import (
 // dependencyWaits returns a wait for each Unit of spec.dependsOn that has no final document in the candidate: it is unknown,
 // is being deleted, waits itself or is part of a cycle. Once both documents are published, the schedule orders the drivers.
 // No fingerprint is recorded, so a new Receipt of the dependency does not redeploy the Unit.
-func (b *builder) dependencyWaits(in *unitInput) []*expression.Unavailable {
+func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expression.Unavailable {
 	dependsOn := in.doc.Unit.Spec.Get("dependsOn")
 	var waits []*expression.Unavailable
 	for i, name := range dependsOn.Strs() {
-		if _, _, ready := b.producer(name); ready {
+		if _, _, ready := r.producer(ctx, name); ready {
 			continue
 		}
 		waits = append(waits, &expression.Unavailable{
@@ -22,22 +23,22 @@ func (b *builder) dependencyWaits(in *unitInput) []*expression.Unavailable {
 			Reference: &expression.Reference{Kind: "dependsOn", Unit: name, At: fmt.Sprintf("/dependsOn/%d", i), Node: dependsOn.Items()[i]},
 		})
 	}
-	return append(waits, b.outputWaits(in)...)
+	return append(waits, r.outputWaits(ctx, in)...)
 }
 
 // outputWaits is dependencyWaits for the producers of fromOutput. No schedule orders Units across environments, so a producer in
 // another one must be deployed already.
-func (b *builder) outputWaits(in *unitInput) (waits []*expression.Unavailable) {
+func (r *resolver) outputWaits(ctx context.Context, in *unitInput) (waits []*expression.Unavailable) {
 	for _, use := range resource.OutputsRead(in.doc.Unit.Kind, in.doc.Unit.Spec) {
 		name, cause, ready := use.Output.Producer(), expression.DependencyNotReady, false
 		if resource.IsExternal(name) {
-			receipt, _ := b.State.DeployedReceipt(name) // the producer's own environment reports an invalid Receipt
+			receipt, _ := r.State.DeployedReceipt(name) // the producer's own environment reports an invalid Receipt
 			cause, ready = expression.NotDeployed, receipt != nil
-			if !ready && b.Planned != nil {
-				_, ready = b.Planned(name)
+			if !ready && r.Predictions.Planned != nil {
+				_, ready = r.Predictions.Planned(name)
 			}
 		} else {
-			_, _, ready = b.producer(name)
+			_, _, ready = r.producer(ctx, name)
 		}
 		if !ready {
 			waits = append(waits, &expression.Unavailable{Cause: cause, Producer: name, Reference: outputReference(use)})

@@ -104,9 +104,10 @@ func (s setting) input(t testing.TB) Input {
 	index, err := source.NewIndex(sources{s.source})
 	check(t, err)
 	in := Input{
-		Project: project, Environment: environment, Source: index, SourceRevision: orElse(s.revision, revision), Hasher: &source.Hasher{},
+		Project: project, Environment: environment,
 		State: state(t, s.desired, s.observed), Promotion: s.promotion, Partition: s.partition, Dry: s.dry,
-		Usable: func(context.Context, string) (bool, error) { return true, nil },
+		Source: Source{Tree: index, Revision: orElse(s.revision, revision), Hasher: &source.Hasher{},
+			Usable: func(context.Context, string) (bool, error) { return true, nil }},
 	}
 	for _, file := range slices.Sorted(maps.Keys(s.authored)) {
 		in.Declarations = append(in.Declarations, authoredDocument(t, file, s.authored[file]))

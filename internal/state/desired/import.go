@@ -126,10 +126,10 @@ func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Re
 }
 
 // resolvedImports returns the import evidence of all Units of a Stack, or a null node.
-func (b *builder) resolvedImports(s *projected) *document.Node {
+func (b *binder) resolvedImports(s *projected) *document.Node {
 	all := document.NewMap()
 	for _, u := range s.declared {
-		unit := b.candidate.units[s.resource.Metadata.Name+"/"+u.Name]
+		unit := b.units[s.resource.Metadata.Name+"/"+u.Name].unit
 		if unit == nil || s.resource.Spec.Get("artifactImports").IsNull() {
 			continue
 		}

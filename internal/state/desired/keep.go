@@ -20,10 +20,9 @@ func (c *Candidate) Keep(name string) {
 		}
 		return strings.HasPrefix(path, resource.MaterializedPath+"/"+name+"/")
 	}
-	c.built = nil
 	for path := range c.Files {
 		if belongs(path) {
-			c.drop(path)
+			c.Remove(path)
 		}
 	}
 	for _, f := range c.current.Files("") {
@@ -69,7 +68,7 @@ func (c *Candidate) keepBinding(name string) {
 		next.Spec = next.Spec.With("activeProjection",
 			active.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(active))))
 		if data, err := next.Encode(document.FormatOf(path)); err == nil {
-			c.set(path, written(data))
+			c.Put(path, written(data))
 		}
 	}
 }

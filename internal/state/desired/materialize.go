@@ -39,11 +39,6 @@ type ProposedPayloads func(ctx context.Context, unit string) ([]map[string][]byt
 // notRendered is the reason to store for a Unit whose rendering failed. The error itself may vary or quote the source.
 const notRendered = "its manifests cannot be rendered"
 
-// A renderingError is a failure of the Materializer that concerns only one Unit.
-type renderingError struct{ error }
-
-func (e renderingError) Unwrap() error { return e.error }
-
 // A Payload holds the rendered files of a Unit and their metadata.
 type Payload struct {
 	// Files are the contents by path below materialized/<qualified name>/; at least one. All are published with mode 100644.
@@ -51,19 +46,6 @@ type Payload struct {
 	// MediaType and Metadata become fields of spec.materialization.
 	MediaType string
 	Metadata  *document.Node
-}
-
-// materializeIn is Materialize within the context of one build.
-func (in *Input) materializeIn(ctx context.Context) func(Rendering) (Payload, error) {
-	m, proposed := in.Materializer, in.Proposed // capturing in would keep all earlier candidates in memory
-	return func(r Rendering) (Payload, error) {
-		r.Proposed = proposed
-		payload, err := m.Materialize(ctx, r)
-		if err != nil && ctx.Err() == nil {
-			err = renderingError{err}
-		}
-		return payload, err
-	}
 }
 
 func (in *Input) materializes(kind string) bool {
@@ -79,31 +61,32 @@ func NotRendered(file, kind string) *document.Error {
 // materialization adds a Unit's payload and returns spec.materialization, or nil for a kind without payloads. An otherwise unchanged
 // Unit keeps its payload, whatever the renderer's version. A blocked Unit is rendered only as a check, so that nothing is destroyed
 // for a replacement that cannot be rendered. Any other Unit that cannot be rendered is refused, and the build continues.
-func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
+func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
 	if !kind.Materializes() {
 		return nil, nil
 	}
-	if current := b.State.Unit(in.name); current != nil && in.blocked == "" && !current.Spec.Get("materialization").IsNull() {
+	if current := r.State.Unit(in.name); current != nil && in.blocked == "" && !current.Spec.Get("materialization").IsNull() {
 		payload := current.Spec.Get("materialization")
 		same, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, payload)
 		if err != nil {
 			return nil, in.typeError(err)
 		}
 		if document.Equal(same, current.Spec) {
-			b.carryPayload(in.name)
+			in.out.keepPayload(r.State)
 			return payload, nil
 		}
 	}
-	if !b.materializes(kind.Kind) {
+	if !r.materializes(kind.Kind) {
 		return nil, in.locate(NotRendered(in.doc.File, kind.Kind))
 	}
-	resolved, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, nil)
+	desired, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, nil)
 	if err != nil {
 		return nil, in.typeError(err)
 	}
-	payload, err := b.materialize(Rendering{Unit: in.name, Kind: kind.Kind, Spec: resolved, Source: in.source})
-	if errors.As(err, new(renderingError)) && in.blocked == "" {
+	payload, err := r.Materializer.Materialize(ctx,
+		Rendering{Unit: in.name, Kind: kind.Kind, Spec: desired, Source: in.source, Proposed: r.Predictions.Payloads})
+	if err != nil && ctx.Err() == nil && in.blocked == "" {
 		if errors.As(err, new(*document.Error)) {
 			err = in.doc.Placed(in.locate(err))
 		}
@@ -116,11 +99,11 @@ func (b *builder) materialization(in *unitInput, spec, inputs *document.Node) (*
 	if in.blocked != "" {
 		return nil, nil
 	}
-	return b.writePayload(in, payload)
+	return in.writePayload(payload)
 }
 
-// writePayload puts the payload's files into the candidate and returns spec.materialization.
-func (b *builder) writePayload(in *unitInput, payload Payload) (*document.Node, error) {
+// writePayload puts the payload's files into the outcome and returns spec.materialization.
+func (in *unitInput) writePayload(payload Payload) (*document.Node, error) {
 	if len(payload.Files) == 0 {
 		return nil, fmt.Errorf("Unit %s: its %s driver rendered no files", in.name, in.doc.Kind())
 	}
@@ -134,7 +117,7 @@ func (b *builder) writePayload(in *unitInput, payload Payload) (*document.Node, 
 		if content == nil {
 			content = []byte{} // nil means a carried file
 		}
-		b.candidate.setFor(in.name, resource.MaterializedPath+"/"+in.name+"/"+path, written(content))
+		in.out.put(resource.MaterializedPath+"/"+in.name+"/"+path, written(content))
 		files = append(files, resource.InputFile{Path: path, Mode: "100644", SHA256: document.SHA256Hex(content)})
 	}
 	return document.NewMap(

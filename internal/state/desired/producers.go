@@ -10,18 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// checkProducers checks a Unit's references against the other documents of the request (docs/spec/b-apply-references.md, section 2.3).
-func (b *builder) checkProducers(u *resource.AuthoredUnit) error {
-	known := func(name string) (string, *document.Node, bool) {
-		in := b.inputs[name]
-		if in == nil || in.doc.Unit == nil {
-			return "", nil, false
-		}
-		return in.doc.Unit.Kind, in.doc.Unit.Spec, true
-	}
-	return CheckReferences(u, known, false)
-}
-
 // CheckReferences validates a Unit's references against the producers that known returns; unknown producers are accepted. strict also
 // reports the problems that apply treats as waits: self references, impossible artifact pointers, and errors in fallbacks.
 func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind string, spec *document.Node, ok bool), strict bool) error {

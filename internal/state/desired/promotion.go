@@ -65,11 +65,11 @@ func (p *Promotion) load(name string) (*resource.Unit, string, error) {
 }
 
 // promotionOf returns the promotion that serves a document, or nil.
-func (b *builder) promotionOf(d *Declaration) *Promotion {
+func (r *resolver) promotionOf(d *Declaration) *Promotion {
 	if d.Owner != nil {
 		return d.Promotion
 	}
-	return b.Promotion
+	return r.Promotion
 }
 
 // unitLookup serves the references of one Unit.

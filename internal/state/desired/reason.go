@@ -11,12 +11,12 @@ import (
 
 // reason returns the reason to store for a waiting Unit. The stored wording is kept while the cause is the same, so that the Python
 // implementation and this one do not keep rewriting it (docs/spec/b-apply-references.md, section 6).
-func (b *builder) reason(in *unitInput) string {
+func (r *resolver) reason(in *unitInput) string {
 	if in.refused != nil {
 		return in.refusedBy
 	}
 	first := in.waits[0]
-	stored, ok := b.State.Blocks[in.name]
+	stored, ok := r.State.Blocks[in.name]
 	if ok && describesWait(stored, first) {
 		return stored
 	}
@@ -67,14 +67,14 @@ func causeIn(words string) causeKind {
 }
 
 // hint explains why a producer's evidence is unavailable. In particular it points out a misspelt name, which would wait forever.
-func (b *builder) hint(in *unitInput, wait *expression.Unavailable) string {
-	producer := b.inputs[wait.Producer]
-	current := b.State.Unit(wait.Producer)
+func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
+	producer := r.inputs[wait.Producer]
+	current := r.State.Unit(wait.Producer)
 	switch {
 	case wait.Producer == "":
 		return ""
 	case resource.IsExternal(wait.Producer):
-		return externalHint(b.State, wait.Producer)
+		return externalHint(r.State, wait.Producer)
 	case wait.Producer == in.name:
 		return "a Unit cannot read its own Receipt or artifacts"
 	case producer == nil && current == nil:

@@ -138,7 +138,7 @@ func said(c *Candidate) any {
 	return []any{units, decisions, edits, blobs, map[string]string(c.Blocks)}
 }
 
-// An incremental build equals a full build, including its errors.
+// A build that resumes the previous one equals a first build, including its errors.
 func TestRebuildIsAsBuild(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(24) {
@@ -169,7 +169,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 			in := l.input(t)
 			in.FinishesDeletions = seed%3 == 0
 			if l.dry {
-				in.Planned = func(unit string) (expression.Evidence, bool) {
+				in.Predictions.Planned = func(unit string) (expression.Evidence, bool) {
 					text := l.seen[unit]
 					if text == "" {
 						return expression.Evidence{}, false
@@ -187,15 +187,15 @@ func TestRebuildIsAsBuild(t *testing.T) {
 				for range random.IntN(2) + 1 {
 					l.next()
 				}
-				in.State, in.Previous, in.Changed = l.state, nil, nil
+				in.State, in.Previous, in.Predictions.Changed = l.state, nil, nil
 				want, wantErr := Build(t.Context(), in)
 				in.Previous = previous
 				for name, text := range l.seen {
 					if seen[name] != text {
-						in.Changed = append(in.Changed, name)
+						in.Predictions.Changed = append(in.Predictions.Changed, name)
 					}
 				}
-				if rebuild(t.Context(), in) != nil {
+				if _, resumes := touchedSincePrevious(&in); resumes {
 					reused++
 				}
 				got, gotErr := Build(t.Context(), in)
@@ -231,14 +231,14 @@ func TestRebuildKeepsNothingOfItsPast(t *testing.T) {
 	in.State = l.state
 	first, err := Build(t.Context(), in)
 	check(t, err)
-	past := weak.Make(first)
+	past := weak.Make(first.resolved)
 	in.Previous = first
 	for range 2 {
-		next := rebuild(t.Context(), in)
-		if next == nil {
-			t.Fatal("the candidate was built as a whole")
+		if _, resumes := touchedSincePrevious(&in); !resumes {
+			t.Fatal("every Unit is due")
 		}
-		in.Previous = next
+		in.Previous, err = Build(t.Context(), in)
+		check(t, err)
 	}
 	for range 3 {
 		runtime.GC()

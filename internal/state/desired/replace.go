@@ -15,14 +15,14 @@ import (
 // destroyed in vain.
 
 // checkBlocked records why a Unit is blocked. A marked Unit of the same kind is an error, unless the caller finishes deletions.
-func (b *builder) checkBlocked(in *unitInput, current *observed.Unit) error {
+func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
 	switch {
-	case b.State.OpaqueRoot(in.name):
+	case r.State.OpaqueRoot(in.name):
 		in.blocked = "an opaque cleanup root has this name"
 	case current == nil:
 	case current.Kind != in.doc.Kind():
-		in.blocked = b.kindChange(in, current)
-	case current.Metadata.Deletion != nil && !b.FinishesDeletions:
+		in.blocked = r.kindChange(in, current)
+	case current.Metadata.Deletion != nil && !r.FinishesDeletions:
 		return in.errorAt("/metadata/name", fmt.Sprintf("Unit %q is being deleted", in.name),
 			"wait until its deletion is finalized (run converge), then apply it again; or keep it with gitopsctr delete unit --cancel")
 	case current.Metadata.Deletion != nil:
@@ -33,8 +33,8 @@ func (b *builder) checkBlocked(in *unitInput, current *observed.Unit) error {
 
 // kindChange returns the reason to store for a change of kind. During the deletion a stored reason is kept, unless it is about
 // evidence.
-func (b *builder) kindChange(in *unitInput, current *observed.Unit) string {
-	if stored := b.State.Blocks[in.name]; stored != "" && current.Metadata.Deletion != nil {
+func (r *resolver) kindChange(in *unitInput, current *observed.Unit) string {
+	if stored := r.State.Blocks[in.name]; stored != "" && current.Metadata.Deletion != nil {
 		words := strings.ToLower(stored)
 		if !slices.ContainsFunc([]string{"receipt", "artifact", "promotion"},
 			func(word string) bool { return strings.Contains(words, word) }) {
@@ -45,45 +45,45 @@ func (b *builder) kindChange(in *unitInput, current *observed.Unit) string {
 }
 
 // checkCreatable checks that a new Unit can be rendered and, for a replacement, that it is in the partition and can run.
-func (b *builder) checkCreatable(in *unitInput, current *observed.Unit) error {
+func (r *resolver) checkCreatable(in *unitInput, current *observed.Unit) error {
 	kind, _ := resource.UnitKindOf(in.doc.Kind())
-	if kind.Materializes() && !b.materializes(kind.Kind) {
+	if kind.Materializes() && !r.materializes(kind.Kind) {
 		return in.locate(NotRendered(in.doc.File, kind.Kind))
 	}
 	if in.blocked == "" {
 		return nil
 	}
-	if _, err := b.metadata(in, current); err != nil {
+	if _, err := r.metadata(in, current); err != nil {
 		return err
 	}
-	if b.Runnable == nil {
+	if r.Runnable == nil {
 		return nil
 	}
-	return b.Runnable(in.doc, current != nil && current.Metadata.Deletion != nil)
+	return r.Runnable(in.doc, current != nil && current.Metadata.Deletion != nil)
 }
 
 // willResolve reports whether all direct and indirect producers of a blocked Unit exist and are not being deleted.
-func (b *builder) willResolve(in *unitInput) bool { return b.resolvable(in, map[string]bool{}) }
+func (r *resolver) willResolve(in *unitInput) bool { return r.resolvable(in, map[string]bool{}) }
 
-func (b *builder) resolvable(in *unitInput, asked map[string]bool) bool {
-	if asked[in.name] || b.State.OpaqueRoot(in.name) {
+func (r *resolver) resolvable(in *unitInput, asked map[string]bool) bool {
+	if asked[in.name] || r.State.OpaqueRoot(in.name) {
 		return false // a cycle, or an operator must act first
 	}
 	asked[in.name] = true
 	defer delete(asked, in.name)
 	return !slices.ContainsFunc(slices.Concat(in.waits, in.ahead), func(w *expression.Unavailable) bool {
-		if producer := b.inputs[w.Producer]; producer != nil {
-			return !b.resolvable(producer, asked)
+		if producer := r.inputs[w.Producer]; producer != nil {
+			return !r.resolvable(producer, asked)
 		}
-		current := b.State.Unit(w.Producer)
+		current := r.State.Unit(w.Producer)
 		return current == nil || current.Metadata.Deletion != nil
 	})
 }
 
 // staysReason returns the reason to store for a change of kind whose replacement cannot be resolved.
-func (b *builder) staysReason(in *unitInput) string {
+func (r *resolver) staysReason(in *unitInput) string {
 	because, first := in.blocked+", and stays as long as the new one cannot be made: ", in.ahead[0]
-	if stored, ok := strings.CutPrefix(b.State.Blocks[in.name], because); ok && describesWait(stored, first) {
+	if stored, ok := strings.CutPrefix(r.State.Blocks[in.name], because); ok && describesWait(stored, first) {
 		return because + stored
 	}
 	return because + first.Error()

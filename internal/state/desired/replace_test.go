@@ -35,18 +35,18 @@ func TestKindChangeMarksWhatCanBeMadeAnew(t *testing.T) {
 	const stays = changes + ", and stays as long as the new one cannot be made: "
 	for _, tt := range []struct {
 		name, variables, producer string // producer are the variables of a Unit new
-		want                      outcome
+		want                      verdict
 	}{
-		{"nothing is read", "a: b", "", outcome{"images", Marked, changes, true}},
-		{"what is read is there", "a: {fromReceipt: {unit: net, pointer: /outputs/host}}", "", outcome{"images", Marked, changes, true}},
-		{"what is read comes in this run", "a: {fromReceipt: {unit: new}}", "a: b", outcome{"images", Marked, changes, true}},
-		{"what is read has no producer", "a: {fromReceipt: {unit: nte}}", "", outcome{"images", Retained, stays + "receipt is stale: nte", false}},
+		{"nothing is read", "a: b", "", verdict{"images", Marked, changes, true}},
+		{"what is read is there", "a: {fromReceipt: {unit: net, pointer: /outputs/host}}", "", verdict{"images", Marked, changes, true}},
+		{"what is read comes in this run", "a: {fromReceipt: {unit: new}}", "a: b", verdict{"images", Marked, changes, true}},
+		{"what is read has no producer", "a: {fromReceipt: {unit: nte}}", "", verdict{"images", Retained, stays + "receipt is stale: nte", false}},
 		{"what is read waits for a producer that is not there", "a: {fromReceipt: {unit: new}}", "a: {fromReceipt: {unit: nte}}",
-			outcome{"images", Retained, stays + "receipt is stale: new", false}},
-		{"it reads itself", "a: {fromReceipt: {unit: images}}", "", outcome{"images", Retained, stays + "receipt is stale: images", false}},
+			verdict{"images", Retained, stays + "receipt is stale: new", false}},
+		{"it reads itself", "a: {fromReceipt: {unit: images}}", "", verdict{"images", Retained, stays + "receipt is stale: images", false}},
 		{"it waits for itself through another Unit", "a: {fromReceipt: {unit: new}}", "a: {fromReceipt: {unit: images}}",
-			outcome{"images", Retained, stays + "receipt is stale: new", false}},
-		{"what is read needs a promotion", "a: {fromPromotion: {}}", "", outcome{"images", Retained, stays + "no promotion is active", false}},
+			verdict{"images", Retained, stays + "receipt is stale: new", false}},
+		{"what is read needs a promotion", "a: {fromPromotion: {}}", "", verdict{"images", Retained, stays + "no promotion is active", false}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -54,8 +54,8 @@ func TestKindChangeMarksWhatCanBeMadeAnew(t *testing.T) {
 			if tt.producer != "" {
 				s.source["new/main.tf"], s.authored["new.yaml"] = "1", terraformUnit("new", tt.producer)
 			}
-			var got outcome
-			for _, o := range outcomes(s.build(t)) {
+			var got verdict
+			for _, o := range verdicts(s.build(t)) {
 				if o.Unit == "images" {
 					got = o
 				}
@@ -78,8 +78,8 @@ func TestKindChangeKeepsItsBlock(t *testing.T) {
 		s.desired = after(s.build(t), s.desired)
 		s.desired[resource.BlocksPath] = strings.Replace(s.desired[resource.BlocksPath], kindChanges, reason, 1)
 		c := s.build(t)
-		want := []outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, reason, false}}
-		if diff := cmp.Diff(want, outcomes(c)); diff != "" {
+		want := []verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, reason, false}}
+		if diff := cmp.Diff(want, verdicts(c)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", reason, diff)
 		}
 		if edits := c.Edits(); len(edits) > 0 {
@@ -102,8 +102,8 @@ func TestUnitIsBackWhileItIsDeleted(t *testing.T) {
 	in.FinishesDeletions = true
 	c, err := Build(t.Context(), in)
 	check(t, err)
-	want := []outcome{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, "it is being deleted, and will then be recreated", false}, {"web", Resolved, "", true}}
-	if diff := cmp.Diff(want, outcomes(c)); diff != "" {
+	want := []verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, "it is being deleted, and will then be recreated", false}, {"web", Resolved, "", true}}
+	if diff := cmp.Diff(want, verdicts(c)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(resource.TransitionBlocks{"app": "receipt is stale: net"}, c.Blocks); diff != "" {

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -11,11 +12,11 @@ import (
 
 // resolveAgain returns the spec of a frozen Unit and adds its payload. References to restored producers that have run get their
 // new values; everything else stays as the rollback restored it.
-func (b *builder) resolveAgain(in *unitInput, current *observed.Unit) (*document.Node, error) {
-	references := in.doc.ReferencesTo(current, b.State.OutdatedInputs(in.name, observed.ResolveAgain))
+func (r *resolver) resolveAgain(ctx context.Context, in *unitInput, current *observed.Unit) (*document.Node, error) {
+	references := in.doc.ReferencesTo(current, r.State.OutdatedInputs(in.name, observed.ResolveAgain))
 	live := unitLookup{kind: in.doc.Kind(), known: func(string) bool { return true },
-		Evidence: &observed.Evidence{State: b.State, Candidate: func(name string) (*resource.Unit, string, bool) {
-			return b.State.Unit(name).Unit, b.State.Unit(name).Blob, true
+		Evidence: &observed.Evidence{State: r.State, Candidate: func(name string) (*resource.Unit, string, bool) {
+			return r.State.Unit(name).Unit, r.State.Unit(name).Blob, true
 		}}}
 	spec, fingerprints := current.Spec, current.ResolvedInputs()
 	for _, ref := range references {
@@ -30,10 +31,10 @@ func (b *builder) resolveAgain(in *unitInput, current *observed.Unit) (*document
 		fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(ref.Unit), result.Inputs.Node().Path("receipts", ref.Unit))
 	}
 	if fingerprints == current.ResolvedInputs() || in.refuse(spec) {
-		b.carryPayload(in.name)
+		in.out.keepPayload(r.State)
 		return current.Spec, nil
 	}
-	materialization, err := b.materialization(in, spec, fingerprints)
+	materialization, err := r.materialization(ctx, in, spec, fingerprints)
 	if err != nil {
 		return nil, err
 	}

@@ -11,10 +11,10 @@ import (
 )
 
 // settle records the decision for one Unit. A waiting Unit keeps its previous document (docs/spec/b-apply-references.md, section 6).
-func (b *builder) settle(in *unitInput) error {
-	current := b.State.Unit(in.name)
+func (r *resolver) settle(in *unitInput) error {
+	current := r.State.Unit(in.name)
 	for _, w := range slices.Concat(in.waits, in.ahead, in.assumed) {
-		w.Hint = b.hint(in, w)
+		w.Hint = r.hint(in, w)
 	}
 	d := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
 		Next: in.next, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
@@ -25,45 +25,45 @@ func (b *builder) settle(in *unitInput) error {
 		switch {
 		case current == nil:
 			d.Disposition = Omitted
-		case current.Metadata.Deletion != nil || b.State.OpaqueRoot(in.name):
-			b.candidate.setFor(in.name, current.Path, File{Blob: current.Blob})
+		case current.Metadata.Deletion != nil || r.State.OpaqueRoot(in.name):
+			in.out.keepDocument(current)
 			stored = current.Kind != in.doc.Kind() // otherwise the deletion mark explains the wait
-		case !b.willResolve(in):
-			b.candidate.setFor(in.name, current.Path, File{Blob: current.Blob})
-			d.Reason = b.staysReason(in)
+		case !r.willResolve(in):
+			in.out.keepDocument(current)
+			d.Reason = r.staysReason(in)
 			in.waits, d.Waits = in.ahead, in.ahead
 		default:
-			if err := b.markDeleted(current); err != nil {
+			if err := in.out.markDeleted(current); err != nil {
 				return err
 			}
 			d.Disposition = Marked
 		}
-		b.carryPayload(in.name)
+		in.out.keepPayload(r.State)
 	case len(in.waits) == 0 && in.refused == nil:
 		d.Disposition = Resolved
 	case current == nil:
-		d.Disposition, d.Reason = Omitted, b.reason(in)
+		d.Disposition, d.Reason = Omitted, r.reason(in)
 	default:
-		d.Disposition, d.Reason = Retained, b.reason(in)
+		d.Disposition, d.Reason = Retained, r.reason(in)
 		spec := current.Spec
 		if in.moved && carriesForward(current, in) {
 			d.Disposition = CarriedForward
 			spec = spec.With("source", in.source.Node())
 		}
-		if err := b.write(in, spec); err != nil {
+		if err := r.write(in, spec); err != nil {
 			return err
 		}
-		delete(b.candidate.units, in.name)
-		b.carryPayload(in.name)
+		in.out.unit = nil
+		in.out.keepPayload(r.State)
 	}
 	if d.Reason != "" && stored {
-		b.candidate.Blocks[in.name] = d.Reason
+		in.out.block = d.Reason
 	}
-	path := resource.UnitPath(in.name, b.Project.WriteFormat)
-	if f, ok := b.candidate.Files[path]; ok {
+	path := resource.UnitPath(in.name, r.Project.WriteFormat)
+	if f, ok := in.out.files[path]; ok {
 		d.Changed = current == nil || current.Path != path || current.Blob != f.Blob
 	}
-	b.decisions = append(b.decisions, d)
+	in.out.Decision, in.stage = d, settled
 	return nil
 }
 
@@ -76,14 +76,14 @@ func carriesForward(current *observed.Unit, in *unitInput) bool {
 }
 
 // markDeleted adds a deletion mark to a Unit's current document (docs/spec/d-reconcile.md, section 7.1).
-func (b *builder) markDeleted(u *observed.Unit) error {
+func (o *outcome) markDeleted(u *observed.Unit) error {
 	m := u.Metadata
 	m.Deletion = &resource.Deletion{Generation: 1, ResourceDigest: resource.ContentDigest(u.Node())}
 	data, err := u.With(m).Encode(document.FormatOf(u.Path))
 	if err != nil {
 		return fmt.Errorf("mark Unit %s for deletion: %w", u.Name, err)
 	}
-	b.candidate.setFor(u.Name, u.Path, written(data))
+	o.put(u.Path, written(data))
 	return nil
 }
 

@@ -46,9 +46,9 @@ func (l lab) build(t *testing.T, p *Projection) *Candidate {
 	check(t, err)
 	index, err := source.NewIndex(sources{plane{"tf/main.tf": authored["main.tf"]}})
 	check(t, err)
-	c, err := Build(t.Context(), Input{Project: l.projection.Project, Environment: environment, Declarations: p.Declarations, Projection: p, Source: index,
-		Sources: func(context.Context, string) (*source.Index, error) { return index, nil }, Hasher: &source.Hasher{}, State: l.projection.State,
-		Usable: func(context.Context, string) (bool, error) { return true, nil }})
+	c, err := Build(t.Context(), Input{Project: l.projection.Project, Environment: environment, Declarations: p.Declarations, Projection: p, State: l.projection.State,
+		Source: Source{Tree: index, At: func(context.Context, string) (*source.Index, error) { return index, nil }, Hasher: &source.Hasher{},
+			Usable: func(context.Context, string) (bool, error) { return true, nil }}})
 	check(t, err)
 	return c
 }

@@ -35,6 +35,12 @@ type unitInput struct {
 	refused   error
 	refusedBy string
 	err       error // the result of resolve
+	out       outcome
+}
+
+func newUnitInput(d *Declaration) *unitInput {
+	name := d.Name()
+	return &unitInput{doc: d, name: name, out: outcome{Decision: Decision{Unit: name}}}
 }
 
 type stage uint8
@@ -42,17 +48,17 @@ type stage uint8
 const (
 	pending stage = iota
 	resolving
-	done
+	resolved
+	settled // its outcome is complete
 )
 
 // prepare checks whether the Unit is blocked, and resolves its source (docs/spec/b-apply-references.md, section 4).
-func (b *builder) prepare(ctx context.Context, in *unitInput) error {
-	current := b.State.Unit(in.name)
-	if err := b.checkBlocked(in, current); err != nil {
+func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed.Unit) error {
+	if err := r.checkBlocked(in, current); err != nil {
 		return err
 	}
 	if in.blocked != "" || current == nil {
-		if err := b.checkCreatable(in, current); err != nil {
+		if err := r.checkCreatable(in, current); err != nil {
 			return err
 		}
 		current = nil // the replacement is a new resource
@@ -60,147 +66,89 @@ func (b *builder) prepare(ctx context.Context, in *unitInput) error {
 	if in.doc.Unit == nil {
 		return nil
 	}
-	if current != nil && slices.Contains(b.Frozen, in.name) {
+	if current != nil && slices.Contains(r.Frozen, in.name) {
 		in.source = current.Source()
 		return nil
 	}
-	return b.resolveSource(ctx, in, current)
-}
-
-// resolveSource computes the input hash and chooses the pinned revision (docs/spec/b-apply-references.md, section 3.4).
-func (b *builder) resolveSource(ctx context.Context, in *unitInput, current *observed.Unit) error {
-	authored := in.doc.Unit.Source()
-	if authored == nil {
-		return nil
-	}
-	revision := b.SourceRevision
-	if authored.Revision != "" {
-		revision = authored.Revision
-	}
-	if revision == "" {
-		return in.errorAt("/spec/source", "the Unit has a source, but no source revision is given to pin it to",
-			"give --source-revision, for example HEAD")
-	}
-	hash, err := b.inputHash(ctx, in)
-	if err != nil {
+	if err := r.Source.pin(ctx, in, current); err != nil || !in.moved {
 		return err
 	}
-	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
-	in.source = new(*authored)
-	in.source.Revision, in.source.DriverVersion, in.source.InputHash = revision, int64(kind.DriverVersion), hash
-	if current == nil || current.Source() == nil || current.Source().Revision == "" {
-		return nil
-	}
-	prior := current.Source()
-	if prior.InputHash != hash {
-		in.causes = append(in.causes, "source inputs changed")
-		return nil
-	}
-	if authored.Revision != "" { // the Units of a Stack follow their template's revision
-		if prior.Revision != revision {
-			in.causes = append(in.causes, "source revision refreshed")
-		}
-		return nil
-	}
-	usable, err := b.Usable(ctx, prior.Revision)
-	if err != nil {
-		return fmt.Errorf("Unit %s: is its source revision %s still in the history: %w", in.name, prior.Revision, err)
-	}
-	if usable {
-		return b.keepRevision(ctx, in, prior.Revision)
-	}
-	policy := b.Project.SourceRevisionPolicy
-	action := policy.DuringApply
-	if b.DryPlan {
-		action = policy.DuringPlan
+	action := r.Project.SourceRevisionPolicy.DuringApply
+	if r.Dry {
+		action = r.Project.SourceRevisionPolicy.DuringPlan
 	}
 	if action == resource.Refuse {
-		return &SourceUnavailableError{Unit: in.name, Revision: prior.Revision, Plan: b.DryPlan}
-	}
-	in.moved = true
-	in.causes = append(in.causes, "source revision refreshed")
-	return nil
-}
-
-// keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
-// does not cover them, so only a new revision redeploys the Unit.
-func (b *builder) keepRevision(ctx context.Context, in *unitInput, revision string) error {
-	var changed []string
-	if b.ExternalInputs != nil && revision != b.SourceRevision {
-		var err error
-		if changed, err = b.ExternalInputs(ctx, in.doc, revision); err != nil {
-			return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
-		}
-	}
-	if len(changed) == 0 {
-		in.source.Revision = revision
-		return nil
-	}
-	for _, part := range changed {
-		in.causes = append(in.causes, part+" changed")
+		return &SourceUnavailableError{Unit: in.name, Revision: current.Source().Revision, Plan: r.Dry}
 	}
 	return nil
 }
 
 // producer returns a Unit as references see it. A declared Unit is resolved on demand, and the Units of a cycle wait.
-func (b *builder) producer(name string) (*resource.Unit, string, bool) {
-	in := b.inputs[name]
+func (r *resolver) producer(ctx context.Context, name string) (*resource.Unit, string, bool) {
+	in := r.inputs[name]
 	if in == nil {
-		u := b.State.Unit(name)
+		u := r.State.Unit(name)
 		if u == nil || u.Metadata.Deletion != nil {
 			return nil, "", false
 		}
 		return u.Unit, u.Blob, true
 	}
 	// Build reports the producer's error. To its consumers it is just unavailable.
-	if err := b.resolve(in); err != nil {
+	r.resolve(ctx, in)
+	if in.err != nil || in.out.unit == nil {
 		return nil, "", false
 	}
-	u := b.candidate.units[name]
-	if u == nil {
-		return nil, "", false
-	}
-	return u.Unit, u.blob, true
+	return in.out.unit.Unit, in.out.unit.blob, true
 }
 
-// resolve resolves a Unit at most once, and writes its document unless it waits.
-func (b *builder) resolve(in *unitInput) error {
+// resolve resolves a Unit at most once, and writes its document unless it waits. It records an error in the input.
+func (r *resolver) resolve(ctx context.Context, in *unitInput) {
 	if in.stage == pending {
 		in.stage = resolving
-		in.err = b.resolveOnce(in)
-		in.stage = done
+		in.err = r.resolveOnce(ctx, in)
+		in.stage = resolved
 	}
-	return in.err
 }
 
-func (b *builder) resolveOnce(in *unitInput) error {
-	if in.doc.Unit == nil {
-		return b.writeCanonical(in)
-	}
-	evidence := b.lookup
-	if in.doc.Environment != nil {
-		own := *b.lookup
-		own.Env, evidence = in.doc.Environment, &own
-	}
-	present := unitLookup{Evidence: evidence, promotion: b.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
-		known: func(unit string) bool { return b.inputs[unit] != nil || b.State.Unit(unit) != nil }}
-	var lookup expression.Lookup = present
-	if b.Planned != nil {
-		lookup = substituting{Lookup: present, receipt: b.Planned}
-	}
-	if err := b.fill(in, lookup); err != nil || b.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
+func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
+	current := r.State.Unit(in.name)
+	if err := r.prepare(ctx, in, current); err != nil {
 		return err
 	}
-	b.assume(in, assuming{lookup, b.Assumed})
+	if current != nil && slices.Contains(r.Frozen, in.name) {
+		spec, err := r.resolveAgain(ctx, in, current)
+		if err != nil {
+			return err
+		}
+		return r.write(in, spec)
+	}
+	if in.doc.Unit == nil {
+		return r.writeCanonical(in)
+	}
+	evidence := r.evidence
+	if in.doc.Environment != nil {
+		own := *r.evidence
+		own.Env, evidence = in.doc.Environment, &own
+	}
+	present := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
+		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
+	var lookup expression.Lookup = present
+	if r.Predictions.Planned != nil {
+		lookup = substituting{Lookup: present, receipt: r.Predictions.Planned}
+	}
+	if err := r.fill(ctx, in, lookup); err != nil || r.Predictions.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
+		return err
+	}
+	r.assume(ctx, in, assuming{lookup, r.Predictions.Assumed})
 	return nil
 }
 
 // fill resolves the references of one Unit with a lookup.
-func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
-	resolved := map[string]*document.Node{}
+func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lookup) error {
+	values := map[string]*document.Node{}
 	var inputs expression.Inputs
 	for _, template := range in.doc.Unit.Templates() {
-		result, err := expression.Resolve(template.Pointer, in.name, template.Node, lookup, b.Dry)
+		result, err := expression.Resolve(template.Pointer, in.name, template.Node, lookup, r.Dry)
 		if err != nil {
 			if len(in.waits) > 0 {
 				break
@@ -212,22 +160,22 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 		in.assumed = append(in.assumed, result.Assumed...)
 		inputs.Merge(result.Inputs)
 		if result.Value != nil {
-			resolved[template.Pointer] = result.Value
+			values[template.Pointer] = result.Value
 		}
 	}
-	in.waits = append(in.waits, b.dependencyWaits(in)...)
+	in.waits = append(in.waits, r.dependencyWaits(ctx, in)...)
 	if in.blocked != "" {
 		in.ahead, in.waits = in.waits, nil
 	}
 	if len(in.waits)+len(in.ahead) > 0 {
 		return nil
 	}
-	spec := in.doc.Unit.Substitute(resolved)
+	spec := in.doc.Unit.Substitute(values)
 	if in.refuse(spec) {
 		return nil
 	}
 	read := inputs.Node()
-	materialization, err := b.materialization(in, spec, read)
+	materialization, err := r.materialization(ctx, in, spec, read)
 	if err != nil || in.refused != nil {
 		return err
 	}
@@ -235,20 +183,20 @@ func (b *builder) fill(in *unitInput, lookup expression.Lookup) error {
 	if err != nil {
 		return in.typeError(err)
 	}
-	return b.write(in, desired)
+	return r.write(in, desired)
 }
 
 // write adds a Unit's document to the candidate. An equal document keeps its bytes. A blocked Unit is only validated.
-func (b *builder) write(in *unitInput, spec *document.Node) error {
-	current := b.State.Unit(in.name)
-	metadata, err := b.metadata(in, current)
+func (r *resolver) write(in *unitInput, spec *document.Node) error {
+	current := r.State.Unit(in.name)
+	metadata, err := r.metadata(in, current)
 	if err != nil {
 		return err
 	}
-	path := resource.UnitPath(in.name, b.Project.WriteFormat)
+	path := resource.UnitPath(in.name, r.Project.WriteFormat)
 	if in.blocked == "" && current != nil && current.Path == path && current.Says(in.doc.Kind(), metadata, spec) {
-		b.candidate.setFor(in.name, path, File{Blob: current.Blob})
-		b.candidate.units[in.name] = &candidateUnit{Unit: current.Unit, blob: current.Blob}
+		in.out.keepDocument(current)
+		in.out.unit = &candidateUnit{Unit: current.Unit, blob: current.Blob}
 		return nil
 	}
 	u, err := resource.NewUnit(in.doc.Kind(), metadata, spec)
@@ -259,30 +207,30 @@ func (b *builder) write(in *unitInput, spec *document.Node) error {
 		in.next = spec
 		return nil
 	}
-	data, err := u.Encode(b.Project.WriteFormat)
+	data, err := u.Encode(r.Project.WriteFormat)
 	if err != nil {
 		return fmt.Errorf("Unit %s: %w", in.name, err)
 	}
-	b.candidate.setFor(in.name, path, written(data))
-	b.candidate.units[in.name] = &candidateUnit{Unit: u, blob: b.candidate.Files[path].Blob}
+	in.out.put(path, written(data))
+	in.out.unit = &candidateUnit{Unit: u, blob: in.out.files[path].Blob}
 	in.causes = causes(in.causes, current, spec)
 	return nil
 }
 
 // metadata returns the current identity of a Unit, or a new one (docs/spec/b-apply-references.md, section 7). A Stack's Units have no
 // partition label.
-func (b *builder) metadata(in *unitInput, current *observed.Unit) (resource.Metadata, error) {
+func (r *resolver) metadata(in *unitInput, current *observed.Unit) (resource.Metadata, error) {
 	if current != nil {
 		m := current.Metadata
-		if in.doc.Owner != nil || b.Partition == "" || m.Partition() == b.Partition {
+		if in.doc.Owner != nil || r.Partition == "" || m.Partition() == r.Partition {
 			return m, nil
 		}
 		if m.Partition() != "" {
 			return m, in.errorAt("/metadata/name",
-				fmt.Sprintf("Unit %q belongs to partition %q, not %q", in.name, m.Partition(), b.Partition),
+				fmt.Sprintf("Unit %q belongs to partition %q, not %q", in.name, m.Partition(), r.Partition),
 				"apply it with its own partition, or delete it there first")
 		}
-		return m.WithLabel(resource.PartitionLabel, b.Partition), nil
+		return m.WithLabel(resource.PartitionLabel, r.Partition), nil
 	}
 	m := resource.Metadata{Name: in.doc.LocalName(), Owner: in.doc.Owner}
 	if o := in.doc.Owner; o != nil {
@@ -292,16 +240,16 @@ func (b *builder) metadata(in *unitInput, current *observed.Unit) (resource.Meta
 	if in.doc.Unit == nil {
 		m.UID = resource.DocumentUID(in.doc.Node)
 	} else {
-		m.UID = resource.UnitProvenance{Kind: in.doc.Kind(), Name: m.Name, Source: in.source, SourceRevision: b.SourceRevision,
-			FinalizedUIDs: b.State.Desired.FinalizedUIDs(in.doc.Kind(), in.name)}.UID()
+		m.UID = resource.UnitProvenance{Kind: in.doc.Kind(), Name: m.Name, Source: in.source, SourceRevision: r.Source.Revision,
+			FinalizedUIDs: r.State.Desired.FinalizedUIDs(in.doc.Kind(), in.name)}.UID()
 	}
-	if b.Partition != "" {
-		m = m.WithLabel(resource.PartitionLabel, b.Partition)
+	if r.Partition != "" {
+		m = m.WithLabel(resource.PartitionLabel, r.Partition)
 	}
 	return m, nil
 }
 
-func (b *builder) writeCanonical(in *unitInput) error {
+func (r *resolver) writeCanonical(in *unitInput) error {
 	u := in.doc.Canonical
 	for _, forbidden := range []struct {
 		present bool
@@ -312,7 +260,7 @@ func (b *builder) writeCanonical(in *unitInput) error {
 			return in.errorAt("", "a desired Unit given as input must not carry "+forbidden.what, "remove it")
 		}
 	}
-	return b.write(in, u.Spec)
+	return r.write(in, u.Spec)
 }
 
 // errorAt returns an error at a pointer of the Unit's document.

@@ -7,25 +7,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// freeze resolves the declared Units of Input.Frozen to their current documents, with the new values of restored producers.
-func (b *builder) freeze() error {
-	for _, name := range b.Frozen {
-		in, current := b.inputs[name], b.State.Unit(name)
-		if in == nil || current == nil {
-			continue
-		}
-		in.stage, in.causes = done, nil
-		spec, err := b.resolveAgain(in, current)
-		if err == nil {
-			err = b.write(in, spec)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // EqualExcept reports whether two desired specs of a declaration are equal, apart from the values of the references that may
 // differ and the records derived from references.
 func (d *Declaration) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Reference) bool) bool {

@@ -1,0 +1,170 @@
+package desired
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A resolver turns the declarations of a request into outcomes.
+//
+// A run builds its candidate again whenever Receipts arrive, so only the Units that are due are resolved: those whose document,
+// evidence, block or producers changed since the previous build. In a first build every Unit is due.
+type resolver struct {
+	Input
+	*links
+	inputs   map[string]*unitInput // by Unit name
+	before   map[string]*unitInput // the inputs of the previous build, until resolveDue returns
+	evidence *observed.Evidence
+}
+
+func newResolver(ctx context.Context, in Input) (*resolver, error) {
+	r := &resolver{Input: in}
+	r.Previous = nil // it would keep all earlier candidates in memory
+	r.evidence = &observed.Evidence{State: in.State, Env: in.Environment.ReferenceValue(),
+		Candidate: func(name string) (*resource.Unit, string, bool) { return r.producer(ctx, name) }}
+	if touched, known := touchedSincePrevious(&in); known {
+		r.resume(in.Previous.resolved, touched)
+		return r, nil
+	}
+	var err error
+	if r.inputs, err = admit(in.Declarations); err != nil {
+		return nil, err
+	}
+	r.links = linksOf(r.inputs)
+	in.Source.hashAll(ctx, slices.Collect(maps.Values(r.inputs)))
+	return r, nil
+}
+
+// touchedSincePrevious returns the Units whose state may differ from that of the previous build. known is false if that build
+// cannot be resumed.
+func touchedSincePrevious(in *Input) (touched []string, known bool) {
+	if in.Previous == nil || in.Previous.resolved == nil {
+		return nil, false
+	}
+	before := in.Previous.resolved
+	if before.cyclic || !sameRequest(&before.Input, in) {
+		return nil, false
+	}
+	touched, known = in.State.Touched(before.State)
+	differences, alsoKnown := observed.Differences(before.State.Desired.Tree, in.State.Desired.Tree)
+	for _, d := range differences {
+		if name, ok := tombstoned(d.Path); ok {
+			touched = append(touched, name)
+		}
+	}
+	return touched, known && alsoKnown
+}
+
+func sameRequest(a, b *Input) bool {
+	return a.Project == b.Project && a.Environment == b.Environment && a.Projection == b.Projection && a.Promotion == b.Promotion &&
+		a.Source.Tree == b.Source.Tree && a.Source.Revision == b.Source.Revision && a.Partition == b.Partition &&
+		a.FinishesDeletions == b.FinishesDeletions && a.Dry == b.Dry && slices.Equal(a.Frozen, b.Frozen) &&
+		(a.Predictions.Assumed == nil) == (b.Predictions.Assumed == nil) && (a.Predictions.Planned == nil || b.Predictions.Planned != nil) &&
+		len(a.Declarations) == len(b.Declarations) && (len(a.Declarations) == 0 || &a.Declarations[0] == &b.Declarations[0])
+}
+
+// tombstoned returns the Unit of a tombstone path. Tombstones affect the Unit's next UID.
+func tombstoned(path string) (name string, ok bool) {
+	below, ok := strings.CutPrefix(path, resource.TombstonesPath+"/"+resource.UnitAPI+"/")
+	if !ok {
+		return "", false
+	}
+	parts := strings.Split(below, "/") // kind, the parts of the name, file
+	if len(parts) < 3 {
+		return "", false
+	}
+	return strings.Join(parts[1:len(parts)-1], "/"), true
+}
+
+// resume takes over the outcomes of the previous build, and marks the Units that are due.
+func (r *resolver) resume(previous *resolver, touched []string) {
+	r.links, r.before, r.inputs = previous.links, previous.inputs, maps.Clone(previous.inputs)
+	r.markDue(touched...)
+	for _, name := range slices.Concat(touched, r.Predictions.Changed) {
+		r.markDue(r.readers[name]...)
+	}
+	for name, in := range r.before {
+		if in.blocked != "" { // the outcome depends on indirect producers too
+			r.markDue(name)
+		}
+	}
+}
+
+// markDue discards the outcomes of the named declarations.
+func (r *resolver) markDue(names ...string) {
+	for _, name := range names {
+		if old := r.inputs[name]; old != nil && old.stage == settled {
+			r.inputs[name] = newUnitInput(old.doc)
+			r.inputs[name].hash = old.hash
+		}
+	}
+}
+
+// resolveDue resolves the due declarations, producers first, and returns the outcomes of all. A changed outcome makes the Unit's
+// consumers due.
+func (r *resolver) resolveDue(ctx context.Context) (outcomes, error) {
+	var due []*unitInput
+	for _, name := range r.order {
+		in := r.inputs[name]
+		if in.stage == settled {
+			continue
+		}
+		r.resolve(ctx, in)
+		due = append(due, in)
+		if old := r.before[name]; old != nil && !in.sameForConsumers(old) {
+			r.markDue(r.readers[name]...)
+		}
+	}
+	r.before = nil
+	slices.SortFunc(due, func(x, y *unitInput) int { return strings.Compare(x.name, y.name) })
+	var errs []error
+	for _, in := range due {
+		errs = append(errs, in.doc.Placed(in.err))
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	for _, in := range due {
+		if err := r.settle(in); err != nil {
+			return nil, in.doc.Placed(err)
+		}
+	}
+	all := make(outcomes, len(r.inputs))
+	for name, in := range r.inputs {
+		all[name] = &in.out
+	}
+	return all, nil
+}
+
+// sameForConsumers reports whether two results for a Unit are equal in everything that its consumers can see.
+func (in *unitInput) sameForConsumers(old *unitInput) bool {
+	was, now := old.out.unit, in.out.unit
+	return (was == nil) == (now == nil) && (was == nil || was.blob == now.blob) && old.refusedBy == in.refusedBy &&
+		(len(old.waits) > 0) == (len(in.waits) > 0) && (len(old.ahead) > 0) == (len(in.ahead) > 0) && (old.blocked != "") == (in.blocked != "")
+}
+
+// links index the dependencies between the declarations.
+type links struct {
+	readers map[string][]string // by producer, which need not be declared
+	order   []string            // producers first
+	cyclic  bool                // no such order exists, so every Unit is due in every build
+}
+
+func linksOf(inputs map[string]*unitInput) *links {
+	g := &graph.Graph{}
+	for name, in := range inputs {
+		var reads []string
+		if in.doc.Unit != nil {
+			reads = readsOf(in.doc.Unit)
+		}
+		g.Add(name, reads...)
+	}
+	return &links{readers: g.ConsumersOfAll(), order: g.Order(), cyclic: len(g.Cycles()) > 0}
+}

@@ -1,0 +1,178 @@
+package desired
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Source provides the files that the Units of a request are pinned to.
+type Source struct {
+	// Tree is the tree to hash for declarations without their own revision. Explicit documents replace the authored ones in it.
+	Tree *source.Index
+	// Revision is the commit of Tree, "" for the worktree.
+	Revision string
+	// At opens the tree of a revision that a declaration names; nil when none does.
+	At func(ctx context.Context, revision string) (*source.Index, error)
+	// Hasher caches file hashes over several builds of one run.
+	Hasher *source.Hasher
+	// Usable reports whether a Unit may keep its source revision (docs/spec/b-apply-references.md, section 3.4).
+	Usable func(ctx context.Context, revision string) (bool, error)
+	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and Revision.
+	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
+}
+
+// A SourceUnavailableError reports that the Project's policy forbids refreshing a lost source revision.
+type SourceUnavailableError struct {
+	Unit, Revision string
+	// Plan is set if the policy for plans applied.
+	Plan bool
+}
+
+func (e *SourceUnavailableError) Error() string {
+	verb, field := "apply", "whenUnavailableDuringApply"
+	if e.Plan {
+		verb, field = "plan", "whenUnavailableDuringPlan"
+	}
+	return fmt.Sprintf("Unit %s: its source revision %s is no longer in the history of the given one, and the Project's sourceRevisionPolicy refuses to move it; "+
+		"%s from a history that holds the revision, or set spec.sourceRevisionPolicy.%s to refresh", e.Unit, e.Revision, verb, field)
+}
+
+// pin computes the input hash and chooses the pinned revision (docs/spec/b-apply-references.md, section 3.4).
+func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit) error {
+	authored := in.doc.Unit.Source()
+	if authored == nil {
+		return nil
+	}
+	revision := s.Revision
+	if authored.Revision != "" {
+		revision = authored.Revision
+	}
+	if revision == "" {
+		return in.errorAt("/spec/source", "the Unit has a source, but no source revision is given to pin it to",
+			"give --source-revision, for example HEAD")
+	}
+	hash, err := s.inputHash(ctx, in)
+	if err != nil {
+		return err
+	}
+	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
+	in.source = new(*authored)
+	in.source.Revision, in.source.DriverVersion, in.source.InputHash = revision, int64(kind.DriverVersion), hash
+	if current == nil || current.Source() == nil || current.Source().Revision == "" {
+		return nil
+	}
+	prior := current.Source()
+	if prior.InputHash != hash {
+		in.causes = append(in.causes, "source inputs changed")
+		return nil
+	}
+	if authored.Revision != "" { // the Units of a Stack follow their template's revision
+		if prior.Revision != revision {
+			in.causes = append(in.causes, "source revision refreshed")
+		}
+		return nil
+	}
+	usable, err := s.Usable(ctx, prior.Revision)
+	if err != nil {
+		return fmt.Errorf("Unit %s: is its source revision %s still in the history: %w", in.name, prior.Revision, err)
+	}
+	if usable {
+		return s.keepRevision(ctx, in, prior.Revision)
+	}
+	in.moved = true
+	in.causes = append(in.causes, "source revision refreshed")
+	return nil
+}
+
+// keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
+// does not cover them, so only a new revision redeploys the Unit.
+func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision string) error {
+	var changed []string
+	if s.ExternalInputs != nil && revision != s.Revision {
+		var err error
+		if changed, err = s.ExternalInputs(ctx, in.doc, revision); err != nil {
+			return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
+		}
+	}
+	if len(changed) == 0 {
+		in.source.Revision = revision
+		return nil
+	}
+	for _, part := range changed {
+		in.causes = append(in.causes, part+" changed")
+	}
+	return nil
+}
+
+// inputHash hashes the normalized spec and the input files (docs/spec/b-apply-references.md, section 3.3). It is empty without a
+// source.
+func (s *Source) inputHash(ctx context.Context, in *unitInput) (string, error) {
+	authored := in.doc.Unit.Source()
+	if authored == nil || in.hash != "" {
+		return in.hash, nil
+	}
+	tree, err := s.treeOf(ctx, authored)
+	if err != nil {
+		return "", fmt.Errorf("Unit %s: %w", in.name, err)
+	}
+	normal, err := in.doc.hashed().Normal(expression.Normal)
+	if err != nil {
+		return "", in.locate(err)
+	}
+	selected, err := tree.Select(authored)
+	if err != nil {
+		return "", in.sourceError(err)
+	}
+	files, err := s.Hasher.Hash(ctx, tree, selected)
+	if err != nil {
+		return "", in.sourceError(err)
+	}
+	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
+	in.hash = resource.InputHash(kind, normal, inputFiles(files))
+	return in.hash, nil
+}
+
+// treeOf returns the tree of a source's own revision, or else the run's.
+func (s *Source) treeOf(ctx context.Context, authored *resource.Source) (*source.Index, error) {
+	switch {
+	case authored.Revision == "":
+		return s.Tree, nil
+	case s.At == nil:
+		return nil, fmt.Errorf("its source revision %s cannot be read: this run knows no revision but its own", authored.Revision)
+	}
+	return s.At(ctx, authored.Revision)
+}
+
+// hashAll hashes the inputs of all documents concurrently.
+func (s *Source) hashAll(ctx context.Context, inputs []*unitInput) {
+	parallel.Each(len(inputs), func(i int) {
+		in := inputs[i]
+		if in.doc.Unit != nil && (s.Revision != "" || in.doc.SourceRevision() != "") {
+			_, _ = s.inputHash(ctx, in) // pin reports the error
+		}
+	})
+}
+
+func (in *unitInput) sourceError(err error) error {
+	var e *source.InputError
+	if errors.As(err, &e) {
+		return in.errorAt("/spec"+e.Pointer(), e.Error(), "")
+	}
+	return fmt.Errorf("Unit %s: %w", in.name, err)
+}
+
+// inputFiles turns the hashed files into the entries of the input hash.
+func inputFiles(files []source.InputFile) []resource.InputFile {
+	out := make([]resource.InputFile, len(files))
+	for i, f := range files {
+		out[i] = resource.InputFile{Path: f.Path, Mode: f.Mode, SHA256: f.SHA256}
+	}
+	return out
+}

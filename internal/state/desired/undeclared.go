@@ -1,0 +1,117 @@
+package desired
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// carryUndeclared keeps the files and resources that have no document, or marks the resources for deletion if they belong to the
+// partition (docs/spec/b-apply-references.md, section 7).
+func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
+	for _, f := range in.State.Desired.Tree.Files("") {
+		if isControl(f.Path) || strings.HasPrefix(f.Path, resource.StacksPath+"/") || strings.HasPrefix(f.Path, resource.StackTemplatesPath+"/") {
+			c.carry(f)
+		}
+	}
+	pruned, err := pruneRoots(in, c)
+	if err != nil {
+		return err
+	}
+	for name, reason := range in.State.Blocks {
+		if in.Partial && units[name] == nil {
+			c.Blocks[name] = reason
+		}
+	}
+	for _, name := range in.State.Names() {
+		if units[name] != nil {
+			continue
+		}
+		if units[name], err = carryUnit(in, in.State.Unit(name), pruned); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isControl reports whether a path is a tombstone, a projection context, the promotion or a file that gitopsctr does not manage.
+func isControl(path string) bool {
+	return strings.HasPrefix(path, ".gitopsctr/") && path != resource.BlocksPath || isPromotion(path) || resource.IsForeign(path)
+}
+
+func isPromotion(path string) bool {
+	return strings.HasPrefix(path, resource.PromotionStem) && slices.Contains(resource.Representations(resource.PromotionStem), path)
+}
+
+// carryUnit keeps or marks one Unit that is not among the documents.
+func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, error) {
+	o := &outcome{Decision: Decision{Unit: u.Name, Disposition: Untouched, Gone: deletionReason(in, u, pruned)}}
+	o.keepDocument(u)
+	o.keepPayload(in.State)
+	if !slices.Contains(in.Frozen, u.Name) {
+		o.Reason, o.block = in.State.Blocks[u.Name], in.State.Blocks[u.Name]
+	}
+	if o.Gone == "" {
+		return o, nil
+	}
+	o.Disposition, o.Changed = Marked, true
+	return o, o.markDeleted(u)
+}
+
+// deletionReason returns why a Unit without a document is marked for deletion, or "" if it stays.
+func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string {
+	owner := u.Metadata.Owner
+	switch {
+	case u.Metadata.Deletion != nil:
+		return ""
+	case owner != nil && in.Projection.projects(owner):
+		return "the Stack " + owner.Name + " no longer has it"
+	case owner != nil && pruned["Stack "+owner.Name]:
+		return "its Stack is no longer among the documents of partition " + in.Partition
+	case owner == nil && in.Partition != "" && u.Metadata.Partition() == in.Partition:
+		return "no longer among the documents of partition " + in.Partition
+	}
+	return ""
+}
+
+// projects reports whether a projection, which may be nil, includes a Stack.
+func (p *Projection) projects(owner *resource.OwnerReference) bool {
+	if p == nil {
+		return false
+	}
+	at, found := slices.BinarySearchFunc(p.stacks, owner.Name, func(s *projected, name string) int { // they are sorted
+		return strings.Compare(s.resource.Metadata.Name, name)
+	})
+	return found && p.stacks[at].resource.Metadata.UID == owner.UID
+}
+
+// pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name
+// (docs/spec/e-stacks.md, section 10).
+func pruneRoots(in *Input, c *Candidate) (map[string]bool, error) {
+	roots, err := in.State.Roots.All()
+	if err != nil || in.Partition == "" {
+		return nil, err
+	}
+	pruned := map[string]bool{}
+	for name, root := range roots {
+		if root.Metadata.Partition() != in.Partition || root.Metadata.Deletion != nil || in.Projection != nil && in.Projection.given[name] {
+			continue
+		}
+		var data []byte
+		if root.Kind == "Stack" {
+			data, err = (&resource.Stack{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+		} else {
+			data, err = (&resource.StackTemplate{Metadata: root.Metadata, Spec: root.Spec}).Marked().Encode(document.FormatOf(root.Path))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("mark %s for deletion: %w", name, err)
+		}
+		c.Put(root.Path, written(data))
+		pruned[name] = true
+	}
+	return pruned, nil
+}
