@@ -32,6 +32,8 @@ type Capabilities struct {
 	// ProposesChanges promises to call Unit.Reviewer, if set, in plans and before the first side effect. Otherwise a Unit is
 	// reviewed as a whole, by its spec.
 	ProposesChanges bool
+	// RunsFiles reports that the input files decide what the driver does. A review of the whole Unit then covers them too.
+	RunsFiles bool
 	// Replaces reports that Plan and Reconcile honor Unit.Replace.
 	Replaces bool
 	// Claims reports that an Analysis may have a Claim.

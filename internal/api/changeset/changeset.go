@@ -41,6 +41,9 @@ const (
 // OutputPrefix begins the address of a Terraform output.
 const OutputPrefix = "output."
 
+// FilesAttribute holds the changed input files of a Unit that is reviewed as a whole.
+const FilesAttribute = "(files)"
+
 // A Resource is one planned action. A resource that is moved and updated appears twice.
 type Resource struct {
 	Address       string

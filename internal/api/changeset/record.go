@@ -25,6 +25,8 @@ type Record struct {
 	Format      string          `json:"format"`
 	Environment string          `json:"environment"`
 	Units       map[string]Unit `json:"units"`
+	// ListsFiles is false in the records of releases that did not compare files.
+	ListsFiles bool `json:"listsFiles"`
 }
 
 // A Unit is the stored plan of one Unit.
@@ -44,7 +46,7 @@ type Change struct {
 
 // NewRecord returns a record that allows nothing.
 func NewRecord(environment string) *Record {
-	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}}
+	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}, ListsFiles: true}
 }
 
 // Change returns the stored form of the resource.
@@ -103,14 +105,22 @@ func Decode(from io.Reader) (*Record, error) {
 	if r.Format != format {
 		return nil, fmt.Errorf("not a plan record: the field \"format\" must be %q", format)
 	}
-	for _, unit := range r.Units {
-		for i, c := range unit.Changes { // earlier releases recorded only the address of these
-			if c.Attributes == nil && (c.Action == Run || c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)) {
+	r.allowUnrecorded()
+	return &r, nil
+}
+
+// allowUnrecorded adds patterns for the values that earlier releases did not record.
+func (r *Record) allowUnrecorded() {
+	for name, unit := range r.Units {
+		for i, c := range unit.Changes {
+			switch {
+			case c.Attributes == nil && (c.Action == Run || c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)):
 				unit.Changes[i].Attributes = map[string]Pattern{"": {Any: true}}
+			case c.Attributes != nil && !r.ListsFiles && c.Address == "Command "+name:
+				c.Attributes["/"+FilesAttribute] = Pattern{Any: true}
 			}
 		}
 	}
-	return &r, nil
 }
 
 // Pack compresses the record into at most limit bytes of base64. If necessary it omits the Units with the most changes.

@@ -37,7 +37,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 		if d.Capabilities().ProposesChanges {
 			u.Reviewer = r
 		} else {
-			err = r.Review(ctx, wholeUnit(u))
+			err = r.reviewWhole(ctx, d.Capabilities().RunsFiles)
 		}
 		if err == nil {
 			outcome, err = call(ctx, d, u)
@@ -58,17 +58,6 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 func (t Task) subject() review.Subject {
 	return review.Subject{Unit: t.Unit, Receipt: t.Receipt, DesiredRevision: t.DesiredRevision, SourceRevision: t.SourceRevision,
 		Repair: t.Repair, Preserve: t.Preserve}
-}
-
-// wholeUnit is the proposal for a driver that makes none. It omits the source, so that two reviewed changes to the files of
-// one image can be delivered together.
-func wholeUnit(u driver.Unit) driver.Proposal {
-	change := driver.JSONChange{Address: u.Kind + " " + u.QualifiedName, Type: u.Kind, Action: changeset.Destroy}
-	if u.DeletionGeneration == 0 {
-		change.Action, change.After = changeset.Update, u.Spec.Without("source").Without("resolvedInputs")
-	}
-	return driver.Proposal{JSON: driver.PlanJSON(change), Resources: []changeset.Resource{
-		{Address: change.Address, Action: change.Action, After: changeset.ValueOf(change.After, u.Unknown...)}}}
 }
 
 // A unitReview is the driver.Reviewer of one call.

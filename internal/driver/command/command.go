@@ -38,7 +38,9 @@ func New(o Options) *Driver { return &Driver{options: o} }
 func (*Driver) Kind() string { return "Command" }
 
 // Capabilities implements driver.Driver.
-func (*Driver) Capabilities() driver.Capabilities { return driver.Capabilities{AnnouncesChanges: true} }
+func (*Driver) Capabilities() driver.Capabilities {
+	return driver.Capabilities{AnnouncesChanges: true, RunsFiles: true}
+}
 
 // Analyze implements driver.Driver.
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {

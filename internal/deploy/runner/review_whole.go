@@ -1,0 +1,112 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+)
+
+// maxListedFiles limits the size of a plan record. More changed files are compared as one value.
+const maxListedFiles = 100
+
+// reviewWhole reviews a Unit whose driver proposes no changes as one resource. Its attributes are the fields of the spec and,
+// if withFiles is set, the input files. Only those that differ from the deployed Unit are compared, so that pull requests that
+// change different ones can be deployed in any order.
+func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool) error {
+	u := r.unit
+	shown := driver.JSONChange{Address: u.Kind + " " + u.QualifiedName, Type: u.Kind, Action: changeset.Destroy}
+	change := changeset.Resource{Address: shown.Address, Action: changeset.Destroy}
+	if u.DeletionGeneration != 0 {
+		return r.Review(ctx, driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}})
+	}
+	var deployed *document.Node
+	if u.PreviousSpec != nil {
+		deployed = u.PreviousSpec(ctx)
+	}
+	shown.Action, shown.After = changeset.Update, reviewedFields(u.Spec)
+	change.Action, change.After = changeset.Update, changeset.ValueOf(shown.After, u.Unknown...)
+	if deployed != nil {
+		change.Before = changeset.ValueOf(reviewedFields(deployed))
+	}
+	if withFiles {
+		files, err := r.session.changedFiles(ctx, deployed, u.Spec)
+		if err != nil {
+			return fmt.Errorf("list its files for the review: %w", err)
+		}
+		change.After = change.After.With(changeset.FilesAttribute, changeset.ValueOf(files))
+	}
+	return r.Review(ctx, driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}})
+}
+
+// reviewedFields returns a spec without the fields that hold commits and fingerprints, which a merge changes.
+func reviewedFields(spec *document.Node) *document.Node {
+	return spec.Without("source").Without("resolvedInputs")
+}
+
+// changedFiles returns the input files that differ between two specs, with their new versions. It returns nil if there are none.
+func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Node) (*document.Node, error) {
+	after, err := w.inputFiles(ctx, next)
+	if err != nil {
+		return nil, err
+	}
+	before, _ := w.inputFiles(ctx, deployed) // if the deployed commit is gone, all files count as changed
+	for name := range before {
+		if after[name] == "" {
+			after[name] = "removed"
+		}
+	}
+	changed := document.NewMap()
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if after[name] != before[name] {
+			changed.Add(document.NewField(name, document.NewString(after[name])))
+		}
+	}
+	switch n := len(changed.Fields()); {
+	case n == 0:
+		return nil, nil
+	case n > maxListedFiles:
+		return document.NewString(document.Digest(changed)), nil
+	}
+	return changed, nil
+}
+
+// inputFiles returns the versions of a spec's input files by their paths in the repository, and its directory as ".".
+// gitopsctr's own documents are left out, because their fields are compared one by one.
+func (w *Session) inputFiles(ctx context.Context, spec *document.Node) (map[string]string, error) {
+	src := document.As[*resource.Source](spec.Get("source"))
+	if src == nil {
+		return map[string]string{}, nil
+	}
+	index, err := w.checkouts.Index(ctx, src.Revision)
+	if err != nil {
+		return nil, err
+	}
+	inputs, err := index.Select(src)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string]string{".": path.Clean(src.Path)}
+	for _, input := range inputs {
+		if f := input.File; !w.isDocument(f.Path) {
+			files[f.Path] = fmt.Sprintf("%o %s", f.Mode, f.Blob)
+		}
+	}
+	return files, nil
+}
+
+// isDocument reports whether a path of the repository is in one of the directories of Units, Stacks and StackTemplates.
+func (w *Session) isDocument(name string) bool {
+	project, dir := w.scope.Project, path.Dir(name)
+	inEnvironment := path.Dir(path.Dir(dir)) == path.Clean(project.EnvironmentsPath) &&
+		slices.Contains([]string{"units", "stacks", "stack-templates"}, path.Base(dir))
+	_, isDocument := authored.Stem(path.Base(name))
+	return isDocument && (inEnvironment || dir == path.Clean(project.StackTemplatesPath))
+}
