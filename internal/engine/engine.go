@@ -176,7 +176,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.runner = runner.New(runner.Config{
 		Repository:   repository,
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
-		Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
+		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
 	})
 	e.runner.Secrets.InstallSops = c.InstallSops

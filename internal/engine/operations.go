@@ -32,7 +32,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		}}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.Publisher.MayPush, Emit: e.emit}
-	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer, MaxParallel: e.MaxParallel}
+	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
 	rollbacks := rollback.Builder{Store: e.store, Runner: e.runner}
 
 	e.apply = &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,

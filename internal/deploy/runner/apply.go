@@ -16,7 +16,7 @@ import (
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, driver.Result, error) {
 	var evidence driver.Result
 	var failure error
-	result := w.reportCall(ctx, t, report.Apply, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
+	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			failure = missing
 			return callReport{}, failure
@@ -35,31 +35,23 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 	return result, evidence, failure
 }
 
-// Apply runs a Unit's driver and publishes its Receipt.
-func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
+// apply runs a Unit's driver and publishes its Receipt.
+func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	t.journal = w.newJournal(t, resource.AttemptApply)
-	held, result, ok := e.Lock(ctx, w.scope, &t, false)
+	held, result, ok := e.lock(ctx, t)
 	if !ok {
-		e.Emit(report.UnitFinished{Result: result})
 		return result
 	}
 	if result, ok := w.restamp(driver.WithHeld(ctx, held.file), t, held); ok {
-		e.unlockAfter(ctx, w.scope, held, t, nil, &result)
-		if result.Outcome == report.Failed {
-			e.Emit(report.UnitFinished{Result: result})
-		}
+		e.unlockAfter(ctx, held, t, nil, &result)
 		return result
-	}
-	if t.Recorded == nil && t.Receipt != nil && t.Receipt.Current(t.Unit.Blob) {
-		t.Recorded = t.Earlier // consumers have pinned these artifacts, even though a later run failed
 	}
 	result, evidence, effect := w.reconcile(driver.WithHeld(ctx, held.file), t)
 	t.driverEnded()
 	cause := effect
-	t.approval = result.Approval
 	if result.Outcome == report.Applied {
-		rec, err := e.publishReceipt(ctx, t, held, evidence)
+		rec, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
 		if err != nil {
 			result.Outcome, cause = report.Failed, &driver.Error{Op: "publish the Receipt", Err: err}
 			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
@@ -81,27 +73,27 @@ func (w *Session) Apply(ctx context.Context, t Task) report.UnitResult {
 	if result.Outcome == report.Failed {
 		t.journal.Fail(ctx, cause, &result)
 	}
-	e.unlockAfter(ctx, w.scope, held, t, effect, &result)
-	e.Emit(report.UnitFinished{Result: result})
+	e.unlockAfter(ctx, held, t, effect, &result)
 	return result
 }
 
 func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal.Journal {
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
-		Scope: w.scope, Unit: t.Unit, Revision: t.DesiredRevision, Reapply: t.Reapply, Generations: t.Generations, Operation: operation}
+		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation}
 	if w.scope.Leases == nil {
-		j.Unlocked = t.Observed
+		j.Unlocked = t.view.Observed
 	}
 	return j
 }
 
 // publishReceipt records a result. It continues for a while after cancellation, because the changes have been made.
-func (e *Executor) publishReceipt(ctx context.Context, t Task, held *Lock, result driver.Result) (journal.Published, error) {
+func (e *Executor) publishReceipt(ctx context.Context, t Task, held *lock, result driver.Result,
+	approval string) (journal.Published, error) {
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
-		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: t.lease}
-	return t.journal.Publish(ctx, result, e.withApproval(controller.Node(), t.approval),
+		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: held.token()}
+	return t.journal.Publish(ctx, result, e.withApproval(controller.Node(), approval),
 		journal.Replacement{Outputs: t.resumes(), Anything: t.Accept}, held.release)
 }

@@ -28,22 +28,19 @@ type callReport struct {
 }
 
 // reportCall runs a driver call under the Unit's limits and the review policy, and returns its redacted result.
-func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, call driverCall) report.UnitResult {
+func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
-	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: action, Reason: t.Reason,
+	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: t.action, Reason: t.Reason,
 		Producers: t.Unit.Producers()}
-	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: action, Reason: t.Reason})
+	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: t.action, Reason: t.Reason})
 	var outcome callReport
 	var warnings []string
-	t.sourceWarning = func(message string) { warnings = append(warnings, message) }
-	if action == report.Plan {
-		t.warn = func(message string) { warnings = append(warnings, message) }
-	}
+	warn := func(message string) { warnings = append(warnings, message) }
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
-		return w.callDriver(ctx, t, action, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
+		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
-			outcome, err = w.reviewed(t, action, call)(ctx, d, u)
+			outcome, err = w.reviewed(t, call)(ctx, d, u)
 			return err
 		})
 	})
@@ -61,9 +58,10 @@ func (w *Session) reportCall(ctx context.Context, t Task, action report.Action, 
 	return report.MaskedResult(result, e.Masker.String)
 }
 
-func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
+// callDriver prepares the driver.Unit of a task for call. warn collects warnings; if it is nil, the checkout is not watched.
+func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	call func(context.Context, driver.Driver, driver.Unit) error) (err error) {
-	e := w.executor
+	e, action := w.executor, t.action
 	d := e.Drivers[t.Unit.Kind]
 	if d == nil {
 		return fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
@@ -86,25 +84,21 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	u := driver.Unit{
 		Environment: w.scope.Environment, Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name,
 		Kind: t.Unit.Kind, UID: t.Unit.Metadata.UID,
-		Spec: t.Unit.Spec, DesiredRevision: t.DesiredRevision, TempDir: temp, ReportDir: t.ReportDir,
+		Spec: t.Unit.Spec, DesiredRevision: t.revision(), TempDir: temp, ReportDir: t.ReportDir,
 		KeepDir: cmp.Or(t.ReportDir, e.Holds.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
-	u.Recorded, u.AcceptNewResult, u.Rebuild, u.Repository = t.Recorded, t.Accept, t.Rebuild, e.Repository
-	u.Replace = t.Replace
+	u.AcceptNewResult, u.Rebuild, u.Replace, u.Repository = t.Accept, t.Rebuild, t.Replace, e.Repository
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
-	u.Reapply, u.Redeploy, u.Clean = t.Reapply, t.Redeploy, t.Clean
-	if err := w.attachPayload(ctx, t, &u); err != nil {
+	if err := w.attachHistory(t, &u); err != nil {
+		return err
+	}
+	if err := w.attachPayload(t, &u); err != nil {
 		return err
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
-	if t.Receipt != nil {
-		u.Previous, u.PreviousState = t.Receipt.Result, t.Receipt.Deployment.State
-		u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
-		u.Earlier = func(ctx context.Context) map[string]*document.Node { return w.earlierBuild(ctx, t) }
-	}
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t.Unit.Name, action, c, src) }
-		if t.Receipt != nil && action != report.Destroy {
+		if t.receipt != nil && action != report.Destroy {
 			u.MovedFrom = func(ctx context.Context) string { return w.movedFrom(ctx, t) }
 		}
 	}
@@ -113,7 +107,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	}
 	var files *checkout.Checkout
 	if src != nil {
-		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp, Warn: w.sourceWarnings(t)})
+		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp, Warn: w.sourceWarnings(t, warn)})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}
@@ -123,7 +117,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	if err := driver.CheckCiphertext(u.Kind, u.Spec); err != nil && t.Unit.Metadata.Deletion == nil {
 		return err
 	}
-	if err := e.Secrets.Resolve(ctx, &u, w.outputsFor(t, u.Log)); err != nil {
+	if err := e.Secrets.Resolve(ctx, &u, w.outputsFor(t, u.Log, warn)); err != nil {
 		return err
 	}
 	u.SecretsChanged = action != report.Verify && len(u.Secrets) > 0 && t.inputsChanged()
@@ -140,15 +134,54 @@ func (w *Session) callDriver(ctx context.Context, t Task, action report.Action,
 	return call(ctx, d, u)
 }
 
+// attachHistory gives a driver the results of the Unit's last successful run.
+func (w *Session) attachHistory(t Task, u *driver.Unit) error {
+	u.Reapply = t.Reapply
+	if t.receipt == nil {
+		return nil
+	}
+	artifacts, err := observed.ArtifactsOf(t.view.State).Last(t.Unit.Name)
+	if err != nil {
+		return err
+	}
+	if t.receipt.Current(t.Unit.Blob) {
+		u.Recorded = artifacts // consumers have pinned them, even if a later run failed
+	}
+	u.Previous, u.PreviousState = t.receipt.Result, t.receipt.Deployment.State
+	u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
+	u.Earlier = func(ctx context.Context) map[string]*document.Node {
+		if artifacts == nil || !w.sameBuild(ctx, t) {
+			return nil
+		}
+		return artifacts
+	}
+	if t.Reapply && !t.Preserve { // an operator's request, not a drift repair
+		u.Redeploy, err = t.view.State.Deployed(t.Unit.Name, t.Unit.Blob)
+		u.Clean = t.inputs.clean
+	}
+	return err
+}
+
+// previousUnit returns the Unit that the last Receipt is about, or nil if it is unavailable or of another kind.
+func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
+	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.Unit.Name)
+	if previous == nil || previous.Kind != t.Unit.Kind {
+		return nil
+	}
+	return previous
+}
+
 // withPrevious implements driver.Unit.WithPrevious.
 func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
-	revision := t.Receipt.DesiredRevision
-	previous := w.executor.Environments.UnitAt(ctx, revision, t.Unit.Name)
-	if previous == nil || previous.Kind != t.Unit.Kind {
+	revision, previous := t.receipt.DesiredRevision, w.previousUnit(ctx, t)
+	if previous == nil {
 		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
 	}
-	task := Task{Unit: &observed.Unit{Unit: previous, Name: t.Unit.Name}, DesiredRevision: revision, previous: true}
-	return w.callDriver(ctx, task, report.Verify, func(_ context.Context, _ driver.Driver, u driver.Unit) error { return call(u) })
+	task := Task{Unit: &observed.Unit{Unit: previous, Name: t.Unit.Name}, action: report.Verify, view: t.view}
+	return w.callDriver(ctx, task, nil, func(_ context.Context, _ driver.Driver, u driver.Unit) error {
+		u.DesiredRevision = revision
+		return call(u)
+	})
 }
 
 // sameAt implements driver.Unit.SameAt. It fetches, because the branch may have moved since the driver started.
@@ -171,25 +204,21 @@ func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string)
 // trees returns the directories in which reports are written without following links; see outfile.
 func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }
 
-// earlierBuild returns the Artifacts of the last Receipt if only their targets and tags are known to have changed since.
-func (w *Session) earlierBuild(ctx context.Context, t Task) map[string]*document.Node {
-	now := t.Unit.Source()
-	if t.Earlier == nil || t.Receipt == nil || t.Rebuild || now == nil {
-		return nil
+// sameBuild reports whether only the targets and tags of the Artifacts are known to have changed since the last Receipt.
+func (w *Session) sameBuild(ctx context.Context, t Task) bool {
+	if t.Rebuild || t.Unit.Source() == nil {
+		return false
 	}
-	prior := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
-	if prior == nil || prior.Kind != t.Unit.Kind {
-		return nil
+	prior := w.previousUnit(ctx, t)
+	if prior == nil || prior.Source() == nil {
+		return false
 	}
 	for _, field := range []string{"build", "prepare", "env", "secretEnv"} {
 		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
-			return nil
+			return false
 		}
 	}
-	if prior.Source() == nil || !w.checkouts.SameInputs(ctx, prior, t.Unit.Unit) {
-		return nil
-	}
-	return t.Earlier
+	return w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)
 }
 
 // checkClaim refuses a claim that belongs to another Unit.
@@ -203,8 +232,8 @@ func (w *Session) checkClaim(ctx context.Context, unit string, action report.Act
 
 // movedFrom implements driver.Unit.MovedFrom by static analysis.
 func (w *Session) movedFrom(ctx context.Context, t Task) string {
-	before := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name)
-	if before == nil || before.Kind != t.Unit.Kind {
+	before := w.previousUnit(ctx, t)
+	if before == nil {
 		return ""
 	}
 	then, now := w.checkouts.Claim(ctx, before), w.checkouts.Claim(ctx, t.Unit.Unit)

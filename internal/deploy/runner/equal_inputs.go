@@ -11,16 +11,16 @@ import (
 
 // EqualInputs returns the policy if a task's Unit differs from its deployed document only in the fingerprints of its producers'
 // Receipts, and otherwise RunEqual. Units with artifacts always run, because an artifact names its document.
-func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, state *observed.State, t Task) EqualInputs {
+func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) EqualInputs {
 	u := t.Unit
 	kind, known := resource.UnitKindOf(u.Kind)
-	if policy == "" || policy == RunEqual || t.Receipt == nil || !known || len(kind.Artifacts) > 0 {
+	if policy == "" || policy == RunEqual || t.receipt == nil || !known || len(kind.Artifacts) > 0 {
 		return RunEqual
 	}
-	if attempt, err := state.Attempt(u.Name); err != nil || attempt != nil {
+	if attempt, err := t.view.State.Attempt(u.Name); err != nil || attempt != nil {
 		return RunEqual // the Receipt no longer describes the live infrastructure
 	}
-	before := documentOf(ctx, w.executor.store, u.Name, t.Receipt)
+	before := documentOf(ctx, w.executor.store, u.Name, t.receipt)
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
 		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
 		return RunEqual

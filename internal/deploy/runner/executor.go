@@ -52,6 +52,8 @@ type Config struct {
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
+	// MaxParallel limits the drivers that a Pool runs at once.
+	MaxParallel int
 	// Now is the clock.
 	Now func() time.Time
 }

@@ -30,10 +30,10 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 	if images == nil {
 		return nil
 	}
-	gone, unsigned := make([]bool, len(t.Images)), make([]error, len(t.Images))
+	gone, unsigned := make([]bool, len(t.inputs.images)), make([]error, len(t.inputs.images))
 	var group errgroup.Group
 	group.SetLimit(8)
-	for i, p := range t.Images {
+	for i, p := range t.inputs.images {
 		group.Go(func() error {
 			there, err := images.Has(ctx, p.URI)
 			if gone[i] = err == nil && !there; err != nil && ctx.Err() == nil {
@@ -47,7 +47,7 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 		})
 	}
 	_ = group.Wait() // the functions return no error
-	for i, p := range t.Images {
+	for i, p := range t.inputs.images {
 		if gone[i] {
 			return &driver.Error{Op: "look up " + p.URI,
 				Detail: "it is gone from its registry, so the Unit would run without it",

@@ -19,8 +19,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
-type Lock struct {
+// A lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
+type lock struct {
 	lease *resource.EffectLease // nil without leases
 	// release may join the push that ends the task. It is nil without leases.
 	release *gitstate.Extra
@@ -30,9 +30,18 @@ type Lock struct {
 	file *os.File
 }
 
-// Lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
-// and the result has the reason. It stores the lease's token in the task. If the task has a journal, its attempt starts with the lease.
-func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, result report.UnitResult, ok bool) {
+// token returns the token of the lease, or "" without leases.
+func (h *lock) token() string {
+	if h.lease == nil {
+		return ""
+	}
+	return h.lease.Token
+}
+
+// lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
+// and the result has the reason. If the task has a journal, its attempt starts with the lease.
+func (e *Executor) lock(ctx context.Context, t Task) (h *lock, result report.UnitResult, ok bool) {
+	s, destroy := t.view.Scope, t.tearsDown()
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
 		Producers: t.Unit.Producers()}
 	if destroy {
@@ -46,13 +55,13 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 	}
 	result.Stuck = reason != ""
 	if t.Contended && err == nil && reason == "" {
-		reason, done, err = e.recheck(ctx, s, *t, destroy)
+		reason, done, err = e.recheck(ctx, t)
 	}
-	if err == nil && reason == "" && t.Evidence == nil {
+	if err == nil && reason == "" && t.evidence == nil {
 		err = e.checkRecordable(ctx, s)
 	}
 	if err == nil && reason == "" {
-		h, waited, err = e.lockOrLease(ctx, s, t, destroy)
+		h, waited, err = e.lockOrLease(ctx, t)
 	}
 	var held *lease.HeldError
 	if errors.As(err, &held) {
@@ -60,8 +69,8 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 		return nil, result, false
 	}
 	if err == nil && h != nil && (waited || destroy) {
-		if reason, done, err = e.recheck(ctx, s, *t, destroy); err != nil || reason != "" {
-			e.Unlock(ctx, s, h)
+		if reason, done, err = e.recheck(ctx, t); err != nil || reason != "" {
+			e.unlock(ctx, s, h)
 		}
 	}
 	switch {
@@ -76,21 +85,22 @@ func (e *Executor) Lock(ctx context.Context, s *environment.Scope, t *Task, dest
 }
 
 // lockOrLease acquires the lease or the local lock. waited reports that the state must be read again.
-func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool) (h *Lock, waited bool, err error) {
+func (e *Executor) lockOrLease(ctx context.Context, t Task) (h *lock, waited bool, err error) {
+	s := t.view.Scope
 	if s.Leases == nil {
 		f, waited, err := locallock.Acquire(ctx, e.LockDir, locallock.Name(e.Root, s.Environment, t.Unit.Name),
 			func() {
 				e.Emit(report.Notef("LOCKED", "%s: waiting for another local run in this clone, or for a tool that outlived a killed run",
 					t.Unit.Name))
 			})
-		return &Lock{file: f}, waited, err
+		return &lock{file: f}, waited, err
 	}
-	h = &Lock{}
+	h = &lock{}
 	var attempt *gitstate.Extra
 	if t.journal != nil && !t.MayRestamp() {
 		h.journal, attempt = t.journal, t.journal.StartEarly()
 	}
-	l, err := e.acquireLease(ctx, s, t, destroy, attempt)
+	l, err := e.acquireLease(ctx, t, attempt)
 	var held *lease.HeldError
 	if err != nil {
 		if !errors.As(err, &held) { // the push may have succeeded anyway
@@ -98,12 +108,12 @@ func (e *Executor) lockOrLease(ctx context.Context, s *environment.Scope, t *Tas
 		}
 		return nil, false, err
 	}
-	t.lease, h.lease, h.release = l.Token, l, s.Leases.Releasing(l)
+	h.lease, h.release = l, s.Leases.Releasing(l)
 	return h, true, nil
 }
 
-// Unlock releases a Unit.
-func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
+// unlock releases a Unit.
+func (e *Executor) unlock(ctx context.Context, s *environment.Scope, h *lock) {
 	if h.journal != nil {
 		e.withdrawAttempt(ctx, h)
 	}
@@ -114,7 +124,7 @@ func (e *Executor) Unlock(ctx context.Context, s *environment.Scope, h *Lock) {
 }
 
 // withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
-func (e *Executor) withdrawAttempt(ctx context.Context, h *Lock) {
+func (e *Executor) withdrawAttempt(ctx context.Context, h *lock) {
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
 	if err := h.journal.Withdraw(ctx, h.release); err != nil {
@@ -124,23 +134,19 @@ func (e *Executor) withdrawAttempt(ctx context.Context, h *Lock) {
 }
 
 // acquireLease takes the Unit's lease at the task's desired revision. attempt may be nil.
-func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Task, destroy bool,
-	attempt *gitstate.Extra) (*resource.EffectLease, error) {
-	desired, err := e.store.SourceSnapshot(ctx, t.DesiredRevision)
-	if err != nil {
-		return nil, err
-	}
+func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.Extra) (*resource.EffectLease, error) {
+	desired := t.view.Desired
 	snapshot, err := lease.SnapshotOf(desired, t.Unit.Name)
 	if err != nil {
 		return nil, err
 	}
 	var receipt *resource.Receipt
-	if t.Receipt != nil {
-		receipt = t.Receipt.Receipt
+	if t.receipt != nil {
+		receipt = t.receipt.Receipt
 	}
-	return s.Leases.Acquire(ctx, lease.Claim{
-		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.DesiredRevision, Snapshot: snapshot,
-		Resume: destroy && t.Evidence != nil, Extra: attempt,
+	return t.view.Leases.Acquire(ctx, lease.Claim{
+		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.revision(), Snapshot: snapshot,
+		Resume: t.evidence != nil, Extra: attempt,
 		Ended: func(held *resource.EffectLease) (bool, error) {
 			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
 			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Leases.Replaceable(ctx, held) {
@@ -157,7 +163,8 @@ func (e *Executor) acquireLease(ctx context.Context, s *environment.Scope, t *Ta
 }
 
 // recheck reads the branches again. A reason means that the driver must not start; done, that another run deployed the Unit.
-func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, destroy bool) (reason string, done bool, err error) {
+func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done bool, err error) {
+	s, destroy := t.view.Scope, t.tearsDown()
 	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
 	if err != nil {
 		return "", false, err
@@ -167,7 +174,7 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 		return fmt.Sprintf("its desired document changed on %s before its driver started; the next run works on the new one",
 			s.Refs.Desired), false, nil
 	}
-	if destroy && d.Revision() != t.DesiredRevision {
+	if destroy && d.Revision() != t.revision() {
 		state, err := e.Environments.LoadDesired(s, d)
 		if err != nil {
 			return "", false, err
@@ -186,7 +193,7 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 	if o == nil || t.Reapply {
 		return "", false, nil
 	}
-	if done, err := journal.Deployed(o, t.Unit, t.Generations); err != nil || !done {
+	if done, err := journal.Deployed(o, t.Unit, t.inputs.generations); err != nil || !done {
 		return "", false, err
 	}
 	return journal.DeployedElsewhere, true, nil
@@ -194,7 +201,8 @@ func (e *Executor) recheck(ctx context.Context, s *environment.Scope, t Task, de
 
 // unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
 // result explains the recovery (docs/spec/d-reconcile.md, section 6.6).
-func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Lock, t Task, effect error, result *report.UnitResult) {
+func (e *Executor) unlockAfter(ctx context.Context, h *lock, t Task, effect error, result *report.UnitResult) {
+	s := t.view.Scope
 	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
 		result.Err += "\n" + e.Masker.String(e.Holds.Add(ctx, s, h.lease, t.Unit, left))
 		locallock.Release(h.file)
@@ -205,7 +213,7 @@ func (e *Executor) unlockAfter(ctx context.Context, s *environment.Scope, h *Loc
 		locallock.Release(h.file)
 		return
 	}
-	e.Unlock(ctx, s, h)
+	e.unlock(ctx, s, h)
 }
 
 // releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -37,15 +38,15 @@ type outputReading struct {
 }
 
 // outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
-func (w *Session) outputsFor(t Task, log io.Writer) secrets.OutputFunc {
+func (w *Session) outputsFor(t Task, log io.Writer, warn func(string)) secrets.OutputFunc {
 	r := outputReading{session: w, environment: w.scope.Environment, log: log,
 		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
 		output, err := r.read(ctx, source)
-		output.Unknown = slices.Contains(t.ChangingOutputs, source)
-		if t.warn != nil && errors.Is(err, errNoOutput) {
+		output.Unknown = slices.Contains(t.preview().ChangingOutputs, source)
+		if t.action == report.Plan && errors.Is(err, errNoOutput) {
 			if !output.Unknown {
-				t.warn("Planned with an unknown value. The apply will fail if this is still so: " + err.Error())
+				warn("Planned with an unknown value. The apply will fail if this is still so: " + err.Error())
 			}
 			return secrets.Output{Unknown: true}, nil
 		}

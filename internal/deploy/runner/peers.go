@@ -15,12 +15,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Candidate is the unpublished state against which a plan runs.
-type Candidate struct {
-	State    *observed.State
-	Observed *gitstate.Snapshot
-}
-
 // Compare shows how a Unit's payload would change, without running a tool or contacting its infrastructure.
 func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	comparer, ok := w.executor.Drivers[t.Unit.Kind].(driver.Materializer)
@@ -28,18 +22,18 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 		return driver.Plan{}, driver.ErrUnsupported
 	}
 	u := driver.Unit{Environment: w.scope.Environment, QualifiedName: t.Unit.Name, Kind: t.Unit.Kind, Spec: t.Unit.Spec, Log: io.Discard}
-	if err := w.attachPayload(ctx, t, &u); err != nil {
+	if err := w.attachPayload(t, &u); err != nil {
 		return driver.Plan{}, err
 	}
 	return comparer.Compare(ctx, u)
 }
 
 // attachPayload gives a driver the Unit's history, the records of what other Units own, and its rendered files if it has any.
-func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) error {
-	u.RolledBack = t.RolledBack
-	if t.Receipt != nil {
+func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
+	u.RolledBack = t.preview().RolledBack
+	if t.receipt != nil {
 		u.PreviousSpec = func(ctx context.Context) *document.Node {
-			if previous := w.executor.Environments.UnitAt(ctx, t.Receipt.DesiredRevision, t.Unit.Name); previous != nil {
+			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.Unit.Name); previous != nil {
 				return previous.Spec
 			}
 			return nil
@@ -49,43 +43,41 @@ func (w *Session) attachPayload(ctx context.Context, t Task, u *driver.Unit) err
 	if t.Unit.Spec.Get("materialization").IsNull() {
 		return nil
 	}
-	if u.Payload, u.Published = t.Payload, t.Published; u.Payload != nil {
-		return nil
-	}
-	current, err := w.currentState(ctx, t) // the task of a teardown has no payload; a marked Unit's cannot change
-	if err != nil {
+	if u.Payload, err = t.view.State.Payload(t.Unit.Name); err != nil || t.preview().Published == nil {
 		return err
 	}
-	u.Payload, err = current.State.Payload(t.Unit.Name)
+	if u.Published, err = t.Preview.Published.Payload(t.Unit.Name); u.Published == nil {
+		u.Published = map[string][]byte{}
+	}
 	return err
 }
 
-// currentState returns a plan's candidate, or else the heads of the branches.
-func (w *Session) currentState(ctx context.Context, t Task) (*Candidate, error) {
-	if t.Candidate != nil {
-		return t.Candidate, nil
+// currentState returns a plan's candidate, or else the heads of the desired and the observed branch.
+func (w *Session) currentState(ctx context.Context, t Task) (*observed.State, *gitstate.Snapshot, error) {
+	if t.Preview != nil {
+		return t.view.State, t.view.Observed, nil
 	}
 	refs := w.scope.Refs
 	heads, err := w.executor.store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if heads[refs.Desired] == nil {
-		return nil, fmt.Errorf("read the other Units: the branch %s does not exist", refs.Desired)
+		return nil, nil, fmt.Errorf("read the other Units: the branch %s does not exist", refs.Desired)
 	}
 	state, err := w.executor.Environments.LoadDesired(w.scope, heads[refs.Desired])
-	return &Candidate{State: state, Observed: cmp.Or(heads[refs.Observed], gitstate.EmptySnapshot())}, err
+	return state, cmp.Or(heads[refs.Observed], gitstate.EmptySnapshot()), err
 }
 
 // ownership implements driver.Unit.Ownership.
 func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, err error) {
-	current, err := w.currentState(ctx, t)
+	state, records, err := w.currentState(ctx, t)
 	if err != nil {
 		return o, err
 	}
-	state, self := current.State, t.Unit
+	self := t.Unit
 	o.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
-	if o.Inventory, err = w.inventories.Read(current.Observed, self); err != nil {
+	if o.Inventory, err = w.inventories.Read(records, self); err != nil {
 		return o, err
 	}
 	for _, name := range state.Names() {
@@ -95,7 +87,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 		}
 		o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
 			Payload: func() (map[string][]byte, error) { return state.Payload(name) }})
-		inventory, err := w.inventories.Read(current.Observed, u)
+		inventory, err := w.inventories.Read(records, u)
 		if err != nil {
 			return o, err
 		}
@@ -109,7 +101,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 			}
 		}
 	}
-	if t.Candidate != nil {
+	if t.Preview != nil {
 		o.Pending = slices.DeleteFunc(self.Producers(), func(name string) bool {
 			status, err := state.Status(name)
 			return err == nil && status.Condition == observed.Clean

@@ -9,11 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Plan previews Apply.
-func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
+// plan previews apply.
+func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
-	result := w.reportCall(ctx, t, report.Plan, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
-		u.Upstream = t.Upstream
+	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+		u.Upstream = t.preview().Upstream
 		if plan, err = d.Plan(ctx, u); err == nil {
 			if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
 				plan.Outputs = nil
@@ -28,12 +28,11 @@ func (w *Session) Plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
 	}
-	w.executor.Emit(report.UnitFinished{Result: result})
 	return result, plan
 }
 
-// PlanTeardown previews Destroy, including its retry with the fallback source. A driver that cannot preview it is not a failure.
-func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
+// planTeardown previews tearDown, including its retry with the fallback source. A driver that cannot preview it is not a failure.
+func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		planner, ok := d.(driver.DestroyPlanner)
 		if !ok {
@@ -45,15 +44,14 @@ func (w *Session) PlanTeardown(ctx context.Context, t Task) report.UnitResult {
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
-	result := w.reportCall(ctx, t, report.Plan, call)
+	result := w.reportCall(ctx, t, call)
 	if result.Outcome == report.Failed {
 		if again, ok := w.withFallback(ctx, t, &result, nil); ok {
-			result = w.reportCall(ctx, again, report.Plan, call)
+			result = w.reportCall(ctx, again, call)
 		}
 	}
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
 	}
-	w.executor.Emit(report.UnitFinished{Result: result})
 	return result
 }

@@ -23,11 +23,11 @@ const (
 
 // MayRestamp reports whether the task's last result may stand for its new document.
 func (t Task) MayRestamp() bool {
-	return (t.Equal == PlanEqual || t.Equal == CarryEqual) && t.Receipt != nil && !t.resumes()
+	return (t.Equal == PlanEqual || t.Equal == CarryEqual) && t.receipt != nil && !t.resumes()
 }
 
 // restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
-func (w *Session) restamp(ctx context.Context, t Task, held *Lock) (result report.UnitResult, ok bool) {
+func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result report.UnitResult, ok bool) {
 	if !t.MayRestamp() {
 		return result, false
 	}
@@ -36,15 +36,17 @@ func (w *Session) restamp(ctx context.Context, t Task, held *Lock) (result repor
 		Outcome: report.Unchanged, Restamped: true,
 		Reason: "same values as before; its result stands"}
 	if t.Equal == PlanEqual {
-		planned, plan := w.Plan(ctx, t)
-		if planned.Outcome != report.Planned || plan.Changes.Any() || !outputsUnchanged(plan.Outputs, t.Receipt.Result.Get("outputs")) {
+		check := t
+		check.action = report.Plan
+		planned := w.Run(ctx, check)
+		if planned.Outcome != report.Planned || planned.Plan.Changes.Any() || !outputsUnchanged(planned.Plan.Outputs, t.receipt.Result.Get("outputs")) {
 			return result, false
 		}
 		result.Duration = planned.Duration
 	}
 	t.driverEnded()
 	e := w.executor
-	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.Receipt.Result})
+	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result}, "")
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has made the last result doubtful
 	}

@@ -24,16 +24,16 @@ func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 func (w *Session) Policy() review.Policy { return w.policy }
 
 // reviewed subjects a driver call to the review policy.
-func (w *Session) reviewed(t Task, action report.Action, call driverCall) driverCall {
+func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
-	if action == report.Verify || !policy.Active() && !t.Repair && !t.Preserve {
+	if t.action == report.Verify || !policy.Active() && !t.Repair && !t.Preserve {
 		return call
 	}
 	return func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, err error) {
 		if policy.Mode != review.Off {
-			u.Unknown = t.Unknown
+			u.Unknown = t.preview().Unknown
 		}
-		r := &unitReview{session: w, task: t, unit: u, preview: action == report.Plan}
+		r := &unitReview{session: w, task: t, unit: u, preview: t.action == report.Plan}
 		if d.Capabilities().ProposesChanges {
 			u.Reviewer = r
 		} else {
@@ -56,7 +56,7 @@ func (w *Session) reviewed(t Task, action report.Action, call driverCall) driver
 }
 
 func (t Task) subject() review.Subject {
-	return review.Subject{Unit: t.Unit, Receipt: t.Receipt, DesiredRevision: t.DesiredRevision, SourceRevision: t.SourceRevision,
+	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
 		Repair: t.Repair, Preserve: t.Preserve}
 }
 
@@ -79,7 +79,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	r.proposal = p
 	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
 	// Without a policy, the exemption lasts as long as the hold. A rollback neither repairs drift nor deletes Units.
-	subject.Rollback = (r.task.Restoring || r.task.RolledBack && !policy.Declared) &&
+	subject.Rollback = (r.task.restores() || r.task.preview().RolledBack && !policy.Declared) &&
 		!subject.Repair && !subject.Preserve && r.unit.DeletionGeneration == 0
 	switch {
 	case r.preview: // the driver finishes its plan, which is shown beside a failed check

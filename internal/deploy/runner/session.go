@@ -56,3 +56,30 @@ func (e *Executor) NewSession(ctx context.Context, s *environment.Scope, claims 
 	})
 	return w, nil
 }
+
+// A Result is the outcome of a task.
+type Result struct {
+	report.UnitResult
+	// Plan is set by the plan of a Unit that is not marked for deletion.
+	Plan driver.Plan
+}
+
+// Run runs a task and reports its result.
+func (w *Session) Run(ctx context.Context, t Task) (r Result) {
+	switch {
+	case t.action == report.Apply:
+		r.UnitResult = w.apply(ctx, t)
+	case t.action == report.Destroy:
+		r.UnitResult = w.tearDown(ctx, t)
+	case t.action == report.Verify:
+		r.UnitResult = w.verify(ctx, t)
+	case t.Unit.Metadata.Deletion != nil:
+		r.UnitResult = w.planTeardown(ctx, t)
+	default:
+		r.UnitResult, r.Plan = w.plan(ctx, t)
+	}
+	if !r.Restamped { // those are reported together
+		w.executor.Emit(report.UnitFinished{Result: r.UnitResult})
+	}
+	return r
+}

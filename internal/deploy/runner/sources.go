@@ -17,14 +17,12 @@ func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, 
 
 // sourceWarnings returns checkout.Call.Warn for a task. A teardown destroys everything anyway, and the source of a payload
 // was checked when it was rendered.
-func (w *Session) sourceWarnings(t Task) func(string) {
-	if t.previous || t.Unit.Metadata.Deletion != nil || w.executor.Drivers.Materializer(t.Unit.Kind) != nil {
+func (w *Session) sourceWarnings(t Task, warn func(string)) func(string) {
+	if warn == nil || t.Unit.Metadata.Deletion != nil || w.executor.Drivers.Materializer(t.Unit.Kind) != nil {
 		return nil
 	}
 	return func(message string) {
 		w.executor.Emit(report.Problem{Severity: report.Warning, Unit: t.Unit.Name, Message: message})
-		if t.sourceWarning != nil {
-			t.sourceWarning(message)
-		}
+		warn(message)
 	}
 }

@@ -1,97 +1,162 @@
 package runner
 
 import (
+	"context"
+	"fmt"
 	"maps"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// Task is one driver call on one desired Unit.
+// The actions that only this package knows, besides those of package report.
+const (
+	// Exec is for Session.RunTool.
+	Exec report.Action = "EXEC"
+	// Finalize is for Executor.FinalizeByHand.
+	Finalize report.Action = "FINALIZE"
+)
+
+// A Task is one action on one desired Unit. NewTask reads the facts from a view; the caller adds the options of its run.
 type Task struct {
-	Unit *observed.Unit
-	// DesiredRevision is the commit of the desired ref that holds the Unit.
-	DesiredRevision string
-	Receipt         *observed.Receipt // the last one, nil for none
-	ReportDir       string
-	Reason          string
-	Reapply         bool   // run although the Receipt is current
-	Rebuild         bool   // build again although the result exists
-	Accept          bool   // a result that differs from the recorded one takes its place
-	Contended       bool   // other runs work on the same Units: look before the lease is asked for
-	lease           string // token of the effect lease that is held, "" without
-	// Generations are the current output generations of the Unit's producers. Apply records them.
-	Generations resource.Generations
+	Unit      *observed.Unit
+	Reason    string
+	ReportDir string
+	Reapply   bool // run although the Receipt is current
+	Rebuild   bool // build again although the result exists
+	Accept    bool // a result that differs from the recorded one takes its place
 	// Replace lists the addresses of resources to replace.
 	Replace []string
-	// Redeploy and Clean are passed to driver.Unit.
-	Redeploy, Clean bool
 	// Equal is set if the document differs from the Receipt's only in resolvedInputs.
 	Equal EqualInputs
-	// Fallback is the Unit with the fallback source of a teardown, or nil.
-	Fallback *observed.Unit
-	// Ended, if set, is called after the driver has returned and before its result is published.
-	Ended func()
-	// Recorded holds the Artifacts of the last Receipt, if that is for this document.
-	Recorded map[string]*document.Node
-	// Payload and Published are passed to driver.Unit.
-	Payload, Published map[string][]byte
-	// RolledBack is set while a hold freezes the Unit, and Restoring if this task deploys that rollback.
-	RolledBack, Restoring bool
-	// Candidate is the state that a plan previews; nil means the published state.
-	Candidate *Candidate
-	// Declarations are the Units of the documents that the run applies, if any.
-	Declarations []desired.Declaration
-	// Earlier holds the Artifacts of the last Receipt, for any document.
-	Earlier map[string]*document.Node
-	// Images lists the images that the document pins.
-	Images []observed.ImagePin
-	// Evidence is set if the teardown has already finished.
-	Evidence *resource.TeardownEvidence
-	// Observed is the head of the observed branch when the task was made. Apply needs it.
-	Observed *gitstate.Snapshot
-	// Unknown lists the places in the spec of a planned Unit that hold placeholders.
-	Unknown []string
-	// Upstream is passed to driver.Unit.
-	Upstream driver.Upstream
-	// ChangingOutputs are the fromOutput sources that a plan treats as unknown.
-	ChangingOutputs []resource.OutputSource
-	// SourceRevision is the commit that the run deploys, "" if it applies no documents.
-	SourceRevision string
 	// Repair marks a drift repair, which needs no reviewed plan, but may not destroy or replace.
 	Repair bool
 	// Preserve forbids destroying and replacing as Repair does, without the exemption from review.
 	Preserve bool
-	// approval is the code of the manual approval that let the driver run.
-	approval string
-	// warn is set in a plan, which warns about a missing output instead of failing.
-	warn func(message string)
-	// sourceWarning, if set, collects the warnings about the Unit's checkout for its result.
-	sourceWarning func(message string)
-	// previous marks a call with the Unit of the last Receipt.
-	previous bool
+	// Contended is set if other runs work on the same Units. The branches are then read before the lease is requested.
+	Contended bool
+	// Fallback is the Unit with the fallback source of a teardown, or nil.
+	Fallback *observed.Unit
+	// SourceRevision and Declarations are the commit and the Units of the documents that the run applies, if any.
+	SourceRevision string
+	Declarations   []desired.Declaration
+	// Preview is set if the view holds a state that is not published.
+	Preview *Preview
+
+	action report.Action
+	// view is a copy, because its owner refreshes it while the task runs.
+	view    environment.View
+	receipt *observed.Receipt // the last one, nil for none
+	inputs  inputs
+	// evidence is set if the teardown has already finished.
+	evidence *resource.TeardownEvidence
 	// journal is set while the task may change the Unit.
 	journal *journal.Journal
+	// ended, if set, is called after the driver has returned and before its result is published.
+	ended func()
 }
 
+// A Preview describes the candidate that a plan runs against.
+type Preview struct {
+	// Published is the state that the candidate would replace. It may be nil.
+	Published *observed.State
+	// RolledBack is set if a hold would freeze the Unit.
+	RolledBack bool
+	// Unknown lists the places in the spec that hold placeholders.
+	Unknown []string
+	// Upstream is passed to driver.Unit.
+	Upstream driver.Upstream
+	// ChangingOutputs are the fromOutput sources that the plan treats as unknown.
+	ChangingOutputs []resource.OutputSource
+}
+
+// inputs are the facts that depend on other Units. They are read before the task starts, because a state gains the producers of
+// other environments later.
+type inputs struct {
+	// generations are the current output generations of the producers.
+	generations resource.Generations
+	// images are the images that the document pins.
+	images []observed.ImagePin
+	// clean is set if the Unit has no pending work, and restoring if its pending work is a rollback.
+	clean, restoring bool
+}
+
+// NewTask returns the task for a Unit of a view, and registers the recorded secrets that its driver may print.
+func (e *Executor) NewTask(ctx context.Context, view *environment.View, action report.Action, name string) (t Task, err error) {
+	t = Task{Unit: view.State.Unit(name), action: action, view: *view}
+	if t.tearsDown() {
+		if t.evidence, err = teardown.Evidence(view.Observed, t.Unit); err != nil {
+			return t, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
+		}
+	}
+	if action == Finalize { // it must work despite an unreadable Receipt
+		return t, nil
+	}
+	e.Secrets.RedactRecorded(ctx, view.State, name)
+	if t.receipt, err = view.State.Receipt(name); err != nil {
+		return t, err
+	}
+	if (action == report.Apply || action == report.Plan) && t.Unit.Metadata.Deletion == nil {
+		t.inputs, err = readInputs(ctx, view, action, t.Unit)
+	}
+	return t, err
+}
+
+func readInputs(ctx context.Context, view *environment.View, action report.Action, u *observed.Unit) (inputs, error) {
+	generations, err := view.State.InputGenerations(u)
+	if err != nil {
+		return inputs{}, err
+	}
+	status, err := view.State.Status(u.Name)
+	if err != nil {
+		return inputs{}, err
+	}
+	in := inputs{generations: generations, images: observed.ArtifactsOf(view.State).ImagePins(u.Name), clean: status.Condition == observed.Clean}
+	if action == report.Apply {
+		in.restoring, err = view.Restoring(ctx, u.Name)
+	}
+	return in, err
+}
+
+// Receipt returns the Unit's last Receipt, or nil.
+func (t Task) Receipt() *observed.Receipt { return t.receipt }
+
+// TornDown reports whether the teardown has finished, so that only the tombstone is missing.
+func (t Task) TornDown() bool { return t.evidence != nil }
+
+func (t Task) revision() string { return t.view.Desired.Revision() }
+func (t Task) tearsDown() bool  { return t.action == report.Destroy || t.action == Finalize }
+
+// preview returns the Preview, or the equivalent for a published state.
+func (t Task) preview() Preview {
+	if t.Preview != nil {
+		return *t.Preview
+	}
+	return Preview{RolledBack: t.view.RolledBack(t.Unit.Name)}
+}
+
+// restores reports whether the task deploys a rollback, and nothing else.
+func (t Task) restores() bool { return t.inputs.restoring && !t.Rebuild && len(t.Replace) == 0 }
+
 func (t Task) driverEnded() {
-	if t.Ended != nil {
-		t.Ended()
+	if t.ended != nil {
+		t.ended()
 	}
 }
 
 // resumes reports whether the last successful run deferred work, or saw other unrecorded outputs than this one will.
 func (t Task) resumes() bool {
-	return t.Receipt != nil && !journal.Complete(t.Receipt.Deployment, t.Generations)
+	return t.receipt != nil && !journal.Complete(t.receipt.Deployment, t.inputs.generations)
 }
 
 // inputsChanged reports whether the document or a producer's outputs differ from those of the last successful run, or will.
 func (t Task) inputsChanged() bool {
-	return t.Receipt == nil || t.Receipt.UnitBlob != t.Unit.Blob || len(t.ChangingOutputs) > 0 ||
-		!maps.Equal(t.Receipt.Deployment.InputGenerations, t.Generations)
+	return t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob || len(t.preview().ChangingOutputs) > 0 ||
+		!maps.Equal(t.receipt.Deployment.InputGenerations, t.inputs.generations)
 }

@@ -18,35 +18,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// Destroy deletes a marked Unit that has no dependents (docs/spec/d-reconcile.md, section 7.3). It runs the driver, publishes the
+// tearDown deletes a marked Unit that has no dependents (docs/spec/d-reconcile.md, section 7.3). It runs the driver, publishes the
 // teardown evidence and replaces the Unit with a tombstone. An interrupted deletion resumes after its last step.
-func (w *Session) Destroy(ctx context.Context, t Task) report.UnitResult {
-	e := w.executor
-	result := e.tearDownAndFinalize(ctx, w, t)
-	e.Emit(report.UnitFinished{Result: result})
-	return result
-}
-
-func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) report.UnitResult {
-	s := w.scope
+func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
+	e, s := w.executor, w.scope
 	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Wait, Outcome: report.Waiting,
 		Producers: t.Unit.Producers()}
 	if err := errors.Join(s.RequireLiveDesired(), t.Unit.CheckMark()); err != nil {
 		result.Outcome, result.Err = report.Failed, err.Error()
 		return result
 	}
-	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.Evidence == nil {
+	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.evidence == nil {
 		result.Reason = e.noTeardown(t)
 		return result
 	}
-	held, refused, ok := e.Lock(ctx, s, &t, true)
+	held, refused, ok := e.lock(ctx, t)
 	if !ok {
 		return refused
 	}
 	var details *document.Node
 	var effect error
 	t.journal = w.newJournal(t, resource.AttemptTeardown)
-	if t.Evidence == nil {
+	if t.evidence == nil {
 		ctx := driver.WithHeld(ctx, held.file)
 		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
 			if !errors.Is(effect, driver.ErrUnsupported) && !errors.Is(effect, driver.ErrPostponed) {
@@ -64,26 +57,26 @@ func (e *Executor) tearDownAndFinalize(ctx context.Context, w *Session, t Task) 
 			if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
 				result.Err += "\n" + e.teardownRemedies(s, t)
 			}
-			e.unlockAfter(ctx, s, held, t, effect, &result)
+			e.unlockAfter(ctx, held, t, effect, &result)
 			return result
 		}
 	}
 	t.driverEnded()
 	free, cancel := pause.AfterEffect(ctx)
 	defer cancel()
-	if err := e.FinishTeardown(free, s, t, e.withApproval(details, result.Approval)); err != nil {
+	if err := e.finishTeardown(free, t, e.withApproval(details, result.Approval)); err != nil {
 		result.Outcome = report.Failed
 		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
 	} else {
 		result.State, result.Outcome, result.Reason = "", report.Destroyed, "deleted"
 	}
-	e.unlockAfter(ctx, s, held, t, nil, &result)
+	e.unlockAfter(ctx, held, t, nil, &result)
 	return result
 }
 
 // destroy runs the driver's teardown.
 func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult, details *document.Node, failure error) {
-	result = w.reportCall(ctx, t, report.Destroy, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
+	result = w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		destroyer, ok := d.(driver.Destroyer)
 		if !ok {
 			return callReport{}, driver.ErrUnsupported
@@ -100,14 +93,24 @@ func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult
 	return result, details, failure
 }
 
-// FinishTeardown publishes the evidence, if it is not there yet, and the tombstone.
-func (e *Executor) FinishTeardown(ctx context.Context, s *environment.Scope, t Task, details *document.Node) error {
-	evidence := t.Evidence
+// FinalizeByHand finishes the deletion of a Unit that an operator tore down manually.
+func (e *Executor) FinalizeByHand(ctx context.Context, t Task) error {
+	held, refused, ok := e.lock(ctx, t)
+	if !ok {
+		return fmt.Errorf("Unit %s: %s%s", t.Unit.Name, refused.Reason, refused.Err)
+	}
+	defer e.unlock(ctx, t.view.Scope, held)
+	return e.finishTeardown(ctx, t, document.NewMap(document.NewField("tornDownByHand", document.NewBool(true))))
+}
+
+// finishTeardown publishes the evidence, if it is not there yet, and the tombstone.
+func (e *Executor) finishTeardown(ctx context.Context, t Task, details *document.Node) error {
+	s, evidence := t.view.Scope, t.evidence
 	if evidence == nil {
 		evidence = &resource.TeardownEvidence{
 			Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name, UID: t.Unit.Metadata.UID,
 			DeletionGeneration: t.Unit.Metadata.Deletion.Generation,
-			DesiredRevision:    t.DesiredRevision, EffectLeaseRef: s.LeaseRef(), Details: details,
+			DesiredRevision:    t.revision(), EffectLeaseRef: s.LeaseRef(), Details: details,
 		}
 	}
 	if err := e.RecordTeardown(ctx, s, evidence); err != nil {

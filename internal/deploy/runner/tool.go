@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // RunTool runs an operator's command under the Unit's lease and returns its exit code. It publishes no Receipt, and the
@@ -19,16 +18,16 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 		return 0, fmt.Errorf("exec does not support Unit %s of kind %s", t.Unit.Name, t.Unit.Kind)
 	}
 	t.Reapply = true // a current Receipt is no reason to skip the command
-	held, result, ok := e.Lock(ctx, w.scope, &t, false)
+	held, result, ok := e.lock(ctx, t)
 	if !ok {
 		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, cmp.Or(result.Err, result.Reason))
 	}
-	err = w.callDriver(driver.WithHeld(ctx, held.file), t, report.Plan,
+	err = w.callDriver(driver.WithHeld(ctx, held.file), t, func(string) {},
 		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
 			code, err = tool.RunTool(ctx, u, in)
 			return err
 		})
-	e.unlockAfter(ctx, w.scope, held, t, err, &result)
+	e.unlockAfter(ctx, held, t, err, &result)
 	if result.Err != "" { // the Unit stays locked, and this says how to recover it
 		err = errors.Join(err, errors.New(result.Err))
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Verify asks the driver whether the live infrastructure matches the Unit.
-func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
+// verify asks the driver whether the live infrastructure matches the Unit.
+func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 	var drift driver.Drift
-	result := w.reportCall(ctx, t, report.Verify, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		verifier, ok := d.(driver.Verifier)
 		if !ok {
 			return callReport{}, fmt.Errorf("verify: %w", driver.ErrUnsupported)
@@ -23,7 +23,7 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 		drift, err = verifier.Verify(ctx, u)
 		return callReport{changes: drift.Changes, text: drift.Text, warnings: drift.Warnings}, err
 	})
-	changed, text := changedOutputs(t.Receipt, drift.Outputs)
+	changed, text := changedOutputs(t.receipt, drift.Outputs)
 	switch {
 	case result.Outcome != "":
 	case len(changed) > 0 && !drift.Drifted:
@@ -37,7 +37,6 @@ func (w *Session) Verify(ctx context.Context, t Task) report.UnitResult {
 	default: // reads are not drift
 		result.Outcome, result.Changes, result.PlanText = report.Verified, driver.Changes{}, ""
 	}
-	w.executor.Emit(report.UnitFinished{Result: result})
 	return result
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -18,7 +19,7 @@ var errPostponed = errors.New("confirmation is postponed until no driver is runn
 // while drivers write to the terminal.
 type confirmation struct {
 	*operation.Confirmation
-	workers *pool
+	workers *runner.Pool
 	// postponed is set while a publication waits for the pool to become idle.
 	postponed bool
 }
@@ -27,7 +28,7 @@ func (c *confirmation) covers(acts ...report.PlannedAction) bool { return len(c.
 
 // try asks for the actions if that is possible now, and reports whether all are confirmed.
 func (c *confirmation) try(ctx context.Context, acts ...report.PlannedAction) (bool, error) {
-	if c.Interactive() && !c.workers.idle() {
+	if c.Interactive() && !c.workers.Idle() {
 		return c.covers(acts...), nil
 	}
 	err := c.Ask(ctx, acts...)

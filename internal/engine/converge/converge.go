@@ -80,8 +80,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment})
-	workers := newPool(svc.Drivers.MaxParallel)
-	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment), workers: workers}
+	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment)}
 	src := &source{apply: svc.Apply, gate: svc.Gate, request: r, confirm: confirm}
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err
@@ -90,7 +89,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	svc.Report.Refs(view)
 	run := operation.NewRun("converge", view)
 
-	l := &loop{svc: svc, request: src.request, view: view, source: src, workers: workers, confirm: confirm, ledger: newLedger(view)}
+	l := &loop{svc: svc, request: src.request, view: view, source: src, confirm: confirm, ledger: newLedger(view)}
 	l.ledger.repairs = repairs{drifted: r.Drifted, before: view.State, started: map[string]bool{}}
 	err = l.converge(ctx)
 	older, stale := errors.AsType[*builder.OlderError](err)

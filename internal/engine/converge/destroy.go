@@ -15,11 +15,11 @@ import (
 // startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never overlap in one
 // run: the old and the new Unit may manage the same resource under two names, and only the tool could tell.
 func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool, err error) {
-	if l.workers.pending > l.ledger.destroying {
+	if l.workers.Pending() > l.ledger.destroying {
 		return len(due) > 0, nil
 	}
 	for _, name := range due {
-		if l.workers.full() {
+		if l.workers.Full() {
 			break
 		}
 		if l.ledger.tried(name) {
@@ -37,16 +37,13 @@ func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 	if confirmed, err := l.confirm.try(ctx, act); !confirmed {
 		return err
 	}
-	t, err := l.newTask(ctx, u.Name, act.Reason)
+	t, err := l.newTask(ctx, report.Destroy, u.Name, act.Reason)
 	if err != nil {
 		return err
 	}
-	if t.Evidence, err = teardown.Evidence(l.view.Observed, u); err != nil {
-		return fmt.Errorf("read %s: %w", l.view.Refs.Observed, err)
-	}
 	t.Fallback = l.source.fallback(u)
 	l.ledger.begin(u)
-	l.workers.start(ctx, t, l.session.Destroy)
+	l.workers.Start(ctx, t)
 	return nil
 }
 

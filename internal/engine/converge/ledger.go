@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -66,9 +67,9 @@ func (l *ledger) begin(u *observed.Unit) {
 }
 
 // settle records the results of tasks.
-func (l *ledger) settle(finished []completion) {
+func (l *ledger) settle(finished []runner.Result) {
 	for _, c := range finished {
-		name, result, r := c.unit, c.result, l.records[c.unit]
+		name, result, r := c.Unit, c.UnitResult, l.records[c.Unit]
 		l.tracker.Touch(name)
 		r.running, r.result = false, result
 		if r.destroys {

@@ -17,7 +17,7 @@ type loop struct {
 	request Request
 	view    *environment.View
 	source  *source
-	workers *pool
+	workers *runner.Pool
 	confirm *confirmation
 	ledger  *ledger
 
@@ -34,7 +34,7 @@ func (l *loop) run(ctx context.Context) error {
 			return err
 		}
 		switch {
-		case l.workers.idle() && !l.confirm.postponed:
+		case l.workers.Idle() && !l.confirm.postponed:
 			name := l.ledger.resumable()
 			if name == "" {
 				return l.source.propose(ctx)
@@ -42,14 +42,14 @@ func (l *loop) run(ctx context.Context) error {
 			if err := l.startApply(ctx, name, "resuming deferred work"); err != nil {
 				return err
 			}
-		case l.workers.idle() || l.refreshDue():
+		case l.workers.Idle() || l.refreshDue():
 			if err := l.refresh(ctx); err != nil {
 				return err
 			}
 		default:
 			// While all workers are busy nothing waits for Receipts, so they may be batched.
-			l.batchReceipts(l.workers.saturated() && !l.lockstep())
-			l.workers.wait()
+			l.batchReceipts(l.workers.Saturated() && !l.lockstep())
+			l.workers.Wait()
 		}
 	}
 }
@@ -59,6 +59,8 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if l.session, err = l.svc.Drivers.OpenSession(ctx, l.view.Scope); err != nil {
 		return err
 	}
+	l.workers = l.session.NewPool()
+	l.confirm.workers = l.workers
 	if err := l.source.chooseMode(ctx); err != nil {
 		return err
 	}
@@ -114,13 +116,13 @@ func (l *loop) lockstep() bool { return l.request.MaxSteps > 0 || l.ledger.conte
 // refreshDue reports whether to take in finished tasks now. A refresh costs a publication, so it is throttled while there is
 // other work.
 func (l *loop) refreshDue() bool {
-	return l.workers.hasResults() && (!l.workers.saturated() || l.lockstep() || l.throttle.Due())
+	return l.workers.HasResults() && (!l.workers.Saturated() || l.lockstep() || l.throttle.Due())
 }
 
 // refresh takes in finished tasks, reads the branches again and publishes the documents that no longer wait.
 func (l *loop) refresh(ctx context.Context) error {
 	defer l.throttle.Done(time.Now())
-	l.ledger.settle(l.workers.collect())
+	l.ledger.settle(l.workers.Collect())
 	l.confirm.postponed = false
 	if err := l.view.Refresh(ctx, nil); err != nil {
 		return err
@@ -131,7 +133,7 @@ func (l *loop) refresh(ctx context.Context) error {
 // drain waits for all tasks and takes in their results.
 func (l *loop) drain() {
 	l.batchReceipts(false)
-	l.ledger.settle(l.workers.drain())
+	l.ledger.settle(l.workers.Drain())
 }
 
 func (l *loop) batchReceipts(on bool) {

@@ -17,7 +17,7 @@ import (
 
 // startReady starts due deletions or else ready Units, in dependency order, while the pool has room.
 func (l *loop) startReady(ctx context.Context) error {
-	if ctx.Err() != nil || l.workers.full() {
+	if ctx.Err() != nil || l.workers.Full() {
 		return nil
 	}
 	set := l.source.units(l.view.State)
@@ -28,7 +28,7 @@ func (l *loop) startReady(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.workers.scale(len(order.Order()))
+	l.workers.Scale(len(order.Order()))
 	acts, err := l.confirmStarts(ctx, order)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (l *loop) startReady(ctx context.Context) error {
 		slices.SortFunc(acts, func(a, b report.PlannedAction) int { return cmp.Compare(rank(a), rank(b)) })
 	}
 	for _, act := range acts {
-		if l.workers.full() {
+		if l.workers.Full() {
 			break
 		}
 		if err := l.checkRepeat(set, act.On, len(order.Order())); err != nil {
@@ -57,7 +57,7 @@ func (l *loop) startReady(ctx context.Context) error {
 // confirmStarts returns the confirmed applies that can start. Those that the preview did not cover are confirmed together.
 func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.PlannedAction, error) {
 	var acts []report.PlannedAction
-	room := l.workers.room()
+	room := l.workers.Room()
 	for name := range order.Startable() {
 		status, err := l.view.State.Status(name)
 		if err != nil {
@@ -92,41 +92,26 @@ func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 }
 
 // newTask returns the part of a task that applies and deletions share. It fails at the limit of driver runs.
-func (l *loop) newTask(ctx context.Context, name, reason string) (runner.Task, error) {
+func (l *loop) newTask(ctx context.Context, action report.Action, name, reason string) (runner.Task, error) {
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
-	l.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, l.view.State, name)
+	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view, action, name)
 	documents := l.source.units(l.view.State).Documents
-	receipt, err := l.view.State.Receipt(name)
-	return runner.Task{Unit: l.view.State.Unit(name), DesiredRevision: l.view.Desired.Revision(), Observed: l.view.Observed,
-		Receipt: receipt, Preserve: l.request.RepairDrift, Reason: reason, RolledBack: l.view.RolledBack(name),
-		SourceRevision: documents.Revision, Declarations: documents.Declarations}, err
+	t.Reason, t.Preserve, t.SourceRevision, t.Declarations = reason, l.request.RepairDrift, documents.Revision, documents.Declarations
+	return t, err
 }
 
 func (l *loop) startApply(ctx context.Context, name, reason string) error {
-	t, err := l.newTask(ctx, name, reason)
+	t, err := l.newTask(ctx, report.Apply, name, reason)
 	if err != nil {
 		return err
 	}
-	if t.Payload, err = l.view.State.Payload(name); err != nil {
-		return err
-	}
-	if t.Earlier, err = observed.ArtifactsOf(l.view.State).Last(name); err != nil {
-		return err
-	}
-	if t.Generations, err = l.view.State.InputGenerations(t.Unit); err != nil {
-		return err
-	}
-	if t.Restoring, err = l.view.Restoring(ctx, name); err != nil {
-		return err
-	}
-	t.Contended, t.Images = l.ledger.contended, observed.ArtifactsOf(l.view.State).ImagePins(name)
-	t.Equal = l.session.EqualInputs(ctx, l.request.EqualInputs, l.view.State, t)
+	t.Contended, t.Equal = l.ledger.contended, l.session.EqualInputs(ctx, l.request.EqualInputs, t)
 	if l.request.RepairDrift {
 		l.ledger.repairs.prepare(&t)
 	}
 	l.ledger.begin(t.Unit)
-	l.workers.start(ctx, t, l.session.Apply)
+	l.workers.Start(ctx, t)
 	return nil
 }

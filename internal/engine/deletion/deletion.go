@@ -230,9 +230,9 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	if blockers := teardown.Blockers(view.State, r.Name); len(blockers) > 0 {
 		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
-	evidence, err := teardown.Evidence(view.Observed, u)
+	t, err := svc.Runner.NewTask(ctx, view, runner.Finalize, u.Name)
 	if err != nil {
-		return fmt.Errorf("read %s: %w", view.Refs.Observed, err)
+		return err
 	}
 	if r.Dry {
 		svc.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
@@ -242,14 +242,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
 		return err
 	}
-	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Evidence: evidence}
-	held, refused, ok := svc.Runner.Lock(ctx, view.Scope, &t, true)
-	if !ok {
-		return fmt.Errorf("Unit %s: %s%s", r.Name, refused.Reason, refused.Err)
-	}
-	defer svc.Runner.Unlock(ctx, view.Scope, held)
-	if err := svc.Runner.FinishTeardown(ctx, view.Scope, t,
-		document.NewMap(document.NewField("tornDownByHand", document.NewBool(true)))); err != nil {
+	if err := svc.Runner.FinalizeByHand(ctx, t); err != nil {
 		return err
 	}
 	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)

@@ -20,8 +20,6 @@ import (
 type Drivers struct {
 	Runner   *runner.Executor
 	Analyzer *ownership.Analyzer
-	// MaxParallel limits how many drivers run at once.
-	MaxParallel int
 }
 
 // OpenSession prepares the driver calls of one operation in an environment.

@@ -19,7 +19,7 @@ import (
 // carries reports whether a converge will record a Unit's last result for its new document.
 func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	name := t.Unit.Name
-	if p.equalInputs != runner.CarryEqual || p.replaces(name) || p.approximates(name) || len(t.Unknown) > 0 || p.rereadReason(name) != "" {
+	if p.equalInputs != runner.CarryEqual || p.replaces(name) || p.approximates(name) || len(t.Preview.Unknown) > 0 || p.rereadReason(name) != "" {
 		return false
 	}
 	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
@@ -27,7 +27,7 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 			return false
 		}
 	}
-	t.Equal = p.work.EqualInputs(ctx, p.equalInputs, p.next, t)
+	t.Equal = p.work.EqualInputs(ctx, p.equalInputs, t)
 	return t.MayRestamp()
 }
 
@@ -55,10 +55,8 @@ func (p *planning) mayChangeUnrecordedOutputs(producer string) bool {
 // carry finishes a Unit without a driver run. Its consumers read its last result.
 func (p *planning) carry(t runner.Task) {
 	name := t.Unit.Name
-	p.plans[name] = &unitPlan{running: true}
-	p.running++
-	p.settle(planned{unit: name, predicted: t.Receipt.Result,
-		result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}})
+	p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}}
+	p.settle(name, t.Receipt().Result)
 }
 
 // withAppliedPath adds the source path to the predicted result of a plan that changes resources but no output. Units that read

@@ -112,6 +112,7 @@ type planning struct {
 	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
 	work     *runner.Session
+	workers  *runner.Pool
 	// recorded is set if the drivers' plans are recorded for a review.
 	recorded bool
 	// equalInputs is the environment's policy.
@@ -135,8 +136,6 @@ type planning struct {
 	changedLine func(before, now string, u *resource.Unit) (file string, line int)
 	// teardowns are the destroy plans of marked Units.
 	teardowns  map[string]report.UnitResult
-	running    int
-	done       chan planned
 	tracker    workset.Tracker
 	newOutputs []string // Units whose planned outputs are not in the candidate yet
 	throttle   workset.Throttle
@@ -147,23 +146,18 @@ func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applie
 	return &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
 		states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
-		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{}, done: make(chan planned, svc.Drivers.MaxParallel),
+		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{},
 	}
 }
 
 // unitPlan tracks the plan of one Unit.
 type unitPlan struct {
+	// unit and receipt are those that a driver plans with.
+	unit    *resource.Unit
+	receipt *observed.Receipt
 	running bool
 	inexact string // see driver.Plan
 	result  report.UnitResult
-}
-
-type planned struct {
-	unit      string
-	result    report.UnitResult
-	predicted *document.Node
-	state     driver.PlannedState
-	inexact   string
 }
 
 // prepare builds the first candidate and runs the guards of a converge.
@@ -194,6 +188,7 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 	if p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
 		return err
 	}
+	p.workers = p.work.NewPool()
 	policy, err := p.svc.Environments.Policy(ctx, p.scope)
 	if err != nil {
 		return err
@@ -234,19 +229,16 @@ func (p *planning) planReady(ctx context.Context) (err error) {
 	for err == nil {
 		switch err = errors.Join(p.startReady(ctx), ctx.Err()); {
 		case err != nil:
-		case len(p.newOutputs) > 0 && (p.running < p.svc.Drivers.MaxParallel || p.throttle.Due()):
+		case len(p.newOutputs) > 0 && (!p.workers.Full() || p.throttle.Due()):
 			err = p.useOutputs(ctx)
-		case p.running == 0:
+		case p.workers.Idle():
 			return nil
 		default:
-			for p.settle(<-p.done); len(p.done) > 0; {
-				p.settle(<-p.done)
-			}
+			p.workers.Wait()
+			p.collect(p.workers.Collect())
 		}
 	}
-	for p.running > 0 {
-		p.settle(<-p.done)
-	}
+	p.collect(p.workers.Drain())
 	return err
 }
 
@@ -287,28 +279,24 @@ func (p *planning) rebuild(ctx context.Context) error {
 	return nil
 }
 
-// settle records a finished plan and queues its outputs for the next rebuild.
-func (p *planning) settle(d planned) {
-	p.running--
-	plan := p.plans[d.unit]
-	if p.recorded && p.assumed != nil && d.result.Outcome == report.Planned {
-		d.predicted = cmp.Or(d.predicted, document.NewMap()) // new consumers can be planned now
+// settle queues the outputs of a finished plan, which may be nil, for the next rebuild.
+func (p *planning) settle(name string, predicted *document.Node) {
+	plan := p.plans[name]
+	if p.recorded && p.assumed != nil && plan.result.Outcome == report.Planned {
+		predicted = cmp.Or(predicted, document.NewMap()) // new consumers can be planned now
 	}
-	plan.running, plan.result, plan.inexact = d.predicted != nil, d.result, d.inexact
-	p.tracker.Touch(p.next.Consumers(d.unit)...) // clean ones may read a changing output
-	if d.state != nil {
-		p.states[d.unit] = d.state
-	}
-	if d.predicted == nil {
-		p.tracker.Touch(d.unit)
+	plan.running = predicted != nil
+	p.tracker.Touch(p.next.Consumers(name)...) // clean ones may read a changing output
+	if predicted == nil {
+		p.tracker.Touch(name)
 		return
 	}
-	if p.assumed != nil && (!p.recorded || d.inexact != "") { // exact plans must not read these outputs
-		p.assumed[d.unit] = d.predicted
+	if p.assumed != nil && (!p.recorded || plan.inexact != "") { // exact plans must not read these outputs
+		p.assumed[name] = predicted
 	} else {
-		p.predicted[d.unit] = d.predicted
+		p.predicted[name] = predicted
 	}
-	p.newOutputs = append(p.newOutputs, d.unit)
+	p.newOutputs = append(p.newOutputs, name)
 }
 
 // evidence returns a producer's planned outputs.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -290,6 +289,3 @@ func firstDifference(at string, old, next *document.Node) string {
 	}
 	return at
 }
-
-// unitDirectory returns a Unit's own report directory, so that plan files do not collide.
-func unitDirectory(dir, name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }

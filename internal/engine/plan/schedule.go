@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ func (p *planning) startReady(ctx context.Context) error {
 	for begun := true; begun; { // a Unit without a driver run finishes at once and may unblock others
 		begun = false
 		for name := range p.tracker.Schedule.Startable() {
-			if p.running >= p.svc.Drivers.MaxParallel || ctx.Err() != nil {
+			if p.workers.Full() || ctx.Err() != nil {
 				return nil
 			}
 			status, err := p.next.Status(name)
@@ -68,25 +69,31 @@ func (p *planning) replaces(name string) bool {
 	return len(p.request.Replace) > 0 && slices.Contains(p.request.Units, name)
 }
 
+// newTask returns the task that plans a Unit of the candidate.
+func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
+	// The published source says which of the recorded outputs are secret.
+	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.next.Unit(name).Producers(), name)...)
+	next := *p.view
+	next.State = p.next
+	t, err := p.svc.Drivers.Runner.NewTask(ctx, &next, report.Plan, name)
+	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: slices.Contains(p.request.RolledBack, name)}
+	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
+		t.Preview.RolledBack = p.view.RolledBack(name)
+	}
+	if dir := p.request.ReportDir; dir != "" { // one for each Unit, so that plan files do not collide
+		t.ReportDir = filepath.Join(dir, filepath.FromSlash(name))
+	}
+	return t, err
+}
+
 // start plans one Unit from its candidate document, or records why its driver does not run.
 func (p *planning) start(ctx context.Context, name string, status observed.Status) error {
-	u := p.next.Unit(name)
-	receipt, err := p.next.Receipt(name)
+	t, err := p.newTask(ctx, name)
 	if err != nil {
 		return err
 	}
-	t := runner.Task{Unit: u, DesiredRevision: p.view.Desired.Revision(), Receipt: receipt, Reason: workset.Reason(p.candidate, name, status),
-		Images: observed.ArtifactsOf(p.next).ImagePins(name), Unknown: p.unknownValues(name), Upstream: p.upstream(name)}
-	if err := p.attachPayloads(&t); err != nil {
-		return err
-	}
-	if t.Earlier, err = observed.ArtifactsOf(p.next).Last(name); err != nil {
-		return err
-	}
-	if t.Generations, err = p.next.InputGenerations(u); err != nil {
-		return err
-	}
-	if t.ChangingOutputs = p.changingOutputs(name); status.Condition == observed.Clean {
+	t.Preview.Unknown, t.Preview.Upstream, t.Preview.ChangingOutputs = p.unknownValues(name), p.upstream(name), p.changingOutputs(name)
+	if t.Reason = workset.Reason(p.candidate, name, status); status.Condition == observed.Clean {
 		t.Reason = p.rereadReason(name)
 	}
 	if p.replaces(name) {
@@ -95,36 +102,38 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if p.approximates(name) {
 		t.Reason += "; with " + assumedValues(p.recorded)
 	}
-	if dir := p.request.ReportDir; dir != "" {
-		t.ReportDir = unitDirectory(dir, name)
-	}
 	if p.request.Static {
-		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Planned,
+		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
 			Reason:   t.Reason + "; documents only, no driver was asked",
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
-	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
-	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, u.Producers()...)
 	if p.carries(ctx, t) {
 		p.carry(t)
 		return nil
 	}
-	p.plans[name] = &unitPlan{running: true}
+	p.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt()}
 	p.ran = append(p.ran, name)
-	p.running++
-	go func() {
-		result, plan := p.work.Plan(ctx, t)
-		d := planned{unit: name, result: result}
-		if result.Outcome == report.Planned {
-			d.predicted, d.state, d.inexact = predict(u.Unit, plan, receipt), plan.State, plan.Inexact
+	p.workers.Start(ctx, t)
+	return nil
+}
+
+// collect records the plans that drivers have finished.
+func (p *planning) collect(results []runner.Result) {
+	for _, r := range results {
+		plan := p.plans[r.Unit]
+		var predicted *document.Node
+		if plan.result = r.UnitResult; r.Outcome == report.Planned {
+			predicted, plan.inexact = predict(plan.unit, r.Plan, plan.receipt), r.Plan.Inexact
 			if p.equalInputs == runner.CarryEqual {
-				d.predicted = withAppliedPath(d.predicted, u.Unit, plan)
+				predicted = withAppliedPath(predicted, plan.unit, r.Plan)
+			}
+			if r.Plan.State != nil {
+				p.states[r.Unit] = r.Plan.State
 			}
 		}
-		p.done <- d
-	}()
-	return nil
+		p.settle(r.Unit, predicted)
+	}
 }
 
 // predict returns the known part of the next Receipt's result: the planned outputs and, for an empty plan, the last outputs that the

@@ -3,8 +3,7 @@ package plan
 import (
 	"cmp"
 	"context"
-
-	"golang.org/x/sync/errgroup"
+	"maps"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -70,37 +69,22 @@ func asMarked(u *observed.Unit) *observed.Unit {
 
 // planDestroys returns the destroy plans of Units by name.
 func (p *planning) planDestroys(ctx context.Context, names []string, reason string) map[string]report.UnitResult {
-	results := make([]report.UnitResult, len(names))
-	var group errgroup.Group
-	group.SetLimit(max(1, p.svc.Drivers.MaxParallel))
-	for i, name := range names {
-		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, name)
-		t := runner.Task{Unit: asMarked(p.next.Unit(name)), DesiredRevision: p.view.Desired.Revision(), Reason: reason}
+	plans := map[string]report.UnitResult{}
+	var tasks []runner.Task
+	for _, name := range names {
+		t, err := p.newTask(ctx, name)
+		if err != nil {
+			plans[name] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
+			continue
+		}
+		t.Unit, t.Reason = asMarked(t.Unit), reason
 		if !p.view.Gated() {
 			t.Fallback = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
 		}
-		if dir := p.request.ReportDir; dir != "" {
-			t.ReportDir = unitDirectory(dir, name)
-		}
-		var err error
-		if t.Receipt, err = p.next.Receipt(name); err == nil {
-			err = p.attachPayloads(&t)
-		}
-		if err != nil {
-			results[i] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
-			continue
-		}
-		group.Go(func() error {
-			results[i] = p.work.PlanTeardown(ctx, t)
-			return nil
-		})
+		tasks = append(tasks, t)
 	}
-	_ = group.Wait() // failures are in the results
-	plans := map[string]report.UnitResult{}
-	for i, name := range names {
-		p.ran = append(p.ran, name)
-		plans[name] = results[i]
-	}
+	p.ran = append(p.ran, names...)
+	maps.Copy(plans, p.workers.RunAll(ctx, tasks))
 	return plans
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -30,30 +29,25 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if view.Desired.Revision() != head {
 		return report.UnitResult{}, false, fmt.Errorf("revision %s is not the head of %s: a deletion progresses only there; leave --desired-revision out", view.Desired.Revision(), view.Refs.Desired)
 	}
-	receipt, err := view.State.Receipt(r.Unit)
+	t, err := svc.Drivers.Runner.NewTask(ctx, view, report.Destroy, r.Unit)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	evidence, err := teardown.Evidence(view.Observed, u)
-	if err != nil {
-		return report.UnitResult{}, false, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
-	}
-	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
+	t.Reason = "marked for deletion"
 	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	if svc.Inspect.TearsDown(u) || evidence != nil {
-		act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
-		if evidence != nil {
+	if svc.Inspect.TearsDown(u) || t.TornDown() {
+		act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: t.Reason}
+		if t.TornDown() {
 			act.Reason = "torn down already; its deletion is finalized"
 		}
 		if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
 			return report.UnitResult{}, false, err
 		}
 	}
-	result := w.Destroy(ctx, runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt,
-		Evidence: evidence, Reason: "marked for deletion"})
+	result := w.Run(ctx, t).UnitResult
 	return result, result.Outcome == report.Destroyed, failure(result)
 }
 

@@ -36,14 +36,13 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if u == nil {
 		return 0, view.UnknownUnit(r.Unit, view.State.Names())
 	}
-	receipt, err := view.State.Receipt(r.Unit)
+	t, err := svc.Drivers.Runner.NewTask(ctx, view, runner.Exec, r.Unit)
 	if err != nil {
 		return 0, err
 	}
-	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
 	session, err := svc.Drivers.OpenSession(ctx, scope)
 	if err != nil {
 		return 0, err
 	}
-	return session.RunTool(ctx, runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Receipt: receipt}, r.Invocation)
+	return session.RunTool(ctx, t, r.Invocation)
 }

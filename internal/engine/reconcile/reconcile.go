@@ -149,13 +149,13 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if err := view.State.CheckResolved(); err != nil {
 		return none, false, err
 	}
-	var candidate *runner.Candidate
+	var preview *runner.Preview
 	if r.Plan && view.State.Blocks[r.Unit] != "" {
 		next, err := svc.withFallbacks(ctx, view, r.Unit)
 		if err != nil {
 			return none, false, err
 		}
-		view, candidate = next, &runner.Candidate{State: next.State, Observed: next.Observed}
+		view, preview = next, &runner.Preview{RolledBack: view.RolledBack(r.Unit)}
 	}
 	status, err := view.State.Status(r.Unit)
 	if err != nil {
@@ -166,10 +166,6 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, err
 	}
 	result := results[slices.IndexFunc(results, func(u report.UnitResult) bool { return u.Unit == r.Unit })]
-	receipt, err := view.State.Receipt(r.Unit)
-	if err != nil {
-		return none, false, err
-	}
 	u := view.State.Unit(r.Unit)
 	kind := resource.UnitKind{}
 	if u != nil {
@@ -190,55 +186,43 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: result.Err})
 		return result, false, failure(result)
 	}
-	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, r.Unit)
-	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
-	if err != nil {
-		return none, false, err
-	}
-	t := runner.Task{Unit: u, DesiredRevision: view.Desired.Revision(), Observed: view.Observed, Receipt: receipt,
-		ReportDir: r.ReportDir, Reason: runReason(status, r), Reapply: r.Reapply, RolledBack: view.RolledBack(u.Name),
-		Rebuild: r.Rebuild, Replace: r.Replace, Accept: r.AcceptNewResult}
-	if len(kind.Artifacts) == 0 {
-		t.Accept = t.Accept || r.Reapply // consumers must read the current live values
-	}
-	if t.Generations, err = view.State.InputGenerations(u); err != nil {
-		return none, false, err
-	}
-	t.Images = observed.ArtifactsOf(view.State).ImagePins(r.Unit)
-	if t.Earlier, err = observed.ArtifactsOf(view.State).Last(r.Unit); err != nil {
-		return none, false, err
-	}
-	deployed, err := view.State.Deployed(u.Name, u.Blob)
-	if err != nil {
-		return none, false, err
-	}
-	t.Redeploy, t.Clean = r.Reapply && deployed, clean
-	if t.Recorded, err = observed.ArtifactsOf(view.State).Current(r.Unit); err != nil {
-		return none, false, err
-	}
-	if t.Payload, err = view.State.Payload(r.Unit); err != nil {
-		return none, false, err
-	}
-	if r.Plan {
-		t.Candidate = candidate
-		result, _ = w.Plan(ctx, t)
-		return result, false, failure(result)
-	}
-	if view.Desired.Revision() != head {
+	if !r.Plan && view.Desired.Revision() != head {
 		return none, false, fmt.Errorf("revision %s is not the head of %s, which is %s: only the newest desired state can be deployed; omit --desired-revision, or plan with --plan",
 			view.Desired.Revision(), view.Refs.Desired, head)
 	}
-	if !r.Rebuild && len(r.Replace) == 0 {
-		if t.Restoring, err = view.Restoring(ctx, u.Name); err != nil {
-			return none, false, err
-		}
+	if len(kind.Artifacts) == 0 && r.Reapply {
+		r.AcceptNewResult = true // consumers must read the current live values
 	}
-	act := report.PlannedAction{Verb: report.WillApply, On: u.Name, Kind: u.Kind, Reason: t.Reason}
-	if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
+	if result, err = svc.runDriver(ctx, view, r, runReason(status, r), preview); err != nil {
 		return none, false, err
 	}
-	result = w.Apply(ctx, t)
 	return result, result.Outcome == report.Applied, failure(result)
+}
+
+// runDriver plans the Unit, or applies it after confirmation. preview may be nil.
+func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Request, reason string,
+	preview *runner.Preview) (report.UnitResult, error) {
+	action := report.Apply
+	if r.Plan {
+		action = report.Plan
+	}
+	t, err := svc.Drivers.Runner.NewTask(ctx, view, action, r.Unit)
+	if err != nil {
+		return report.UnitResult{}, err
+	}
+	t.Reason, t.ReportDir, t.Preview = reason, r.ReportDir, preview
+	t.Reapply, t.Rebuild, t.Replace, t.Accept = r.Reapply, r.Rebuild, r.Replace, r.AcceptNewResult
+	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	if err != nil {
+		return report.UnitResult{}, err
+	}
+	if !r.Plan {
+		act := report.PlannedAction{Verb: report.WillApply, On: r.Unit, Kind: t.Unit.Kind, Reason: reason}
+		if err := svc.Confirm.Begin("reconcile", view.Environment).Ask(ctx, act); err != nil {
+			return report.UnitResult{}, err
+		}
+	}
+	return w.Run(ctx, t).UnitResult, nil
 }
 
 // failure returns the error of a run whose only Unit failed.

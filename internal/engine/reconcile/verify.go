@@ -2,11 +2,8 @@ package reconcile
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -67,7 +64,6 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Drivers.Runner.Secrets.RedactRecorded(ctx, view.State, names...)
 	run := operation.NewRun("verify", view)
 	if err := svc.verifyUnits(ctx, w, view, names, &run); err != nil {
 		return operation.Outcome{}, err
@@ -97,40 +93,28 @@ func WithVerdict(run report.Run) (_ report.Run, err error) {
 
 // verifyUnits verifies the named Units in parallel and stores the results in the run, in order.
 func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *environment.View, names []string, run *report.Run) error {
-	run.Units = make([]report.UnitResult, len(names))
-	var group errgroup.Group
-	group.SetLimit(svc.Drivers.MaxParallel)
-	for i, name := range names {
-		if ctx.Err() != nil {
-			run.Units[i] = report.UnitResult{Unit: name, Kind: view.State.Unit(name).Kind, Outcome: report.Skipped,
-				Reason: "the run was cancelled"}
+	var tasks []runner.Task
+	for _, name := range names {
+		result, pending, err := svc.unverified(view, name)
+		if err != nil {
+			return err
+		}
+		if run.Units = append(run.Units, result); pending {
 			continue
 		}
-		pending, err := svc.pendingVerification(view, name)
+		t, err := svc.Drivers.Runner.NewTask(ctx, view, report.Verify, name)
 		if err != nil {
-			return errors.Join(err, group.Wait())
+			return err
 		}
-		if pending != nil {
-			run.Units[i] = *pending
-			continue
-		}
-		t := runner.Task{Unit: view.State.Unit(name), DesiredRevision: view.Desired.Revision(), RolledBack: view.RolledBack(name)}
-		if t.Recorded, err = observed.ArtifactsOf(view.State).Current(name); err == nil {
-			t.Payload, err = view.State.Payload(name)
-		}
-		if err == nil {
-			t.Receipt, err = view.State.Receipt(name)
-		}
-		if err != nil {
-			return errors.Join(err, group.Wait())
-		}
-		run.DriversRan = append(run.DriversRan, name)
-		group.Go(func() error {
-			run.Units[i] = w.Verify(ctx, t)
-			return nil
-		})
+		tasks = append(tasks, t)
 	}
-	return group.Wait()
+	results := w.NewPool().RunAll(ctx, tasks)
+	for i, name := range names {
+		if result, ran := results[name]; ran {
+			run.Units[i], run.DriversRan = result, append(run.DriversRan, name)
+		}
+	}
+	return nil
 }
 
 // completeVerified adds the locations of each Unit's document and Receipt.
@@ -160,18 +144,18 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 	return nil
 }
 
-// pendingVerification returns the result of a Unit that is not deployed yet, for which a difference would not be drift. It is nil
-// for other Units.
-func (svc *Service) pendingVerification(view *environment.View, name string) (*report.UnitResult, error) {
+// unverified returns the result of a Unit whose driver does not run. pending is set if the Unit is not deployed yet, so that a
+// difference would not be drift.
+func (svc *Service) unverified(view *environment.View, name string) (result report.UnitResult, pending bool, err error) {
 	u := view.State.Unit(name)
 	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {
-		return nil, err
+		return report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Skipped, Reason: "the run was cancelled"}, false, err
 	}
 	status, err := view.State.Status(name)
 	if err != nil {
-		return nil, err
+		return result, false, err
 	}
-	result := &report.UnitResult{
+	result = report.UnitResult{
 		Unit: name, Kind: u.Kind, State: report.State(status.Condition), Outcome: report.Waiting, Producers: u.Producers(),
 		Reason: "not verified, since its desired document was not run yet (" + status.Reason + "); run converge first",
 	}
@@ -179,7 +163,7 @@ func (svc *Service) pendingVerification(view *environment.View, name string) (*r
 		result.Reason = "not verified: another controller delivers it, and nothing observes that"
 	}
 	svc.Report.Emit(report.UnitState{Unit: name, State: result.State, Reason: result.Reason})
-	return result, nil
+	return result, true, nil
 }
 
 // verifiable checks all selected Units before the first driver runs: known, resolved, of a kind that can be verified.

@@ -1,0 +1,123 @@
+package runner
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// minBacklog is the least number of finished drivers whose results may be waiting for a push.
+const minBacklog = 64
+
+// A Pool runs the tasks of a Session concurrently. A task frees its worker when its driver exits, so the next driver runs while the
+// Receipt is pushed. It stays pending until its result is collected. Only one goroutine may call the methods.
+type Pool struct {
+	run        func(context.Context, Task) Result
+	size       int
+	maxBacklog int          // keeps drivers from starting while the remote is unreachable
+	pending    int          // started and not collected
+	finished   []Result     // not collected
+	working    atomic.Int64 // running drivers
+	freed      chan struct{}
+	done       chan Result
+}
+
+// NewPool returns a pool for the session's tasks.
+func (w *Session) NewPool() *Pool {
+	return &Pool{run: w.Run, size: max(1, w.executor.MaxParallel), maxBacklog: minBacklog, freed: make(chan struct{}, 1), done: make(chan Result)}
+}
+
+// Scale raises the backlog in large environments, where each push is slower and their number must not grow too.
+func (p *Pool) Scale(units int) { p.maxBacklog = max(minBacklog, units/16) }
+
+// Start runs a task, even if the pool is full.
+func (p *Pool) Start(ctx context.Context, t Task) {
+	p.pending++
+	p.working.Add(1)
+	t.ended = sync.OnceFunc(func() {
+		p.working.Add(-1)
+		select {
+		case p.freed <- struct{}{}:
+		default:
+		}
+	})
+	go func() {
+		result := p.run(ctx, t)
+		t.ended()
+		p.done <- result
+	}()
+}
+
+// RunAll runs independent tasks in an idle pool and returns the results by Unit. After a cancellation, it starts no further task.
+func (p *Pool) RunAll(ctx context.Context, tasks []Task) map[string]report.UnitResult {
+	for _, t := range tasks {
+		for p.Full() {
+			p.Wait()
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		p.Start(ctx, t)
+	}
+	results := map[string]report.UnitResult{}
+	for _, r := range p.Drain() {
+		results[r.Unit] = r.UnitResult
+	}
+	return results
+}
+
+// Pending returns the number of tasks that are started and not collected.
+func (p *Pool) Pending() int { return p.pending }
+
+// Idle reports whether no task is pending.
+func (p *Pool) Idle() bool { return p.pending == 0 }
+
+// HasResults reports whether Collect would return any.
+func (p *Pool) HasResults() bool { return len(p.finished) > 0 }
+
+// Room returns the number of free workers.
+func (p *Pool) Room() int { return p.size - int(p.working.Load()) }
+
+// Full reports whether no further task should start.
+func (p *Pool) Full() bool { return p.Room() <= 0 || p.backlogged() }
+
+// Saturated reports whether the drivers, not the pushes, limit progress.
+func (p *Pool) Saturated() bool { return p.Room() <= 0 && !p.backlogged() }
+
+func (p *Pool) backlogged() bool {
+	return p.pending-len(p.finished)-int(p.working.Load()) >= p.maxBacklog
+}
+
+// Wait blocks until a worker is free or a task has finished.
+func (p *Pool) Wait() {
+	select {
+	case r := <-p.done:
+		p.finished = append(p.finished, r)
+	case <-p.freed:
+	}
+	for {
+		select {
+		case r := <-p.done:
+			p.finished = append(p.finished, r)
+		default:
+			return
+		}
+	}
+}
+
+// Collect returns the results that Wait has received.
+func (p *Pool) Collect() []Result {
+	finished := p.finished
+	p.pending, p.finished = p.pending-len(finished), nil
+	return finished
+}
+
+// Drain waits for all tasks and collects them.
+func (p *Pool) Drain() []Result {
+	for len(p.finished) < p.pending {
+		p.Wait()
+	}
+	return p.Collect()
+}
