@@ -95,8 +95,11 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	if err != nil {
 		return err
 	}
-	at, err := authored.FindTemplate(co.work, authored.TemplatesOf(p.EnvironmentsPath, path.Base(path.Dir(path.Dir(file))),
-		p.StackTemplatesPath), s.Template)
+	env, _, err := environment.Load(co.work, p, s.Environment)
+	if err != nil {
+		return err
+	}
+	at, err := authored.FindTemplate(co.work, authored.TemplatesOf(p.EnvironmentsPath, s.Environment, p.StackTemplatesPath), s.Template)
 	if err != nil || at == "" {
 		return err // it may be desired already, or be written next
 	}
@@ -112,14 +115,11 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	if err != nil {
 		return nil //nolint:nilerr // as above
 	}
-	parameters, units := s.Parameters, document.NewNull()
-	if parameters.IsNull() {
-		parameters = document.NewMap()
-	}
+	expansion := stack.Expansion{Template: content, Environment: env, Name: s.Name, File: file, Parameters: s.Parameters}
 	if s.Units != nil {
-		units = document.NewStrings(s.Units)
+		expansion.Units = document.NewStrings(s.Units)
 	}
-	if _, err = (stack.Expansion{Template: content, File: file, Parameters: parameters, Units: units}).Expand(); err != nil {
+	if _, err = expansion.Expand(); err != nil {
 		return fmt.Errorf("%w; give --parameters and --units that fit %s", err, at)
 	}
 	return nil

@@ -3,14 +3,12 @@ package inspect
 import (
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -22,7 +20,8 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 	if err != nil {
 		return nil, err
 	}
-	if _, _, err := environment.Load(tree, p, r.Environment); err != nil {
+	env, _, err := environment.Load(tree, p, r.Environment)
+	if err != nil {
 		return nil, err
 	}
 	all := &graph.Graph{}
@@ -44,14 +43,14 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 		if unread != nil {
 			return unread
 		}
-		stack, err := resource.DecodeAuthoredStack(file, data)
+		s, err := resource.DecodeAuthoredStack(file, data)
 		if err != nil {
 			return err
 		}
-		err = addStack(all, tree, p, r.Environment, stack)
+		err = addStack(all, tree, p, env, s)
 		var external *externalTemplateError
 		if errors.As(err, &external) {
-			elsewhere[stack.Name] = err
+			elsewhere[s.Name] = err
 			return nil
 		}
 		return err
@@ -93,11 +92,10 @@ func (e *externalTemplateError) Error() string {
 }
 
 // addStack adds the Units that a Stack makes.
-func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, own string, stack *resource.AuthoredStack) error {
-	name := stack.Spec.Get("template").Str()
+func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env *resource.Environment, s *resource.AuthoredStack) error {
+	name := s.Spec.Get("template").Str()
 	var template *resource.AuthoredStackTemplate
-	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath,
-		path.Base(path.Dir(path.Dir(stack.File))), p.StackTemplatesPath), name)
+	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath, env.Name, p.StackTemplatesPath), name)
 	if err != nil {
 		return err
 	}
@@ -111,37 +109,27 @@ func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, own 
 		}
 	}
 	if template == nil || template.Spec.Has("source") {
-		return &externalTemplateError{stack.Name, name}
+		return &externalTemplateError{s.Name, name}
 	}
-	units := template.Spec.Get("unitTemplates")
-	chosen := stack.Spec.Get("units").Strs()
-	for _, f := range units.Fields() {
-		if chosen != nil && !slices.Contains(chosen, f.Key) {
-			continue
+	content, err := stack.NewTemplate(file, name, template.Spec)
+	if err != nil {
+		return err
+	}
+	expansion := content.For(env, s.File, s.Name, s.Spec)
+	units, err := expansion.Expand()
+	if err != nil {
+		return err
+	}
+	for _, declared := range units {
+		u, _, err := expansion.Authored(declared, units)
+		if err != nil {
+			return err
 		}
-		addUnit(all, own, stack.Name+"/"+f.Key, templateProducers(stack.Name, units, f.Value))
+		producers := append(desired.Producers(u), desired.ExternalProducers(u)...)
+		for _, sibling := range declared.DependsOn {
+			producers = append(producers, s.Name+"/"+sibling)
+		}
+		addUnit(all, env.Name, s.Name+"/"+u.Name, producers)
 	}
 	return nil
-}
-
-// templateProducers are the producers of one Unit template: names of the template are those of the Stack's Units.
-func templateProducers(stack string, units, template *document.Node) []string {
-	within := func(name string) string {
-		if units.Has(name) {
-			return stack + "/" + name
-		}
-		return name
-	}
-	var out []string
-	for _, name := range slices.Concat(template.Get("dependsOn").Strs(), template.Path("spec", "dependsOn").Strs(),
-		resource.OutputProducers(template.Get("kind").Str(), template.Get("spec"))) {
-		out = append(out, within(name))
-	}
-	_ = expression.Walk("", template.Get("spec"), func(r *expression.Reference) error { // validation reports errors
-		if r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact {
-			out = append(out, within(r.Unit))
-		}
-		return nil
-	})
-	return out
 }

@@ -30,14 +30,18 @@ func (u *Unit) BindingDigest() string {
 		document.NewField("spec", u.Spec)))
 }
 
-// TemplateContentDigest returns contentDigest of a StackTemplate with these parameters and Unit templates. The order of
-// parameters, templates and dependencies does not matter.
-func TemplateContentDigest(parameters, unitTemplates *document.Node) string {
-	sorted := document.NewList(slices.Clone(parameters.Items())...)
+// TemplateContentDigest returns contentDigest of a StackTemplate's spec. The order of parameters, templates and dependencies does
+// not matter.
+func TemplateContentDigest(spec *document.Node) string {
+	sorted := document.NewList(slices.Clone(spec.Get("parameters").Items())...)
 	slices.SortStableFunc(sorted.Items(), func(a, b *document.Node) int { return cmp.Compare(a.Get("name").Str(), b.Get("name").Str()) })
-	return document.Digest(document.NewMap(
+	content := document.NewMap(
 		document.NewField("parameters", sorted),
-		document.NewField("unitTemplates", withSortedDependencies(unitTemplates))))
+		document.NewField("unitTemplates", withSortedDependencies(spec.Get("unitTemplates"))))
+	if spec.Has("interpolate") {
+		content.Add(document.NewField("interpolate", spec.Get("interpolate")))
+	}
+	return document.Digest(content)
 }
 
 // StructuralProjectionDigest returns projectionDigest of a Stack's structuralProjection.

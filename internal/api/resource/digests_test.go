@@ -96,7 +96,7 @@ func TestStackDigests(t *testing.T) {
 			data := readVector(t, path)
 			if s, err := DecodeStackTemplate(path, data); err == nil {
 				check("resourceContentDigest", ContentDigest(s.Node()))
-				got := TemplateContentDigest(s.Spec.Get("parameters"), s.Spec.Get("unitTemplates"))
+				got := TemplateContentDigest(s.Spec)
 				if want := s.Spec.Get("contentDigest").Str(); got != want {
 					t.Errorf("contentDigest: want %s, got %s", want, got)
 				}

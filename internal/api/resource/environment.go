@@ -86,6 +86,9 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	return e, nil
 }
 
+// Parameters returns the values that the Environment gives to its Stacks, or nil.
+func (e *Environment) Parameters() *document.Node { return e.Document.Path("spec", "parameters") }
+
 // ReferenceValue returns the value that fromEnvironment reads: {name, …spec}, without defaults and the policy. A node that is read twice
 // is shared, and so written with an anchor (docs/spec/a-documents.md, section 4).
 func (e *Environment) ReferenceValue() *document.Node {
@@ -134,4 +137,6 @@ var environmentShape = shape.Open(envelopeShape(GVK{CoreAPI, "Environment"},
 				"reconciled: all Units have a current Receipt; materialized: their desired state is enough.")),
 			"Requirements on the source environment of a promotion."),
 		policyField(),
+		shape.Added("parameters", shape.Table("", identifier, shape.AnyValue),
+			"Parameter values for each Stack whose template declares the name. A Stack's own value takes precedence."),
 	), "The environment.")))

@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"strings"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
@@ -20,32 +22,36 @@ var (
 
 // newReference builds the shape of a reference expression. Its fallback may hold references again.
 func newReference(parameters bool) *shape.Shape {
+	text := shape.Text
+	if parameters {
+		text = interpolated
+	}
 	template := &shape.Shape{Kind: shape.TemplateKind, Name: "template", Doc: "Any value; a mapping in it may be a reference."}
 	fallback := shape.Omitted("dryFallback", template,
 		"The value to use in dry runs while the referenced value is not available. It may hold references itself.")
-	environment := shape.Added("environment", shape.Text(localName), "The environment of that Unit. Default: this environment.")
+	environment := shape.Added("environment", text(localName), "The environment of that Unit. Default: this environment.")
 	at := func(what, example string) shape.Field {
-		return shape.Default("pointer", shape.Text(jsonPointer), document.NewString(""),
+		return shape.Default("pointer", text(jsonPointer), document.NewString(""),
 			"JSON Pointer into "+what+", for example "+example+"; empty is the whole value.")
 	}
 	ref := shape.Union("A reference to a value in another document. It must be the only key of its mapping.", "",
 		shape.Case("fromReceipt", shape.Object("Reads a Unit's recorded result, such as a Terraform output.",
 			shape.Required("fromReceipt", shape.Object("", environment,
-				shape.Required("unit", shape.Text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
+				shape.Required("unit", text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
 				at("status.result of the Unit's Receipt", "/outputs/id"), fallback), "A value from the Receipt of another Unit."))),
 		shape.Case("fromArtifact", shape.Object("A value from an artifact that a Unit published.",
 			shape.Required("fromArtifact", shape.Object("", environment,
-				shape.Required("unit", shape.Text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
-				shape.Required("name", shape.Text(qualifiedName), "The name of the artifact, for example containers."),
-				shape.Required("apiVersion", shape.Text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
-				shape.Required("kind", shape.Text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
+				shape.Required("unit", text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
+				shape.Required("name", text(qualifiedName), "The name of the artifact, for example containers."),
+				shape.Required("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
+				shape.Required("kind", text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
 				at("the artifact document", "/images/app/uri"), fallback), "A value from an artifact of another Unit."))),
 		shape.Case("fromPromotion", shape.Object("A value from the source environment of a promotion.",
 			shape.Required("fromPromotion", shape.Object("",
-				shape.Omitted("unit", shape.Text(qualifiedName), "The Unit of the source environment; this Unit when absent."),
-				shape.Added("artifact", shape.Text(qualifiedName),
+				shape.Omitted("unit", text(qualifiedName), "The Unit of the source environment; this Unit when absent."),
+				shape.Added("artifact", text(qualifiedName),
 					"Reads this artifact of the Unit, for example containers, instead of its spec."),
-				shape.Omitted("pointer", shape.Text(jsonPointer),
+				shape.Omitted("pointer", text(jsonPointer),
 					"JSON Pointer into its spec; the place of this reference when absent."), fallback),
 				"Reads a Unit in the source environment of a promotion."))),
 		shape.Case("fromEnvironment", shape.Object("A value from the Environment document.",
@@ -60,4 +66,10 @@ func newReference(parameters bool) *shape.Shape {
 	ref.Name = "reference"
 	template.Reference = ref
 	return ref
+}
+
+// interpolated is shape.Text for a StackTemplate. The rule applies to a string with ${{ }} once that is expanded.
+func interpolated(rule *shape.Rule) *shape.Shape {
+	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Says: rule.Says,
+		OK: func(s string) bool { return rule.OK(s) || strings.Contains(s, "${{") }})
 }

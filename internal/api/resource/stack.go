@@ -106,11 +106,14 @@ var artifactImport = shape.Object("An artifact of the environment that is promot
 		shape.Required("stack", shape.Text(identifier), "The Stack of the source environment.")), "Where it comes from."))
 
 var stackParts = []shape.Field{
-	shape.Default("parameters", shape.AnyObject, document.NewMap(), "A value for each parameter of the template."),
+	shape.Default("parameters", shape.AnyObject, document.NewMap(),
+		"Values of the template's parameters. They take precedence over the Environment's values and the defaults."),
 	shape.Optional("units", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(identifier), MinItems: 1, Unique: true},
 		"The template's Units to include. null includes all."),
 	shape.Default("artifactImports", shape.List(artifactImport), document.NewList(),
 		"Artifacts to import from the source environment of a promotion, for Units that this Stack omits."),
+	shape.Added("overrides", shape.Table("", identifier, shape.AnyObject),
+		"A JSON merge patch for the spec of each named Unit: mappings are merged, null removes a field, and other values replace it."),
 }
 
 var authoredStackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate.", authoredMetadata(identifier),

@@ -69,9 +69,13 @@ func (s *AuthoredStackTemplate) Node() *document.Node {
 	return authoredNode(stackTemplateGVK, s.Name, s.Spec)
 }
 
-var templateParameters = shape.List(shape.Object("A parameter; each Stack gives it a value.",
+var templateParameters = shape.List(shape.Object("A parameter. Its value comes from the Stack, the Environment or its default.",
 	shape.Required("name", shape.Text(identifier), "Name of the parameter."),
-	shape.Required("type", shape.OneOf("string", "integer", "number", "boolean", "object", "array"), "Type of its values.")))
+	shape.Required("type", shape.OneOf("string", "integer", "number", "boolean", "object", "array"), "Type of its values."),
+	shape.Added("default", shape.AnyValue, "The value if neither the Stack nor the Environment gives one.")))
+
+var interpolateField = shape.Added("interpolate", shape.AnyFlag,
+	"Replaces ${{ stack }}, ${{ environment }} and ${{ parameters.NAME }} in Unit specs, defaults and overrides. Default: false.")
 
 func unitTemplates(spec *shape.Shape) *shape.Shape {
 	s := shape.Table("Unit templates by local name.", identifier, shape.Object("A Unit of each Stack.",
@@ -101,12 +105,14 @@ var authoredStackTemplateShape = envelopeShape(stackTemplateGVK,
 						"The Stack of the promoted environment whose template is taken.")), "The template of a promoted Stack."))),
 			), "Where the template comes from."))),
 		shape.Case("", shape.Object("The template itself.",
+			interpolateField,
 			shape.Required("parameters", templateParameters, "Parameters of the template."),
 			shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."))),
 	), "The template."))
 
 var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit templates, as published.", desiredMetadata(identifier),
 	shape.Required("spec", shape.Object("",
+		interpolateField,
 		shape.Required("parameters", templateParameters, "Parameters of the template."),
 		shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."),
 		shape.Required("contentDigest", shape.Text(sha256Digest), "Digest of parameters and Unit templates."),

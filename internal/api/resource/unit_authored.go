@@ -10,8 +10,10 @@ type AuthoredUnit struct {
 	// File is where it was read from; errors point there.
 	File string
 	// At is its JSON Pointer in File: "" for the whole document, or that of a Unit template.
-	At   string
-	Kind string
+	At string
+	// Origins are the values that a Stack has inserted into its template, in order.
+	Origins []Origin
+	Kind    string
 	// Name is metadata.name, a local name.
 	Name string
 	// Spec is as authored: checked, nothing added, references in their places.

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
@@ -24,7 +26,9 @@ func newValidate(o *globalOptions) *cobra.Command {
 		Short: "Check the documents in the working tree",
 		Long: `Validate reports every error with its file, line, JSON Pointer and remedy. Each
 FILE is checked on its own. Without FILE or --environment, it checks the whole
-project, including references between documents.`,
+project, including references between documents.
+
+With --verbose, it prints the expanded Units of each FILE that is a Stack.`,
 		Example: `  gitopsctr validate
   gitopsctr validate -e dev
   gitopsctr validate deployment/environments/dev/units/app.yaml
@@ -41,8 +45,17 @@ project, including references between documents.`,
 				o.output = output
 			}
 			return o.run(c, nil, func(_ context.Context, e *engine.Engine) (engine.Outcome, error) {
+				var units strings.Builder
+				if o.verbose {
+					r.Expanded = func(name string, unit *document.Node) {
+						fmt.Fprintf(&units, "---\n# %s\n%s", name, document.InspectionYAML(unit))
+					}
+				}
 				outcome, err := e.Validate(c.Context(), r)
 				switch output {
+				case "text":
+					_, writeErr := io.WriteString(o.io.Out, e.Masker.String(units.String()))
+					err = errors.Join(err, writeErr)
 				case "github":
 					err = errors.Join(err, export.WriteCommands(sanitize.Raw(o.io.Out), outcome.Run.Problems))
 				case "sarif":

@@ -42,10 +42,8 @@ func stackInput(file string, n *document.Node, data []byte) (*desired.StackInput
 		if err != nil {
 			return nil, err
 		}
-		return &desired.StackInput{File: file, Name: s.Metadata.Name, Canonical: true, Spec: document.NewMap(
-			document.NewField("template", s.Spec.Path("templateRef", "name")), document.NewField("parameters", s.Spec.Get("parameters")),
-			document.NewField("units", s.Spec.Get("units")),
-			document.NewField("artifactImports", s.Spec.Get("artifactImports")))}, canonicalRoot(file, s.Metadata)
+		return &desired.StackInput{File: file, Name: s.Metadata.Name, Canonical: true,
+			Spec: s.Spec.With("template", s.Spec.Path("templateRef", "name"))}, canonicalRoot(file, s.Metadata)
 	}
 	s, err := resource.AuthoredStackFromNode(file, n)
 	if err != nil {

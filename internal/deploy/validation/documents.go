@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -37,15 +36,11 @@ func (v *validation) file(file string) error {
 			err = v.supported(file, n)
 		}
 	case kind == "Stack":
-		var s *resource.AuthoredStack
-		if s, err = resource.AuthoredStackFromNode(file, n); err == nil {
-			environment, _, _ := strings.Cut(strings.TrimPrefix(file, v.project.EnvironmentsPath+"/"), "/")
-			_, err = v.expand(environment, s)
-		}
+		err = v.stackFile(file, n)
 	case kind == "StackTemplate":
 		var t *resource.AuthoredStackTemplate
 		if t, err = resource.AuthoredStackTemplateFromNode(file, n); err == nil {
-			err = checkTemplate(t)
+			err = v.checkTemplate(t)
 		}
 	default:
 		err = &document.Error{File: file, Pointer: "/kind",

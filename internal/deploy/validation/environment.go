@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -20,6 +21,7 @@ func (v *validation) environment(env *resource.Environment) {
 	own := v.readUnits(env.Name)
 	v.graphs[env.Name] = own
 	v.references(env, own.units)
+	v.environmentParameters(env, own)
 	v.promotions(env, v.units[env.Name])
 	v.cycles(own.units, own.dependsOn, own.invalid)
 	v.externalProducers(own)
@@ -32,6 +34,8 @@ type unitGraph struct {
 	// dependsOn is the order that templates declare. invalid is true for direct Units with errors.
 	dependsOn map[string][]string
 	invalid   map[string]bool
+	// templates has the template of each Stack, or nil if its content is unknown.
+	templates []*stack.Template
 }
 
 // readUnits checks an environment's documents one by one.
@@ -47,14 +51,12 @@ func (v *validation) readUnits(environment string) *unitGraph {
 		return err
 	})
 	v.stackTemplates(v.templateDirs(environment)[0])
-	units, dependsOn := maps.Clone(direct), map[string][]string{}
-	for name, owned := range v.stacks(environment) {
-		units[name], dependsOn[name] = owned.unit, owned.dependsOn
-	}
-	for _, u := range units {
+	for _, u := range direct {
 		u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, environment), environment)
 	}
-	return &unitGraph{units, dependsOn, invalid}
+	g := &unitGraph{units: maps.Clone(direct), dependsOn: map[string][]string{}, invalid: invalid}
+	v.stacks(environment, g)
+	return g
 }
 
 // references reports references that can never resolve. units are keyed by qualified name.
@@ -67,11 +69,11 @@ func (v *validation) references(env *resource.Environment, units map[string]*res
 		return "", nil, false
 	}
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		u, stack := units[name], resource.StackOf(name)
-		v.failOnce(stack, desired.Below(u.At, desired.CheckReferences(u, known, true)))
-		v.failOnce(stack, v.undeclaredOutputs(env.Name, u))
+		u, owner := units[name], resource.StackOf(name)
+		v.failOnce(owner, u.Placed(desired.CheckReferences(u, known, true)))
+		v.failOnce(owner, v.undeclaredOutputs(env.Name, u))
 		for _, err := range desired.CheckEnvironmentReferences(u, env) {
-			v.failOnce(stack, desired.Below(u.At, err))
+			v.failOnce(owner, u.Placed(err))
 		}
 	}
 }

@@ -3,7 +3,6 @@ package validation
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/url"
 	"strings"
 
@@ -13,24 +12,56 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// stacks checks the Stacks of an environment and returns their Units by qualified name. Stacks and templates do not count as
-// documents in the VALID line.
-func (v *validation) stacks(environment string) map[string]stackUnit {
-	owned := map[string]stackUnit{}
+// stacks checks the Stacks of an environment and adds their Units to its graph. Stacks and templates do not count as documents in the
+// VALID line.
+func (v *validation) stacks(environment string, g *unitGraph) {
+	env := v.configuration(environment)
 	v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
 		s, err := resource.AuthoredStackFromNode(file, n)
 		if err != nil {
 			return err
 		}
-		units, err := v.expand(environment, s)
+		template := v.templateOf(environment, s)
+		g.templates = append(g.templates, template)
+		units, err := v.expand(env, template, s)
 		v.failOnce(s.Name, err)
-		maps.Copy(owned, units)
+		for _, u := range units {
+			name := s.Name + "/" + u.unit.Name
+			g.units[name], g.dependsOn[name] = u.unit, u.dependsOn
+		}
 		return checkStem(file, s.Name)
 	})
-	return owned
+}
+
+// stackFile checks a Stack that the user named, and passes its Units to Request.Expanded.
+func (v *validation) stackFile(file string, n *document.Node) error {
+	s, err := resource.AuthoredStackFromNode(file, n)
+	if err != nil {
+		return err
+	}
+	environment, _, _ := strings.Cut(strings.TrimPrefix(file, v.project.EnvironmentsPath+"/"), "/")
+	if len(v.request.Environments) == 1 && !strings.HasPrefix(file, v.project.EnvironmentsPath+"/") {
+		environment = v.request.Environments[0]
+	}
+	units, err := v.expand(v.configuration(environment), v.templateOf(environment, s), s)
+	if v.request.Expanded != nil {
+		for _, u := range units {
+			v.request.Expanded(s.Name+"/"+u.unit.Name, u.node)
+		}
+	}
+	return err
+}
+
+// configuration returns an Environment. One that cannot be read, which is reported elsewhere, has only its name.
+func (v *validation) configuration(name string) *resource.Environment {
+	env, _, err := environment.Load(v.tree, v.project, name)
+	if err != nil {
+		return &resource.Environment{Name: name}
+	}
+	return env
 }
 
 // stackTemplates checks the StackTemplates of a directory.
@@ -40,7 +71,7 @@ func (v *validation) stackTemplates(dir string) {
 		if err != nil {
 			return err
 		}
-		if err := checkTemplate(template); err != nil {
+		if err := v.checkTemplate(template); err != nil {
 			return err
 		}
 		return checkStem(file, template.Name)
@@ -52,49 +83,66 @@ func (v *validation) templateDirs(environment string) []string {
 	return authored.TemplatesOf(v.project.EnvironmentsPath, environment, v.project.StackTemplatesPath)
 }
 
-// expand checks each Unit of a Stack at its position in the template, and returns the Units by qualified name.
-func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[string]stackUnit, error) {
+// templateOf returns the template of a Stack, or nil if it is missing, invalid or external.
+func (v *validation) templateOf(environment string, s *resource.AuthoredStack) *stack.Template {
 	name := s.Spec.Get("template")
-	file, template := v.template(environment, name.Str())
+	file, err := authored.FindTemplate(v.tree, v.templateDirs(environment), name.Str())
+	if file == "" {
+		v.warnStack(s, "/spec/template", name, fmt.Sprintf("the StackTemplate %q is not in %s", name.Str(), v.project.StackTemplatesPath),
+			"correct the name, or create it")
+	}
+	if err != nil || file == "" {
+		return nil
+	}
+	if _, known := v.templates[file]; !known {
+		v.templates[file] = v.readTemplate(file)
+	}
+	return v.templates[file]
+}
+
+// readTemplate returns nil for an external template, and for an invalid one, which stackTemplates reports.
+func (v *validation) readTemplate(file string) *stack.Template {
+	n, err := v.read(file)
+	if err != nil {
+		return nil
+	}
+	template, err := resource.AuthoredStackTemplateFromNode(file, n)
+	if err != nil || template.Spec.Has("source") {
+		return nil
+	}
+	content, _ := stack.NewTemplate(file, template.Name, template.Spec)
+	return content
+}
+
+// expand checks each Unit of a Stack at its position in the template. Without a template, the Units are unknown.
+func (v *validation) expand(env *resource.Environment, template *stack.Template, s *resource.AuthoredStack) ([]stackUnit, error) {
 	if template == nil {
-		if file == "" {
-			v.warnStack(s, "/spec/template", name,
-				fmt.Sprintf("the StackTemplate %q is not in %s", name.Str(), v.project.StackTemplatesPath),
-				"correct the name, or create it")
-		}
 		return nil, nil
 	}
-	if template.Spec.Has("source") {
-		return nil, nil // its content is unknown until it is fetched
-	}
-	content, err := stack.NewTemplate(file, template.Name, template.Spec)
-	if err != nil {
-		return nil, nil //nolint:nilerr // reported where templates are
-	}
-	units, err := stack.Expansion{Template: content, File: s.File, Parameters: s.Spec.Get("parameters"),
-		Units: s.Spec.Get("units")}.Expand()
+	expansion := template.For(env, s.File, s.Name, s.Spec)
+	units, warnings, err := expansion.Check()
 	if err != nil {
 		return nil, err
 	}
-	v.artifactImports(environment, s, units)
-	out := map[string]stackUnit{}
+	v.warn(warnings...)
+	v.artifactImports(env.Name, s, units)
+	var out []stackUnit
 	var errs []error
 	for _, u := range units {
 		made := stackUnit{}
 		for _, d := range u.DependsOn {
 			made.dependsOn = append(made.dependsOn, s.Name+"/"+d)
 		}
-		made.unit, err = resource.AuthoredUnitFromNode(file, stack.Concrete(s.Name, u, units))
-		if err == nil {
-			made.unit.Spec = stack.QualifyFallbacks(made.unit.Spec, s.Name, units)
-			made.unit.At = stack.UnitTemplate(u.Name)
-			out[s.Name+"/"+u.Name] = made
-			err = v.deployable(made.unit)
+		if made.unit, made.node, err = expansion.Authored(u, units); err != nil {
+			errs = append(errs, err)
+			continue
 		}
-		if err == nil && v.request.Portable { // a parameter may supply an added field
-			v.failOnce(s.Name, desired.Below(made.unit.At, resource.CheckPortable(file, stack.Concrete(s.Name, u, units))))
+		out = append(out, made)
+		if err := v.deployable(made.unit); err != nil {
+			errs = append(errs, made.unit.Placed(err))
+		} else if v.request.Portable { // a parameter may supply an added field
+			v.failOnce(s.Name, (&resource.AuthoredUnit{At: made.unit.At}).Placed(resource.CheckPortable(template.File, made.node)))
 		}
-		errs = append(errs, desired.Below(stack.UnitTemplate(u.Name), err))
 	}
 	return out, errors.Join(errs...)
 }
@@ -102,6 +150,7 @@ func (v *validation) expand(environment string, s *resource.AuthoredStack) (map[
 // A stackUnit is a Unit that a Stack makes, with the qualified names of those that its template puts before it.
 type stackUnit struct {
 	unit      *resource.AuthoredUnit
+	node      *document.Node
 	dependsOn []string
 }
 
@@ -115,7 +164,7 @@ func (v *validation) warnStack(s *resource.AuthoredStack, pointer string, at *do
 }
 
 // checkTemplate checks a StackTemplate's own content. Plan and apply check external templates.
-func checkTemplate(t *resource.AuthoredStackTemplate) error {
+func (v *validation) checkTemplate(t *resource.AuthoredStackTemplate) error {
 	if from := t.Spec.Path("source", "fromGit"); from != nil {
 		return checkRepository(t.File, from.Get("repository"))
 	}
@@ -126,25 +175,9 @@ func checkTemplate(t *resource.AuthoredStackTemplate) error {
 	if err != nil {
 		return err
 	}
-	return content.CheckUses()
-}
-
-// template finds a StackTemplate by name. The file is "" if there is none. The template is nil if it is invalid, which
-// stackTemplates reports.
-func (v *validation) template(environment, name string) (string, *resource.AuthoredStackTemplate) {
-	file, err := authored.FindTemplate(v.tree, v.templateDirs(environment), name)
-	if err != nil || file == "" {
-		return file, nil
-	}
-	n, err := v.read(file)
-	if err != nil {
-		return file, nil
-	}
-	template, err := resource.AuthoredStackTemplateFromNode(file, n)
-	if err != nil {
-		return file, nil
-	}
-	return file, template
+	warnings, err := content.Check()
+	v.warn(warnings...)
+	return err
 }
 
 func checkStem(file, name string) error {

@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -32,6 +33,8 @@ type Request struct {
 	FailFast bool
 	// Portable reports fields that the Python implementation does not have as errors.
 	Portable bool
+	// Expanded, if set, receives each Unit of the Stacks among Files in authored form, with its qualified name.
+	Expanded func(name string, unit *document.Node)
 }
 
 // A Validator checks the documents of one checkout.
@@ -86,6 +89,8 @@ type validation struct {
 	configured []environment.RoleRef
 	// units are the direct Units of each environment that was checked as a whole.
 	units map[string]map[string]*resource.AuthoredUnit
+	// templates caches readTemplate.
+	templates map[string]*stack.Template
 	// graphs caches graphOf.
 	graphs map[string]*unitGraph
 	// analyzed reports whether any Unit went through static analysis.
@@ -98,7 +103,7 @@ type validation struct {
 func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
 	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
 		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{},
-		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}}
+		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}, templates: map[string]*stack.Template{}}
 }
 
 // checkout runs the checks of the validate command.

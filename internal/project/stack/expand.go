@@ -1,7 +1,6 @@
 package stack
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -12,24 +11,35 @@ import (
 
 // An Expansion holds the inputs for expanding a Stack into Units.
 type Expansion struct {
-	Template *Template
-	// File is the Stack's document, Parameters and Units its spec.parameters and spec.units (null: all).
-	File       string
-	Parameters *document.Node
-	Units      *document.Node
+	Template    *Template
+	Environment *resource.Environment
+	// Name and File identify the Stack. Parameters, Units (null: all) and Overrides are the fields of its spec.
+	Name, File                   string
+	Parameters, Units, Overrides *document.Node
 	// Revision is the commit of the template's source context. If it is "", sources are not pinned.
 	Revision string
 	// Within reports whether a revision is in the history of Revision. If it is nil, the check is skipped.
 	Within func(revision string) (bool, error)
 }
 
+// For returns the expansion of the template for an authored or desired Stack.
+func (t *Template) For(environment *resource.Environment, file, name string, spec *document.Node) Expansion {
+	return Expansion{Template: t, Environment: environment, Name: name, File: file,
+		Parameters: spec.Get("parameters"), Units: spec.Get("units"), Overrides: spec.Get("overrides")}
+}
+
 // Expand returns a Stack's Units in template order (docs/spec/e-stacks.md, section 6), or all errors.
 func (e Expansion) Expand() ([]Unit, error) {
-	errs := errorList{file: e.Template.File}
-	if err := e.Template.CheckValues(e.File, e.Parameters); err != nil {
-		errs.addAll(err)
-	}
+	units, _, err := e.Check()
+	return units, err
+}
+
+// Check is Expand with warnings about the Stack's parameters and overrides that have no effect.
+func (e Expansion) Check() ([]Unit, []*document.Error, error) {
+	errs, warnings := errorList{file: e.Template.File}, errorList{file: e.File}
+	values := e.values(&errs)
 	selected := e.selection(&errs)
+	e.checkOverrides(selected, &errs, &warnings)
 	var out []Unit
 	for _, f := range e.Template.UnitTemplates.Fields() {
 		at := "/spec/unitTemplates/" + document.PointerToken(f.Key)
@@ -50,18 +60,19 @@ func (e Expansion) Expand() ([]Unit, error) {
 					fmt.Sprintf("add %s to spec.units of the Stack", d))
 			}
 		}
-		if exceeded := document.CheckAuthoredLimits("", shareParameters(f.Value.Get("spec"), e.Parameters)); exceeded != nil {
+		s := substitution{values: values, file: e.Template.File, spec: at + "/spec"}
+		u.Spec = s.node(s.spec, f.Value.Get("spec"))
+		u.origins = s.origins
+		e.override(&u, values, &warnings)
+		if exceeded := document.CheckAuthoredLimits("", u.Spec); exceeded != nil {
 			errs.add(f.Value, at, fmt.Sprintf("with the parameters of %s: %s", e.File, exceeded.Message), exceeded.Fix)
 			continue
 		}
-		u.Spec = replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) {
-			e.undeclared(&errs, f.Key, n, name)
-		})
 		e.normalizeSource(&u, at, &errs)
 		out = append(out, u)
 	}
 	if err := errs.err(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	for _, u := range out {
 		if n := leftParameter(u.Spec); n != nil {
@@ -69,18 +80,18 @@ func (e Expansion) Expand() ([]Unit, error) {
 				"the value of a parameter holds a fromParameter expression, which nothing replaces", "write the value itself in the Stack")
 		}
 	}
-	return out, errs.err()
+	e.checkUsed(values, &warnings)
+	return out, warnings.all, errs.err()
 }
 
-func (e Expansion) undeclared(errs *errorList, unit string, n *document.Node, name string) {
-	if !e.Template.declares(name) {
-		errs.add(n, UnitTemplate(unit)+"/spec",
-			fmt.Sprintf("fromParameter names %q, which the template does not declare", name), "declare it in spec.parameters")
+// checkUsed warns about the Stack's values that it could omit, and that no selected Unit uses.
+func (e Expansion) checkUsed(v *values, warnings *errorList) {
+	for _, p := range e.Template.Parameters.Items() {
+		name := p.Get("name").Str()
+		if e.Parameters.Has(name) && !v.used[name] && (p.Has("default") || e.Environment.Parameters().Has(name)) {
+			warnings.add(e.Parameters.Get(name), parameterPointer(name), fmt.Sprintf("no Unit of this Stack uses the parameter %q", name), "remove it")
+		}
 	}
-}
-
-func (t *Template) declares(name string) bool {
-	return slices.ContainsFunc(t.Parameters.Items(), func(p *document.Node) bool { return p.Get("name").Str() == name })
 }
 
 // selection returns the names in spec.units, or nil for all.
@@ -91,9 +102,8 @@ func (e Expansion) selection(errs *errorList) map[string]bool {
 	selected := map[string]bool{}
 	for i, n := range e.Units.Items() {
 		if !e.Template.UnitTemplates.Has(n.Str()) {
-			errs.all = append(errs.all, &document.Error{File: e.File, Line: n.Line, Column: n.Column,
-				Pointer: fmt.Sprintf("/spec/units/%d", i),
-				Message: fmt.Sprintf("StackTemplate %s has no Unit %q", e.Template.Name, n.Str()), Fix: "correct the name"})
+			errs.in(e.File, n, fmt.Sprintf("/spec/units/%d", i),
+				fmt.Sprintf("StackTemplate %s has no Unit %q", e.Template.Name, n.Str()), "correct the name")
 		}
 		selected[n.Str()] = true
 	}
@@ -138,6 +148,20 @@ func leftParameter(n *document.Node) *document.Node {
 		return found != nil
 	})
 	return found
+}
+
+// Authored decodes one of the Stack's Units as a direct Unit of its environment is decoded. It also returns the result of Concrete.
+func (e Expansion) Authored(u Unit, all []Unit) (*resource.AuthoredUnit, *document.Node, error) {
+	node := Concrete(e.Name, u, all)
+	place := resource.AuthoredUnit{At: UnitTemplate(u.Name), Origins: u.origins}
+	unit, err := resource.AuthoredUnitFromNode(e.Template.File, node)
+	if err != nil {
+		return nil, node, place.Placed(err)
+	}
+	unit.At, unit.Origins = place.At, place.Origins
+	unit.Spec = expression.Localize(QualifyFallbacks(unit.Spec, e.Name, all), e.Environment.Name)
+	unit.Spec = resource.LocalizeOutputs(u.Kind, unit.Spec, e.Environment.Name)
+	return unit, node, nil
 }
 
 // Concrete returns the authored document of a Stack's Unit, with references to its siblings qualified (docs/spec/e-stacks.md,
@@ -218,18 +242,16 @@ type errorList struct {
 }
 
 func (l *errorList) add(n *document.Node, pointer, message, fix string) {
-	e := &document.Error{File: l.file, Pointer: pointer, Message: message, Fix: fix}
+	l.in(l.file, n, pointer, message, fix)
+}
+
+// in adds an error of another file.
+func (l *errorList) in(file string, n *document.Node, pointer, message, fix string) {
+	e := &document.Error{File: file, Pointer: pointer, Message: message, Fix: fix}
 	if n != nil {
 		e.Line, e.Column = n.Line, n.Column
 	}
 	l.all = append(l.all, e)
-}
-
-func (l *errorList) addAll(err error) {
-	var several document.Errors
-	if errors.As(err, &several) {
-		l.all = append(l.all, several...)
-	}
 }
 
 func (l *errorList) err() error {

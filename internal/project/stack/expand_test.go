@@ -54,7 +54,7 @@ func TestSynthetic(t *testing.T) {
 	if want, got := "sha256:5f13760d0dd5ada01bb0318276279deab83f1093184378c5dd106a83d773cd52", template.ContentDigest(); want != got {
 		t.Errorf("contentDigest: want %s, got %s", want, got)
 	}
-	units, err := Expansion{Template: template, File: "s.yaml", Parameters: decoded(t, "{zed: 7, abc: x}")}.Expand()
+	units, err := Expansion{Template: template, Environment: &resource.Environment{}, File: "s.yaml", Parameters: decoded(t, "{zed: 7, abc: x}")}.Expand()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +91,8 @@ func TestParameterTypes(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := strings.Contains(" "+strings.Join(types, " ")+" ", " "+kind+" ")
-			if got := template.CheckValues("s.yaml", decoded(t, "n: "+value)) == nil; want != got {
+			_, err = template.For(&resource.Environment{}, "s.yaml", "s", decoded(t, "parameters: {n: "+value+"}")).Expand()
+			if got := err == nil; want != got {
 				t.Errorf("%s as %s: want accepted %v, got %v", value, kind, want, got)
 			}
 		}
@@ -123,7 +124,7 @@ func TestFaults(t *testing.T) {
 			t.Parallel()
 			template, err := NewTemplate("t.yaml", "t", decoded(t, test.template))
 			if err == nil {
-				_, err = Expansion{Template: template, File: "s.yaml", Parameters: decoded(t, "v: "+test.parameters).Get("v"), Units: decoded(t, "v: "+test.units).Get("v"),
+				_, err = Expansion{Template: template, Environment: &resource.Environment{}, File: "s.yaml", Parameters: decoded(t, "v: "+test.parameters).Get("v"), Units: decoded(t, "v: "+test.units).Get("v"),
 					Revision: strings.Repeat("a", 40), Within: func(string) (bool, error) { return false, nil }}.Expand()
 			}
 			if err == nil || !strings.Contains(err.Error(), test.want) {

@@ -1,40 +1,168 @@
 package stack
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// CheckValues checks a Stack's parameters against the template's declarations (docs/spec/e-stacks.md, section 6), and returns
-// all errors.
-func (t *Template) CheckValues(file string, values *document.Node) error {
-	errs := errorList{file: file}
-	types := map[string]string{}
+// values holds the variables of one Stack (docs/spec/e-stacks.md, section 6).
+type values struct {
+	template           *Template
+	stack, environment string
+	// parameters has an entry for each given value and each default that was expanded.
+	parameters map[string]value
+	// used and expanding are sets of parameters: those that were read, and those whose default is being expanded.
+	used, expanding map[string]bool
+	// inserted is the total weight of the inserted values.
+	inserted int
+	errs     *errorList
+}
+
+// A value is that of a variable. Its node is nil if an error was reported for it.
+type value struct {
+	node   *document.Node
+	origin string
+	// interpolated is set for a default with a ${{ }} expression.
+	interpolated bool
+}
+
+func newValues(t *Template, stack, environment string, errs *errorList) *values {
+	return &values{template: t, stack: stack, environment: environment, errs: errs,
+		parameters: map[string]value{}, used: map[string]bool{}, expanding: map[string]bool{}}
+}
+
+// values checks the parameters of the Stack and the Environment against the template's declarations.
+func (e Expansion) values(errs *errorList) *values {
+	t := e.Template
+	v := newValues(t, e.Name, e.Environment.Name, errs)
 	for _, p := range t.Parameters.Items() {
-		name, kind := p.Get("name").Str(), p.Get("type").Str()
-		types[name] = kind
-		if !values.Has(name) {
-			errs.add(values, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name,
-				t.Name), fmt.Sprintf("add a value of type %s", kind))
-		}
-	}
-	for _, f := range values.Fields() {
-		pointer := "/spec/parameters/" + document.PointerToken(f.Key)
-		kind, declared := types[f.Key]
+		name, shared := p.Get("name").Str(), e.Environment.Parameters()
 		switch {
-		case !declared:
-			errs.add(f.Value, pointer, fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key), "correct the name, or remove it")
-		case !hasType(f.Value, kind):
-			errs.add(f.Value, pointer, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", f.Value.Kind, t.Name,
-				kind), "write a value of that type; nothing is converted")
-		case !finite(f.Value):
-			errs.add(f.Value, pointer, "holds a number that is not finite", "write a finite number")
+		case e.Parameters.Has(name):
+			v.set(name, e.File, parameterPointer(name), e.Parameters.Get(name))
+		case shared.Has(name):
+			v.set(name, e.Environment.File, parameterPointer(name), shared.Get(name))
+		case !p.Has("default"):
+			v.parameters[name] = value{}
+			errs.in(e.File, e.Parameters, "/spec/parameters", fmt.Sprintf("has no value for the parameter %q of StackTemplate %s", name, t.Name),
+				fmt.Sprintf("add a value of type %s", p.Get("type").Str()))
 		}
 	}
-	return errs.err()
+	for _, f := range e.Parameters.Fields() {
+		if t.parameter(f.Key) < 0 {
+			errs.in(e.File, f.Value, parameterPointer(f.Key), fmt.Sprintf("StackTemplate %s has no parameter %q", t.Name, f.Key),
+				"correct the name, or remove it")
+		}
+	}
+	return v
+}
+
+func parameterPointer(name string) string { return "/spec/parameters/" + document.PointerToken(name) }
+
+// set checks the value of a declared parameter, which is at a JSON Pointer in a file.
+func (v *values) set(name, file, at string, n *document.Node) {
+	t := v.template
+	v.parameters[name] = value{}
+	switch kind := t.Parameters.Items()[t.parameter(name)].Get("type").Str(); {
+	case !hasType(n, kind):
+		v.errs.in(file, n, at, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", n.Kind, t.Name, kind),
+			"write a value of that type; nothing is converted")
+	case !finite(n):
+		v.errs.in(file, n, at, "holds a number that is not finite", "write a finite number")
+	default:
+		v.parameters[name] = value{node: n, origin: fmt.Sprintf("the parameter %s from %s", name, position(file, n))}
+	}
+}
+
+// lookup returns the value of a variable. It expands the default of a parameter on first use.
+func (v *values) lookup(variable string) value {
+	switch variable {
+	case "stack":
+		return value{node: document.NewString(v.stack), origin: "the name of the Stack " + v.stack}
+	case "environment":
+		return value{node: document.NewString(v.environment), origin: "the name of the environment " + v.environment}
+	}
+	name := strings.TrimPrefix(variable, parameterPrefix)
+	v.used[name] = true
+	if _, known := v.parameters[name]; !known {
+		v.expandDefault(name)
+	}
+	return v.parameters[name]
+}
+
+func (v *values) expandDefault(name string) {
+	t := v.template
+	i := t.parameter(name)
+	at, text := fmt.Sprintf("/spec/parameters/%d/default", i), t.Parameters.Items()[i].Get("default")
+	if v.expanding[name] {
+		v.errs.in(t.File, text, at, fmt.Sprintf("the default of %q depends on itself", name), "remove one of the expressions")
+		v.parameters[name] = value{}
+		return
+	}
+	v.expanding[name] = true
+	before := len(v.errs.all)
+	s := substitution{values: v, file: t.File}
+	expanded := s.node(at, text)
+	if len(v.errs.all) > before {
+		v.parameters[name] = value{}
+		return
+	}
+	v.set(name, t.File, at, expanded)
+	checked := v.parameters[name]
+	checked.interpolated = s.interpolated
+	v.parameters[name] = checked
+}
+
+// parameter returns the index of a declared parameter, or -1.
+func (t *Template) parameter(name string) int {
+	return slices.IndexFunc(t.Parameters.Items(), func(p *document.Node) bool { return p.Get("name").Str() == name })
+}
+
+// Declares reports whether the template has a parameter.
+func (t *Template) Declares(name string) bool { return t.parameter(name) >= 0 }
+
+// samples holds a value of each parameter type.
+var samples = map[string]*document.Node{"integer": document.NewInt(0), "number": document.NewFloat(0),
+	"boolean": document.NewBool(false), "object": document.NewMap(), "array": document.NewList()}
+
+// Check expands the template with sample values, which finds the errors in its expressions and defaults without a Stack. It returns a
+// warning for each unused parameter.
+func (t *Template) Check() (warnings []*document.Error, err error) {
+	errs := errorList{file: t.File}
+	v := newValues(t, "STACK", "ENVIRONMENT", &errs)
+	for _, p := range t.Parameters.Items() {
+		if name := p.Get("name").Str(); !p.Has("default") {
+			sample := cmp.Or(samples[p.Get("type").Str()], document.NewString(parameterPrefix+name))
+			v.parameters[name] = value{node: sample, origin: "the parameter " + name}
+		}
+	}
+	for _, f := range t.UnitTemplates.Fields() {
+		s := substitution{values: v, file: t.File, spec: UnitTemplate(f.Key) + "/spec"}
+		s.node(s.spec, f.Value.Get("spec"))
+	}
+	unused := errorList{file: t.File}
+	for i, p := range t.Parameters.Items() {
+		if name := p.Get("name").Str(); !v.used[name] {
+			unused.add(p, fmt.Sprintf("/spec/parameters/%d", i), fmt.Sprintf("no Unit uses the parameter %q", name), "use it, or remove it")
+		}
+	}
+	for _, p := range t.Parameters.Items() {
+		v.lookup(parameterPrefix + p.Get("name").Str())
+	}
+	return unused.all, errs.err()
+}
+
+// position returns FILE:LINE:COLUMN.
+func position(file string, n *document.Node) string {
+	if n.Line == 0 {
+		return file
+	}
+	return fmt.Sprintf("%s:%d:%d", file, n.Line, n.Column)
 }
 
 func hasType(n *document.Node, kind string) bool {
@@ -73,46 +201,4 @@ func finite(n *document.Node) bool {
 		}
 	}
 	return true
-}
-
-// parameterName returns the name in a fromParameter expression, or "" for other nodes.
-func parameterName(n *document.Node) string {
-	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 {
-		return ""
-	}
-	return n.Get(string(expression.FromParameter)).Get("name").Str()
-}
-
-// CheckUses reports uses of undeclared parameters, including those in fallbacks.
-func (t *Template) CheckUses() error {
-	errs := errorList{file: t.File}
-	for _, f := range t.UnitTemplates.Fields() {
-		e := Expansion{Template: t, Parameters: document.NewMap()}
-		replaceParameters(f.Value.Get("spec"), e.Parameters, func(n *document.Node, name string) { e.undeclared(&errs, f.Key, n, name) })
-	}
-	return errs.err()
-}
-
-// shareParameters substitutes values without copying them, so that an expansion can be measured before it is built.
-func shareParameters(n, values *document.Node) *document.Node {
-	if name := parameterName(n); name != "" {
-		return values.Get(name)
-	}
-	return n.Mapped(func(child *document.Node) *document.Node { return shareParameters(child, values) })
-}
-
-// replaceParameters substitutes fromParameter expressions, but not those inside the values. A value gets the position of its
-// expression, so errors point into the template.
-func replaceParameters(n *document.Node, values *document.Node, missing func(at *document.Node, name string)) *document.Node {
-	if n == nil {
-		return nil
-	}
-	if name := parameterName(n); name != "" {
-		if value := values.Get(name); value != nil {
-			return value.PlacedAt(n.Line, n.Column)
-		}
-		missing(n, name)
-		return n
-	}
-	return n.Mapped(func(child *document.Node) *document.Node { return replaceParameters(child, values, missing) })
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // Whatever a template says: expanding it twice gives the same projection, byte for byte, and the order in which it lists its parameters,
@@ -21,7 +22,7 @@ func TestExpansionIsAFunction(t *testing.T) {
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
-			units, err := Expansion{Template: template, File: "s.yaml", Parameters: values, Units: document.NewNull(), Revision: fmt.Sprintf("%040x", seed)}.Expand()
+			units, err := Expansion{Template: template, Environment: &resource.Environment{}, File: "s.yaml", Parameters: values, Units: document.NewNull(), Revision: fmt.Sprintf("%040x", seed)}.Expand()
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}

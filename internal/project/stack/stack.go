@@ -18,9 +18,12 @@ import (
 type Template struct {
 	// File and Name are those of the document; errors name the file.
 	File, Name string
-	// Parameters are the declared ones: a list of {name, type} in authored order.
+	// Interpolate enables ${{ }} expressions.
+	Interpolate bool
+	// Parameters are the declared ones: a list of {name, type, default} in authored order.
 	Parameters *document.Node
-	// UnitTemplates hold {apiVersion, kind, spec, dependsOn} by local name, in authored order, references in normal form.
+	// UnitTemplates hold {apiVersion, kind, spec, dependsOn} by local name, in authored order. References are in normal form, unless
+	// they may be interpolated.
 	UnitTemplates *document.Node
 }
 
@@ -32,6 +35,8 @@ type Unit struct {
 	Spec *document.Node
 	// DependsOn are local names in authored order.
 	DependsOn []string
+
+	origins []resource.Origin
 }
 
 // UnitTemplate returns the JSON Pointer of a Unit in a StackTemplate.
@@ -40,6 +45,7 @@ func UnitTemplate(unit string) string { return "/spec/unitTemplates/" + document
 // NewTemplate reads a StackTemplate's spec and checks its parameters and dependencies (docs/spec/e-stacks.md, section 2.1).
 func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 	errs := errorList{file: file}
+	interpolate := document.As[bool](spec.Get("interpolate"))
 	declared := map[string]bool{}
 	for i, p := range spec.Get("parameters").Items() {
 		if declared[p.Get("name").Str()] {
@@ -67,7 +73,10 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 			}
 		}
 		g.Add(f.Key, edges[f.Key]...)
-		normal, err := expression.Normal(f.Value.Get("spec"), false)
+		normal, err := f.Value.Get("spec"), error(nil)
+		if !interpolate {
+			normal, err = expression.Normal(normal, false)
+		}
 		if err != nil {
 			var invalid *document.Error
 			if errors.As(err, &invalid) {
@@ -89,17 +98,30 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 	if err := errs.err(); err != nil {
 		return nil, err
 	}
-	return &Template{File: file, Name: name, Parameters: spec.Get("parameters"), UnitTemplates: templates}, nil
+	return &Template{File: file, Name: name, Interpolate: interpolate, Parameters: spec.Get("parameters"), UnitTemplates: templates}, nil
+}
+
+// Content returns the fields of a desired StackTemplate's spec that hold the template's text.
+func (t *Template) Content() *document.Node {
+	content := document.NewMap()
+	if t.Interpolate {
+		content.Add(document.NewField("interpolate", document.NewBool(true)))
+	}
+	content.Add(document.NewField("parameters", t.Parameters), document.NewField("unitTemplates", t.UnitTemplates))
+	return content
 }
 
 // ContentDigest identifies the template's content, regardless of order (docs/spec/e-stacks.md, section 4.1).
 func (t *Template) ContentDigest() string {
-	return resource.TemplateContentDigest(t.Parameters, t.UnitTemplates)
+	return resource.TemplateContentDigest(t.Content())
 }
 
 // HasRepositorySource reports whether the template needs a source context (docs/spec/e-stacks.md, section 4.4).
 func (t *Template) HasRepositorySource() bool {
-	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool { return hasSource(f.Value.Get("spec")) })
+	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool {
+		spec := f.Value.Get("spec")
+		return hasSource(spec) || t.Interpolate && !spec.Get("source").IsNull()
+	})
 }
 
 func hasSource(n *document.Node) bool {

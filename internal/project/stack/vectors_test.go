@@ -84,7 +84,7 @@ func TestProjections(t *testing.T) {
 				t.Fatal(err)
 			}
 			desired, template := templateOf(t, tree, s.Spec.Path("templateRef", "name").Str())
-			units, err := Expansion{Template: template, File: file, Parameters: s.Spec.Get("parameters"), Units: s.Spec.Get("units"),
+			units, err := Expansion{Template: template, Environment: &resource.Environment{}, File: file, Parameters: s.Spec.Get("parameters"), Units: s.Spec.Get("units"),
 				Revision: desired.Spec.Path("sourceContext", "revision").Str()}.Expand()
 			if err != nil {
 				t.Fatal(err)

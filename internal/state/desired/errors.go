@@ -12,40 +12,10 @@ import (
 
 // Placed moves the errors of a Stack's Unit to their position in the StackTemplate.
 func (d *Declaration) Placed(err error) error {
-	if err == nil || d.Unit == nil || d.Unit.At == "" {
+	if d.Unit == nil {
 		return err
 	}
-	return Below(d.Unit.At, err)
-}
-
-// Below prefixes the pointers of document errors with at, unless they have that prefix.
-func Below(at string, err error) error {
-	switch e := err.(type) { //nolint:errorlint // a wrapping error keeps its own message
-	case *document.Error:
-		if e == nil || strings.HasPrefix(e.Pointer, at) {
-			return e
-		}
-		moved := *e
-		moved.Pointer = at + e.Pointer
-		return &moved
-	case document.Errors:
-		out := make(document.Errors, len(e))
-		for i, problem := range e {
-			moved := *problem
-			if !strings.HasPrefix(problem.Pointer, at) {
-				moved.Pointer = at + problem.Pointer
-			}
-			out[i] = &moved
-		}
-		return out
-	case interface{ Unwrap() []error }:
-		var all []error
-		for _, one := range e.Unwrap() {
-			all = append(all, Below(at, one))
-		}
-		return errors.Join(all...)
-	}
-	return err
+	return d.Unit.Placed(err)
 }
 
 // typeError reports resolved values of the wrong type. It names both the reference and the origin of the value.

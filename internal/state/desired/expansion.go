@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
@@ -18,6 +17,7 @@ type expansion struct {
 	template *projectedTemplate
 	spec     *document.Node
 	context  string // the digest of its projection context
+	bound    *boundContext
 
 	units      []stack.Unit
 	made       []expandedUnit // in the order of units
@@ -36,6 +36,11 @@ type expandedUnit struct {
 
 // expandAll expands the Stacks that have no error yet.
 func (p *projector) expandAll() {
+	for _, e := range p.expansions {
+		if e.err == nil {
+			e.bound, e.err = p.context(e.context)
+		}
+	}
 	var mu sync.Mutex
 	within := func(revision, of string) (bool, error) {
 		mu.Lock()
@@ -44,16 +49,17 @@ func (p *projector) expandAll() {
 	}
 	parallel.Each(len(p.expansions), func(i int) {
 		if e := p.expansions[i]; e.err == nil {
-			e.expand(p.Environment, within)
+			e.expand(within)
 		}
 	})
 }
 
-func (e *expansion) expand(environment string, within func(revision, of string) (bool, error)) {
-	t, revision := e.template, e.template.context.Get("revision").Str()
-	e.units, e.err = stack.Expansion{Template: t.content, File: e.file, Parameters: e.spec.Get("parameters"),
-		Units: e.spec.Get("units"), Revision: revision,
-		Within: func(own string) (bool, error) { return within(own, revision) }}.Expand()
+func (e *expansion) expand(within func(revision, of string) (bool, error)) {
+	t := e.template
+	x := t.content.For(e.bound.configuration, e.file, e.metadata.Name, e.spec)
+	x.Revision = t.context.Get("revision").Str()
+	x.Within = func(own string) (bool, error) { return within(own, x.Revision) }
+	e.units, e.err = x.Expand()
 	if e.err != nil {
 		return
 	}
@@ -62,14 +68,9 @@ func (e *expansion) expand(environment string, within func(revision, of string) 
 	e.made = make([]expandedUnit, len(e.units))
 	for i, u := range e.units {
 		made := &e.made[i]
-		made.node = stack.Concrete(e.metadata.Name, u, e.units)
-		if made.unit, made.err = resource.AuthoredUnitFromNode(t.content.File, made.node); made.err != nil {
-			made.err = Below(stack.UnitTemplate(u.Name), made.err)
+		if made.unit, made.node, made.err = x.Authored(u, e.units); made.err != nil {
 			continue
 		}
-		made.unit.Spec = expression.Localize(stack.QualifyFallbacks(made.unit.Spec, e.metadata.Name, e.units), environment)
-		made.unit.Spec = resource.LocalizeOutputs(u.Kind, made.unit.Spec, environment)
-		made.unit.At = stack.UnitTemplate(u.Name)
 		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})
 	}

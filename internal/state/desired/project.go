@@ -266,10 +266,6 @@ func (p *projector) again(root *observed.Root) *expansion {
 // project adds an expanded Stack to the projection.
 func (p *projector) project(e *expansion) error {
 	file, t, spec, name := e.file, e.template, e.spec, e.metadata.Name
-	bound, err := p.context(e.context)
-	if err != nil {
-		return err
-	}
 	owner := &resource.OwnerReference{APIVersion: resource.CoreAPI, Kind: "Stack", Name: name, UID: e.metadata.UID}
 	var imports *Imports
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
@@ -287,9 +283,10 @@ func (p *projector) project(e *expansion) error {
 			continue
 		}
 		d := Declaration{File: t.content.File, Unit: made.unit, Owner: owner, Node: made.node,
-			Environment: bound.environment, Imports: imports}
+			Environment: e.bound.environment, Imports: imports}
 		if imports != nil || made.readsPromotion {
-			if d.Promotion, err = p.promotion(bound); err != nil {
+			var err error
+			if d.Promotion, err = p.promotion(e.bound); err != nil {
 				return err
 			}
 		}
@@ -307,17 +304,22 @@ func (p *projector) project(e *expansion) error {
 		made.before = current.Spec
 	}
 	p.out.stacks = append(p.out.stacks, made)
-	made.resource = &resource.Stack{Metadata: e.metadata, Spec: document.NewMap(
+	stored := document.NewMap(
 		document.NewField("templateRef", document.NewMap(
 			document.NewField("name", document.NewString(t.content.Name)),
 			document.NewField("uid", document.NewString(t.metadata.UID)),
 			document.NewField("contentDigest", document.NewString(t.digest)))),
 		document.NewField("parameters", spec.Get("parameters")),
 		document.NewField("units", orNull(spec.Get("units"))),
-		document.NewField("artifactImports", spec.Get("artifactImports")),
+		document.NewField("artifactImports", spec.Get("artifactImports")))
+	if overrides := spec.Get("overrides"); !overrides.IsNull() {
+		stored.Add(document.NewField("overrides", overrides))
+	}
+	stored.Add(
 		document.NewField("resolvedArtifactImports", document.NewNull()),
 		document.NewField("structuralProjection", e.structural),
-		document.NewField("activeProjection", document.NewNull()))}
+		document.NewField("activeProjection", document.NewNull()))
+	made.resource = &resource.Stack{Metadata: e.metadata, Spec: stored}
 	return nil
 }
 

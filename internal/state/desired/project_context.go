@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -10,9 +11,10 @@ import (
 
 // A boundContext is the configuration that Stacks are bound to.
 type boundContext struct {
-	environment *document.Node // serves fromEnvironment
-	recorded    *document.Node // the Promotion document, nil without one
-	promotion   *Promotion     // opened on first use
+	configuration *resource.Environment
+	environment   *document.Node // serves fromEnvironment
+	recorded      *document.Node // the Promotion document, nil without one
+	promotion     *Promotion     // opened on first use
 }
 
 // context reads the record of a digest.
@@ -38,7 +40,8 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	p.contexts[digest] = &boundContext{environment: environment.ReferenceValue(), recorded: c.Promotion}
+	environment.File = path.Join(p.Project.EnvironmentsPath, p.Environment, c.EnvironmentFile)
+	p.contexts[digest] = &boundContext{configuration: environment, environment: environment.ReferenceValue(), recorded: c.Promotion}
 	return p.contexts[digest], nil
 }
 

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -78,7 +79,7 @@ func (p *projector) template(in *TemplateInput) error {
 	switch {
 	case in.Acquired != nil:
 		t.context = in.Acquired.Context
-	case !content.HasRepositorySource():
+	case !content.HasRepositorySource() && !slices.ContainsFunc(p.stacksOf(in.Name), func(s StackInput) bool { return stack.OverridesSource(s.Spec) }):
 	case p.SourceRevision != "":
 		t.context = document.NewMap(document.NewField("repository", document.NewString(".")),
 			document.NewField("revision", document.NewString(p.SourceRevision)))
@@ -112,12 +113,11 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 			return err
 		}
 	}
-	doc := &resource.StackTemplate{Metadata: t.metadata, Spec: document.NewMap(
-		document.NewField("parameters", t.content.Parameters),
-		document.NewField("unitTemplates", t.content.UnitTemplates),
+	doc := &resource.StackTemplate{Metadata: t.metadata, Spec: t.content.Content()}
+	doc.Spec.Add(
 		document.NewField("contentDigest", document.NewString(t.digest)),
 		document.NewField("acquisition", t.acquisition),
-		document.NewField("sourceContext", t.context))}
+		document.NewField("sourceContext", t.context))
 	data, err := doc.Encode(p.Project.WriteFormat)
 	if err != nil {
 		return err
@@ -139,21 +139,15 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 	if from == to {
 		return nil
 	}
-	var specs []StackInput
-	for _, s := range p.Stacks {
-		if s.Spec.Get("template").Str() == t.content.Name {
-			specs = append(specs, s)
-		}
-	}
-	for _, root := range p.roots {
-		if root.Kind == "Stack" && root.Metadata.Deletion == nil && root.Spec.Path("templateRef", "name").Str() == t.content.Name {
-			specs = append(specs, StackInput{File: root.Path, Name: root.Name, Spec: root.Spec})
-		}
+	bound, err := p.context(p.Context.Get("digest").Str())
+	if err != nil {
+		return err
 	}
 	seen := map[string]bool{}
-	for _, s := range specs {
-		units, err := stack.Expansion{Template: t.content, File: s.File, Parameters: s.Spec.Get("parameters"),
-			Units: s.Spec.Get("units"), Revision: from}.Expand()
+	for _, s := range p.stacksOf(t.content.Name) {
+		x := t.content.For(bound.configuration, s.File, s.Name, s.Spec)
+		x.Revision = from
+		units, err := x.Expand()
 		if err != nil {
 			return nil //nolint:nilerr // reported when the Stack is projected
 		}
@@ -163,8 +157,7 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 				continue
 			}
 			seen[key] = true
-			node := stack.Concrete(s.Name, u, units)
-			unit, err := resource.AuthoredUnitFromNode(t.content.File, node)
+			unit, node, err := x.Authored(u, units)
 			if err != nil {
 				return nil //nolint:nilerr // reported when the Stack is projected
 			}
@@ -178,6 +171,22 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 		t.acquisition = current.Spec.Get("acquisition")
 	}
 	return nil
+}
+
+// stacksOf returns the Stacks of a template: those of the request, and the other desired ones.
+func (p *projector) stacksOf(template string) (stacks []StackInput) {
+	asked := map[string]bool{}
+	for _, s := range p.Stacks {
+		if asked[s.Name] = true; s.Spec.Get("template").Str() == template {
+			stacks = append(stacks, s)
+		}
+	}
+	for _, root := range p.roots {
+		if root.Kind == "Stack" && !asked[root.Name] && root.Metadata.Deletion == nil && root.Spec.Path("templateRef", "name").Str() == template {
+			stacks = append(stacks, StackInput{File: root.Path, Name: root.Name, Spec: root.Spec})
+		}
+	}
+	return stacks
 }
 
 // templateOf returns a template from the request, or else from the desired state.

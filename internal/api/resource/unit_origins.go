@@ -1,0 +1,76 @@
+package resource
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// An Origin says where a value in a Stack's Unit comes from, such as a parameter or an override.
+type Origin struct {
+	// Pointer locates the value in the StackTemplate.
+	Pointer, Text string
+	// Shallow limits the origin to the mapping at Pointer, without its values.
+	Shallow bool
+}
+
+// Placed moves the errors of a Stack's Unit to their position in the StackTemplate, and adds the origins of their values.
+func (u *AuthoredUnit) Placed(err error) error {
+	if u.At == "" {
+		return err
+	}
+	switch e := err.(type) { //nolint:errorlint // a wrapping error keeps its own message
+	case *document.Error:
+		return u.place(e)
+	case document.Errors:
+		out := make(document.Errors, len(e))
+		for i, problem := range e {
+			out[i] = u.place(problem)
+		}
+		return out
+	case interface{ Unwrap() []error }:
+		var all []error
+		for _, one := range e.Unwrap() {
+			all = append(all, u.Placed(one))
+		}
+		return errors.Join(all...)
+	}
+	return err
+}
+
+func (u *AuthoredUnit) place(e *document.Error) *document.Error {
+	if e == nil {
+		return nil
+	}
+	placed := *e
+	if !strings.HasPrefix(e.Pointer, u.At) {
+		placed.Pointer = u.At + e.Pointer
+	}
+	if note := u.originOf(placed.Pointer); !strings.HasSuffix(e.Message, note) {
+		placed.Message += note
+	}
+	return &placed
+}
+
+// originOf returns the suffix for a message about the value at a pointer. It is "" for the template's own text.
+func (u *AuthoredUnit) originOf(pointer string) string {
+	var texts []string
+	last := ""
+	for _, o := range u.Origins {
+		if o.Pointer != pointer && (o.Shallow || !strings.HasPrefix(pointer, o.Pointer+"/")) {
+			continue
+		}
+		if o.Pointer != last {
+			texts, last = nil, o.Pointer
+		}
+		if !slices.Contains(texts, o.Text) {
+			texts = append(texts, o.Text)
+		}
+	}
+	if len(texts) == 0 {
+		return ""
+	}
+	return " (with " + strings.Join(texts, " and ") + ")"
+}

@@ -1,0 +1,183 @@
+package stack
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A substitution replaces fromParameter and ${{ }} expressions with the values of one Stack. It never scans an inserted value.
+type substitution struct {
+	*values
+	// file holds the text, and spec is the JSON Pointer of a Unit's spec in it, if the text is one.
+	file, spec string
+	// origins lists the inserted values. interpolated is set once one of them comes from a ${{ }} expression.
+	origins      []resource.Origin
+	interpolated bool
+}
+
+// shellFields are the fields of a Unit's spec that a shell executes.
+var shellFields = []string{"commands", "prepare"}
+
+// node substitutes in the value at a JSON Pointer. Inserted values get the position of their expression.
+func (s *substitution) node(at string, n *document.Node) *document.Node {
+	if name := parameterName(n); name != "" {
+		return s.whole(at, n, parameterPrefix+name)
+	}
+	if n.Kind == document.String {
+		return s.text(at, n)
+	}
+	n, _ = n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
+		if n.Kind == document.List {
+			return s.node(at+"/"+strconv.Itoa(i), child), nil
+		}
+		return s.node(at+"/"+document.PointerToken(n.Fields()[i].Key), child), nil
+	})
+	return s.keys(at, n)
+}
+
+// parameterName returns the name in a fromParameter expression, or "" for other nodes.
+func parameterName(n *document.Node) string {
+	if len(n.Fields()) != 1 {
+		return ""
+	}
+	return n.Get(string(expression.FromParameter)).Get("name").Str()
+}
+
+func (s *substitution) interpolates(text string) bool {
+	return s.template.Interpolate && strings.Contains(text, opening)
+}
+
+// text interpolates a string. A string that is one expression takes the type of the value.
+func (s *substitution) text(at string, n *document.Node) *document.Node {
+	if !s.interpolates(n.Text) {
+		return n
+	}
+	segments := s.parse(at, n)
+	if len(segments) == 1 && segments[0].name != "" {
+		return s.whole(at, n, segments[0].name)
+	}
+	return document.NewString(s.join(at, n, segments)).PlacedAt(n.Line, n.Column)
+}
+
+// keys interpolates the keys of a mapping.
+func (s *substitution) keys(at string, n *document.Node) *document.Node {
+	if !slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return s.interpolates(f.Key) }) {
+		return n
+	}
+	fields, seen := slices.Clone(n.Fields()), map[string]bool{}
+	for i, f := range fields {
+		pointer, key := at+"/"+document.PointerToken(f.Key), document.NewString(f.Key).PlacedAt(f.Line, f.Column)
+		if at == s.spec && s.interpolates(f.Key) { // it could become one of shellFields
+			s.fail(pointer, key, "the name of a field cannot be interpolated", "write the name itself")
+			continue
+		}
+		fields[i].Key = s.join(pointer, key, s.parse(pointer, key))
+		if seen[fields[i].Key] {
+			s.fail(pointer, key, fmt.Sprintf("the Stack %s has the key %.80q twice", s.stack, fields[i].Key), "make the keys differ")
+		}
+		seen[fields[i].Key] = true
+	}
+	return n.WithFields(fields)
+}
+
+// parse returns the segments of a string, or none after an error.
+func (s *substitution) parse(at string, n *document.Node) []segment {
+	segments, err := parseInterpolation(n.Text)
+	if err != nil {
+		s.fail(at, n, err.Error(), "write ${{ stack }}, ${{ environment }} or ${{ parameters.NAME }}, or $${{ for a literal ${{")
+	}
+	return segments
+}
+
+func (s *substitution) isShellText(at string) bool {
+	below, inSpec := strings.CutPrefix(at, s.spec+"/")
+	field, _, _ := strings.Cut(below, "/")
+	return inSpec && slices.Contains(shellFields, field)
+}
+
+// whole returns the value that replaces the expression n.
+func (s *substitution) whole(at string, n *document.Node, name string) *document.Node {
+	if v := s.insert(at, n, name); v != nil {
+		return v.PlacedAt(n.Line, n.Column)
+	}
+	return n
+}
+
+// join returns the text of the segments of n.
+func (s *substitution) join(at string, n *document.Node, segments []segment) string {
+	var text strings.Builder
+	for _, part := range segments {
+		if part.name == "" {
+			text.WriteString(part.text)
+			continue
+		}
+		switch v := s.insert(at, n, part.name); {
+		case v == nil:
+			return n.Text
+		case v.Kind == document.String:
+			text.WriteString(v.Text)
+		case v.Kind == document.Map || v.Kind == document.List:
+			s.fail(at, n, fmt.Sprintf("%s is a %s, which cannot be part of a string", part.name, v.Kind), "make it the whole value")
+		default:
+			text.Write(document.CanonicalJSON(v))
+		}
+	}
+	if len(segments) == 0 {
+		return n.Text
+	}
+	return text.String()
+}
+
+// insert returns the value of a variable and records its origin. It returns nil after an error.
+func (s *substitution) insert(at string, n *document.Node, name string) *document.Node {
+	if parameter, ok := strings.CutPrefix(name, parameterPrefix); ok && s.template.parameter(parameter) < 0 {
+		form := "fromParameter"
+		if n.Kind == document.String {
+			form = "the expression"
+		}
+		s.fail(at, n, fmt.Sprintf("%s names %q, which the template does not declare", form, parameter), "declare it in spec.parameters")
+		return nil
+	}
+	v := s.lookup(name)
+	if v.node == nil || s.inserted > document.MaxSize {
+		return nil
+	}
+	if n.Kind == document.String || v.interpolated {
+		if s.isShellText(at) {
+			s.fail(at, n, "shell text cannot be interpolated, because a value could run as a command",
+				"put the value in spec.env, and read that variable")
+			return nil
+		}
+		s.interpolated = true
+	}
+	if s.inserted += weight(v.node); s.inserted > document.MaxSize {
+		s.fail(at, n, fmt.Sprintf("with %s: expands to more than %d MiB", v.origin, document.MaxSize>>20),
+			"move large values into files of the Unit's source")
+		return nil
+	}
+	s.origins = append(s.origins, resource.Origin{Pointer: at, Text: v.origin})
+	return v.node
+}
+
+// weight estimates the stored size of a value in bytes. It bounds the memory of an expansion before its limits can be checked.
+func weight(n *document.Node) int {
+	const overhead = 32
+	size := overhead + len(n.Text)
+	for _, item := range n.Items() {
+		size += weight(item)
+	}
+	for _, f := range n.Fields() {
+		size += len(f.Key) + weight(f.Value)
+	}
+	return size
+}
+
+func (s *substitution) fail(at string, n *document.Node, message, fix string) {
+	s.errs.in(s.file, n, at, message, fix)
+}
