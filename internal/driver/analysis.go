@@ -24,6 +24,8 @@ type Analysis struct {
 	ManualTeardown bool
 	// Unverifiable reports that this Unit has no drift check, although its driver is a Verifier. It depends only on the spec.
 	Unverifiable bool
+	// FreshFiles asks for a checkout that is dated now, for tools that detect changes by the time, such as rsync.
+	FreshFiles bool
 	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
 	StateFiles []string
 

@@ -22,6 +22,8 @@ const DefaultGrace = 60 * time.Second
 // the group (setsid) can still hold the pipe then.
 const drainTime = 2 * time.Second
 
+var errUnfinished = errors.New("exit status 0, but it may have skipped work")
+
 // A Command runs an untrusted program in its own process group, with only the given environment and standard input.
 type Command struct {
 	// Name is used in messages: "terraform apply". It must not contain secrets.
@@ -45,12 +47,15 @@ type Command struct {
 	Grace time.Duration
 	// ReadOnly reports that the tool has no side effects, so it is safe to kill.
 	ReadOnly bool
+	// Script marks a user's command that is safe to repeat. Once interrupted it has failed, whatever its exit code: a migration
+	// may skip its remaining steps and exit with 0. The grace period covers all its processes, because a shell may end first.
+	Script bool
 	// Install is the remedy if the program is missing.
 	Install string
 }
 
 // Run waits for the command and its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
-// state), and SIGKILL after Grace. A tool that exits with 0 despite SIGINT has succeeded.
+// state), and SIGKILL after Grace. A tool that exits with 0 despite SIGINT has succeeded, unless it is a Script.
 //
 // The error is an *Error with the last lines of the log. It wraps the cause of ctx if that ended first. See also ExitCode.
 func (c Command) Run(ctx context.Context) error {
@@ -81,7 +86,7 @@ func (c Command) Run(ctx context.Context) error {
 	if waitErr == nil {
 		return nil
 	}
-	return c.exitError(ctx, killed, waitErr, log)
+	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log)
 }
 
 // environment is Env with a PWD that agrees with Dir; never nil, which would mean our own environment.
@@ -101,7 +106,9 @@ func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err
 	select {
 	case err = <-ended:
 	case <-ctx.Done():
-		killed, err = c.stop(ctx, group, ended)
+		if killed, err = c.stop(ctx, group, ended); err == nil && c.Script {
+			err = errUnfinished
+		}
 	}
 	platform.KillGroup(group)
 	return killed, err
@@ -117,7 +124,7 @@ func (c Command) startError(err error) error {
 	return &Error{Op: c.Name, Detail: fmt.Sprintf("cannot start %s: %v", c.Path, err), Fix: c.Install, Err: err}
 }
 
-func (c Command) exitError(ctx context.Context, killed bool, waitErr error, log *lineWriter) error {
+func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, log *lineWriter) error {
 	e := &Error{Op: c.Name, Err: waitErr}
 	what := waitErr.Error()
 	var exit *exec.ExitError
@@ -132,6 +139,9 @@ func (c Command) exitError(ctx context.Context, killed bool, waitErr error, log 
 		e.Err = errors.Join(context.Cause(ctx), waitErr)
 	}
 	e.EffectUnknown = !c.ReadOnly && (killed || signalled)
+	if c.Script && ctx.Err() != nil {
+		e.EffectUnknown = !c.ReadOnly && platform.GroupRuns(group)
+	}
 	e.Detail = what
 	if last := log.last(); len(last) > 0 {
 		e.Detail += ":\n" + strings.Join(last, "\n")

@@ -194,7 +194,20 @@ func TestCommandCancellation(t *testing.T) {
 		want        string // in the message; "" is success
 		wantLog     []string
 		wantUnknown bool
+		isScript    bool
 	}{
+		"a script that exits with 0": {
+			script: `trap 'exit 0' INT; echo ready; while :; do sleep 0.05; done`, isScript: true,
+			grace: time.Minute, want: "interrupted (enough), exit status 0", wantLog: []string{"ready\n"},
+		},
+		"a script whose child outlives its shell": {
+			script: `(trap '' INT; echo ready; while kill -0 $$ 2>/dev/null; do sleep 0.05; done; echo finished) & wait`, isScript: true,
+			grace: time.Minute, want: "interrupted (enough), signal: interrupt", wantLog: []string{"ready\n", "finished\n"},
+		},
+		"a script that is killed": {
+			script: `trap '' INT; echo ready; sleep 60`, isScript: true,
+			grace: 50 * time.Millisecond, want: "killed, since it did not end after SIGINT (enough)", wantLog: []string{"ready\n"},
+		},
 		"interrupted once, ends by itself": {
 			script: `n=0; trap 'n=$((n+1))' INT; echo ready; i=0; while [ $i -lt 5 ]; do sleep 0.1; i=$((i+1)); done; echo "interrupts $n"; exit 9`,
 			grace:  20 * time.Second, want: "interrupted (enough), exit status 9", wantLog: []string{"ready\n", "interrupts 1\n"},
@@ -214,6 +227,7 @@ func TestCommandCancellation(t *testing.T) {
 			enough := errors.New("enough")
 			log := &lines{}
 			c := shell(test.script)
+			c.Script = test.isScript
 			c.Grace, c.Log = test.grace, onLine(log, "ready\n", func() { cancel(enough) })
 			err := c.Run(ctx)
 			if diff := cmp.Diff(test.wantLog, log.got); diff != "" {

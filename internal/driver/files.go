@@ -11,8 +11,6 @@ import (
 // Locations have the form "file:line".
 type FileUsage struct {
 	Reads []FileRead
-	// AbsolutePaths are the locations of expressions whose value depends on where the repository is checked out.
-	AbsolutePaths []string
 	// Incidental lists files and directories, from the repository root, that the tool reads although only the Unit's inputs among
 	// them affect the result, such as a build context. They are always checked out, and reading them is no reason for a warning.
 	Incidental []string

@@ -3,6 +3,7 @@ package driver
 import (
 	"context"
 	"os"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
@@ -15,14 +16,14 @@ func WithHeld(ctx context.Context, f *os.File) context.Context {
 	if f == nil {
 		return ctx
 	}
-	return context.WithValue(ctx, heldKey{}, f)
+	return context.WithValue(ctx, heldKey{}, append(held(ctx), f))
 }
 
 // held returns the files that a tool inherits, from descriptor 3.
 func held(ctx context.Context) []*os.File {
-	f, _ := ctx.Value(heldKey{}).(*os.File)
-	if f == nil || !platform.Inherits {
+	if !platform.Inherits {
 		return nil
 	}
-	return []*os.File{f}
+	files, _ := ctx.Value(heldKey{}).([]*os.File)
+	return slices.Clone(files)
 }

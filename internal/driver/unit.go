@@ -2,6 +2,7 @@ package driver
 
 import (
 	"context"
+	"errors"
 	"io"
 	"time"
 
@@ -28,6 +29,8 @@ type Unit struct {
 	// spec.prepare once. SourceTime is the date of the commit and of the files in SourceDir.
 	Prepare    func(ctx context.Context) error
 	SourceTime time.Time
+	// AttachGit makes SourceDir a Git repository until detach is called. It is nil without a source; use WithGit.
+	AttachGit func(ctx context.Context) (detach func() error, err error)
 	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
 	Unlike func() []string
 	// Env overrides the job's environment for every tool and API client of this Unit.
@@ -102,4 +105,21 @@ type Unit struct {
 	Upstream Upstream
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
+}
+
+// WithGit runs work while SourceDir is a Git repository at the pinned commit. Afterwards it has no .git, which therefore enters
+// nothing that the driver packs.
+func (u Unit) WithGit(ctx context.Context, work func() error) error {
+	if u.AttachGit == nil {
+		return work()
+	}
+	detach, err := u.AttachGit(ctx)
+	if err != nil {
+		return &Error{Op: "give the checkout a Git repository", Err: err}
+	}
+	err = work()
+	if failure := detach(); failure != nil {
+		return errors.Join(err, failure)
+	}
+	return err
 }

@@ -135,7 +135,11 @@ func (w *world) must(c command) engine.Outcome {
 }
 
 func (w *world) execute(ctx context.Context, j *job, address string, c command) (engine.Outcome, error) {
-	temp, err := os.MkdirTemp(w.temp, "")
+	machine, err := os.MkdirTemp(w.temp, "") // jobs on one machine would wait for each other's checkouts
+	if err != nil {
+		return engine.Outcome{}, err
+	}
+	temp, err := os.MkdirTemp(machine, "")
 	if err != nil {
 		return engine.Outcome{}, err
 	}

@@ -3,9 +3,14 @@
 package platform
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -56,6 +61,11 @@ func Owned(info fs.FileInfo, uid int) bool {
 	return ok && int(stat.Uid) == uid
 }
 
+// Private reports whether a file is a directory that only this user can enter.
+func Private(info fs.FileInfo) bool {
+	return info.IsDir() && info.Mode().Perm() == 0o700 && Owned(info, os.Getuid())
+}
+
 // SetTimes sets the access and modification times of an entry of dir, without following links.
 func SetTimes(dir *os.File, name string, accessed, modified time.Time) error {
 	times := []unix.Timespec{unix.NsecToTimespec(accessed.UnixNano()), unix.NsecToTimespec(modified.UnixNano())}
@@ -88,6 +98,21 @@ func InterruptGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGINT) }
 
 // KillGroup sends SIGKILL to a process group.
 func KillGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGKILL) }
+
+// GroupRuns reports whether a process group has a process that has not ended. On Linux it ignores zombies, which process 1 of a
+// container may never collect.
+func GroupRuns(leader int) bool {
+	if errors.Is(syscall.Kill(-leader, 0), syscall.ESRCH) {
+		return false
+	}
+	files, _ := filepath.Glob("/proc/[0-9]*/stat")
+	return len(files) == 0 || slices.ContainsFunc(files, func(file string) bool {
+		stat, _ := os.ReadFile(file) // the process may be gone
+		// The state, the parent and the group follow the program's name in parentheses.
+		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+		return len(fields) > 2 && fields[0] != "Z" && fields[2] == strconv.Itoa(leader)
+	})
+}
 
 // Duplicate duplicates a descriptor and sets close-on-exec.
 func Duplicate(fd uintptr) (uintptr, error) {

@@ -52,6 +52,9 @@ func IsLink(error) bool { return false }
 // Owned returns true: ownership is not checked on Windows.
 func Owned(fs.FileInfo, int) bool { return true }
 
+// Private reports whether a file is a directory. The temporary directory of Windows belongs to one user.
+func Private(info fs.FileInfo) bool { return info.IsDir() }
+
 // SetTimes sets the access and modification times of an entry of dir. It skips links.
 func SetTimes(dir *os.File, name string, accessed, modified time.Time) error {
 	path := filepath.Join(dir.Name(), name)
@@ -103,6 +106,9 @@ func InterruptGroup(leader int) {
 func KillGroup(leader int) {
 	_ = exec.Command("taskkill", "/T", "/F", "/PID", strconv.Itoa(leader)).Run()
 }
+
+// GroupRuns returns false: the processes of a group cannot be listed.
+func GroupRuns(int) bool { return false }
 
 // Duplicate is not supported; see Inherits.
 func Duplicate(uintptr) (uintptr, error) { return 0, errors.ErrUnsupported }

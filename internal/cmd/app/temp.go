@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -67,13 +68,14 @@ func own(dir string) (*os.File, error) {
 }
 
 // sweepTemp removes the directories of dead runs where it can, and returns warnings about rescued state.
-func sweepTemp(parent string) (warnings []report.Problem) {
+func sweepTemp(parent string) []report.Problem {
 	entries, err := os.ReadDir(parent)
 	if err != nil {
 		return nil
 	}
+	warnings, withCheckout := checkout.Sweep(parent)
 	for _, e := range entries {
-		if tempName.MatchString(e.Name()) && e.IsDir() {
+		if tempName.MatchString(e.Name()) && e.IsDir() && !withCheckout[e.Name()] {
 			warnings = append(warnings, sweepOne(filepath.Join(parent, e.Name()))...)
 		}
 	}
@@ -82,7 +84,7 @@ func sweepTemp(parent string) (warnings []report.Problem) {
 
 func sweepOne(dir string) []report.Problem {
 	info, err := os.Lstat(dir)
-	if err != nil || !info.IsDir() || info.Mode().Perm() != 0o700 || !platform.Owned(info, os.Getuid()) {
+	if err != nil || !platform.Private(info) {
 		return nil
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, ownerFile), os.O_RDWR|platform.NoFollow, 0)

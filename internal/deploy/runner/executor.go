@@ -28,7 +28,7 @@ type Config struct {
 	Root, Workspace string
 	// Repository is the web address of the repository, "" when its remote has none.
 	Repository string
-	// Temp is a private directory for this run; the caller removes it.
+	// Temp is a private directory for this run; the caller removes it. The checkouts of running Units lie beside it.
 	Temp string
 	// Drivers are the installed drivers.
 	Drivers driver.Registry
@@ -76,7 +76,7 @@ type Executor struct {
 
 // New returns the Executor of a run.
 func New(c Config) *Executor {
-	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Emit)}
+	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Environments.Store, c.Repository, c.Emit)}
 	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
 		Emit: c.Emit, Now: c.Now}
 	e.Holds = &rescue.Holds{StateDir: c.StateDir, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}

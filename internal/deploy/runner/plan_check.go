@@ -65,7 +65,7 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 	_, _ = fmt.Fprintln(u.Log, "RUN     plan-check")
 	err = driver.Command{
 		Name: "plan-check", Path: "sh", Args: []string{"-e", "-c", check.Command}, Install: "plan-check needs a POSIX shell in PATH",
-		Dir: dir, Stdin: file, Log: io.MultiWriter(u.Log, &output), Mask: e.Masker, ReadOnly: true,
+		Dir: dir, Stdin: file, Log: io.MultiWriter(u.Log, &output), Mask: e.Masker, ReadOnly: true, Script: true,
 		// Not the Unit's spec.env: a document must not configure the check that judges it.
 		Env: append(slices.Clone(e.Env), "GITOPSCTR_PLAN_JSON="+file.Name(), "GITOPSCTR_UNIT="+u.QualifiedName,
 			"GITOPSCTR_UNIT_KIND="+u.Kind, "GITOPSCTR_ENVIRONMENT="+u.Environment),

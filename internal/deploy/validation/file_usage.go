@@ -12,17 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// fileUsage warns about expressions that depend on the checkout's location, and about files whose changes would not be deployed.
+// fileUsage warns about files whose changes would not be deployed.
 func (v *validation) fileUsage(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
 	warn := func(message, fix string) {
 		line, column := u.Spec.Locate("/source/path")
 		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
 	}
 	usage := analysis.Files()
-	if len(usage.AbsolutePaths) > 0 {
-		warn(fmt.Sprintf("abspath or path.cwd at %s has a different value in every run, so a resource that stores it always drifts",
-			wording.Some(usage.AbsolutePaths, 3)), "use a relative path such as path.module")
-	}
 	if len(usage.Reads) == 0 {
 		return
 	}

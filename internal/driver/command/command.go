@@ -45,7 +45,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Analyze implements driver.Driver.
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
-	return driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == ""}
+	return driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true}
 }
 
 const skippedByRollback = "rollbackPolicy is skip, so no command runs while the rollback's hold lasts, and the last outputs stay."

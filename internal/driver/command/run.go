@@ -60,7 +60,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	r.command = driver.Command{
 		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job; the container Action has few programs",
 		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
-		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace,
+		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true,
 	}
 	return r, nil
 }
@@ -122,7 +122,7 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 
 func (r *run) execute(ctx context.Context) error {
 	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name)
-	return r.command.Run(ctx)
+	return r.unit.WithGit(ctx, func() error { return r.command.Run(ctx) })
 }
 
 // A transcript keeps the first lines of a command's redacted output. Each Write is one line.

@@ -39,7 +39,7 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 	s.logf("BUILD   %s", s.spec.describeBuild())
 	for _, command := range commands {
 		s.logf("RUN     %s", command.Name)
-		if err := command.Run(ctx); err != nil {
+		if err := s.unit.WithGit(ctx, func() error { return command.Run(ctx) }); err != nil {
 			return "", err
 		}
 	}
@@ -90,7 +90,7 @@ func (s *session) command(dir, tool string, args ...string) driver.Command {
 	return driver.Command{
 		Name: tool + " " + strings.Join(args, " "), Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, dir),
 		Env: append(s.unit.Env.Apply(env), "GITOPSCTR_SOURCE_REVISION="+s.spec.Source.Revision),
-		Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask, Grace: o.Timeouts.Grace,
+		Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask, Grace: o.Timeouts.Grace, Script: true,
 		Install: "put " + strings.TrimSpace("Node.js "+s.spec.nodeVersion()) +
 			" on PATH, for example with actions/setup-node before the gitopsctr command",
 	}

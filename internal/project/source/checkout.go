@@ -27,6 +27,9 @@ type checkout struct {
 	externalLinks bool
 	// date is Request.Date.
 	date time.Time
+	// fresh is Request.Fresh, and now the time of the request.
+	fresh Paths
+	now   time.Time
 	// omitted holds the paths that are left out, with everything below them.
 	omitted map[string]bool
 
@@ -117,6 +120,9 @@ func (c *checkout) configure(r Request) {
 	if c.externalLinks != r.ExternalLinks || !c.date.Equal(r.Date) {
 		c.externalLinks, c.date, c.current = r.ExternalLinks, r.Date, nil
 	}
+	c.touch(slices.Concat(c.fresh.Sorted(), r.Fresh)...)
+	c.fresh, c.now = Paths{}, time.Now()
+	c.fresh.Add(r.Fresh...)
 	omitted := make(map[string]bool, len(r.Omit))
 	for _, name := range r.Omit {
 		if omitted[name] = true; !c.omitted[name] {

@@ -49,6 +49,8 @@ type Request struct {
 	ExternalLinks bool
 	// Date, unless zero, replaces FileTime.
 	Date time.Time
+	// Fresh lists paths that are dated at the time of the checkout, with everything below them.
+	Fresh []string
 	// Omit lists paths to leave out, with everything below them.
 	Omit []string
 	// Holding is the number of checkouts that the caller already has. It keeps users from waiting for each other forever.
@@ -62,13 +64,31 @@ type Checkout struct {
 	pool  *Checkouts
 	index *Index
 	files *checkout
+	dir   string
 }
 
 // Dir returns the absolute path of the directory.
-func (c *Checkout) Dir() string { return c.files.dir }
+func (c *Checkout) Dir() string { return c.dir }
+
+// MoveTo renames the directory until Release. The new path must not exist, and must be on the file system of the pool.
+func (c *Checkout) MoveTo(dir string) error {
+	c.files.collect()
+	if err := os.Rename(c.dir, dir); err != nil {
+		return err
+	}
+	c.dir = dir
+	rootChanged := c.files.touched["."]
+	if c.files.collect(); !rootChanged {
+		delete(c.files.touched, ".") // the rename itself is no reason to scan everything
+	}
+	return nil
+}
 
 // Release returns the directory to the pool.
 func (c *Checkout) Release() {
+	if c.dir != c.files.dir {
+		_ = c.MoveTo(c.files.dir) // the next user replaces a missing directory
+	}
 	c.pool.update(func() {
 		c.pool.busy--
 		c.pool.idle = append(c.pool.idle, c.files)
@@ -91,7 +111,7 @@ func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 		}
 		if files == nil {
 			if files, err = c.create(ctx, r); err == nil {
-				return &Checkout{c, r.Index, files}, nil
+				return &Checkout{c, r.Index, files, files.dir}, nil
 			}
 			if alone || !platform.IsDiskFull(err) {
 				return nil, err
@@ -100,7 +120,7 @@ func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 		}
 		files.configure(r)
 		if files.reset(ctx, r.Index) == nil {
-			return &Checkout{c, r.Index, files}, nil
+			return &Checkout{c, r.Index, files, files.dir}, nil
 		}
 		// The last user may have left files that we cannot remove. That must not fail the next one.
 		_ = os.RemoveAll(files.dir)

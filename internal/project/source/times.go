@@ -21,6 +21,9 @@ const unreadTime = FileTime - 2
 // files with the same name, size and time for equal, and would build one service from the Dockerfile of another. Image layers
 // keep only whole seconds.
 func (c *checkout) modTime(f File) time.Time {
+	if c.fresh.Covers(f.Path) {
+		return c.now
+	}
 	if c.date.IsZero() {
 		return time.Unix(FileTime, 0)
 	}

@@ -7,6 +7,7 @@ package checkout
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -41,6 +42,8 @@ type Sources struct {
 
 // A Call is a driver call that needs a source.
 type Call struct {
+	// Unit is the qualified name of a Unit that gets the same path in every run, or "" if the path does not matter.
+	Unit   string
 	Kind   string
 	Spec   *document.Node
 	Source *resource.Source
@@ -56,7 +59,10 @@ type Checkout struct {
 	call    Call
 	index   *source.Index
 	files   *source.Checkout
+	place   *place
 	date    time.Time
+	// exported is set once the checkout has a Git directory.
+	exported bool
 
 	analysis driver.Analysis
 	usage    driver.FileUsage
@@ -86,10 +92,29 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		Tree: index.FileSystem()})
 	c.usage, c.inputs = c.analysis.Files(), inputsOf(index, call.Source, c.analysis.ExternalInputs())
 	request.Omit = c.omissions()
-	if ctx, c.files, err = s.Pool.acquire(ctx, request); err != nil {
+	if c.analysis.FreshFiles {
+		// Git reads every file that is as new as its index, which would count as a use. All but the Unit's own are thus a little older.
+		request.Date, request.Fresh = s.Pool.started.Add(-time.Second), append(c.inputs.Sorted(), c.inputs.dir)
+	}
+	if ctx.Value(holdingKey{}) != nil {
+		call.Unit = ""
+	}
+	if c.place, err = s.Pool.place(ctx, s.Environment, call.Unit); err != nil {
 		return ctx, nil, err
 	}
-	return ctx, c, nil
+	if ctx, c.files, err = s.Pool.acquire(ctx, request); err != nil {
+		return ctx, nil, errors.Join(err, c.place.leave())
+	}
+	if err := c.files.MoveTo(filepath.Join(c.place.dir, s.Pool.name)); err != nil {
+		c.release()
+		return ctx, nil, err
+	}
+	return driver.WithHeld(ctx, c.place.lock), c, nil
+}
+
+func (c *Checkout) release() {
+	c.files.Release()
+	_ = c.place.leave() // the next user of the place reports files that cannot be removed
 }
 
 // commitTime dates a build context. Web servers derive ETag and Last-Modified from file times, so a release needs a later one.
@@ -116,7 +141,7 @@ func (c *Checkout) Dir() string { return c.files.Dir() }
 
 // Close warns about files that the call read although they are not inputs, and releases the checkout.
 func (c *Checkout) Close() {
-	defer c.files.Release()
+	defer c.release()
 	if c.call.Warn == nil {
 		return
 	}
@@ -132,7 +157,7 @@ func (c *Checkout) Close() {
 
 // Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike, u.SourceTime = c.index.Unlike, c.date
+	u.Unlike, u.SourceTime, u.AttachGit = c.index.Unlike, c.date, c.attachGit
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
@@ -151,7 +176,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 
 func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
-		err := c.runPrepare(ctx, u, scripts)
+		err := u.WithGit(ctx, func() error { return c.runPrepare(ctx, u, scripts) })
 		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))
@@ -170,7 +195,7 @@ func (c *Checkout) runPrepare(ctx context.Context, u driver.Unit, scripts []stri
 			Name: fmt.Sprintf("prepare command %d of %d", i+1, len(scripts)),
 			Path: "sh", Args: []string{"-e", "-c", script}, Install: "spec.prepare needs a POSIX shell in PATH",
 			Dir: filepath.Join(u.SourceDir, filepath.FromSlash(c.call.Source.Path)), Env: u.Env.Apply(c.sources.Env),
-			Log: u.Log, Mask: c.sources.Masker, ReadOnly: true,
+			Log: u.Log, Mask: c.sources.Masker, ReadOnly: true, Script: true,
 		}
 		_, _ = fmt.Fprintln(u.Log, "RUN     "+command.Name)
 		if err := command.Run(ctx); err != nil {

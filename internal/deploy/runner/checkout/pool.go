@@ -1,10 +1,15 @@
 package checkout
 
 import (
+	"cmp"
 	"context"
+	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -12,15 +17,35 @@ import (
 // A Pool holds the checkouts of a whole run, across its environments and renderings.
 type Pool struct {
 	checkouts *source.Checkouts
-	emit      func(report.Event)
-	noted     sync.Map // by report.Event
+	git       *gitstate.Exporter
+	// temp is the run's temporary directory.
+	temp string
+	// address identifies the repository, and name is that of its checkouts.
+	address, name string
+	lockWait      time.Duration
+	started       time.Time
+	emit          func(report.Event)
+	noted         sync.Map // by report.Event
 	// sized is set once a call has looked for paths to exclude.
 	sized atomic.Bool
 }
 
-// NewPool uses an existing directory, which the caller removes after the run.
-func NewPool(dir string, emit func(report.Event)) *Pool {
-	return &Pool{checkouts: source.NewCheckouts(dir), emit: emit}
+// NewPool uses the run's temporary directory, which the caller removes, and creates directories beside it. webAddress is that of
+// the repository, or "". It is preferred to the remote's URL, because it is the same for HTTPS and SSH.
+func NewPool(temp string, store *gitstate.Store, webAddress string, emit func(report.Event)) *Pool {
+	address := cmp.Or(webAddress, store.Remote.URL())
+	return &Pool{checkouts: source.NewCheckouts(temp), git: gitstate.NewExporter(store, webAddress), temp: temp,
+		address: strings.ToLower(address), name: directoryName(address), lockWait: maxLockWait, started: time.Now(), emit: emit}
+}
+
+// directoryName returns the name that git clone gives to the directory of a repository.
+func directoryName(address string) string {
+	address = strings.TrimRight(strings.TrimSuffix(strings.TrimRight(address, `/\`), ".git"), `/\`)
+	name := address[strings.LastIndexAny(address, `/\:`)+1:]
+	if !filepath.IsLocal(name) || name == "." || name == lockName {
+		return "repository"
+	}
+	return name
 }
 
 // holdingKey is the context key of the number of checkouts that a call and its callers have.

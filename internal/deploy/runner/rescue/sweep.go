@@ -18,8 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A tool may outlive a killed run and leave an unsaved state in its temporary directory. Each run therefore leaves a note there, which
-// a later run reads before it removes the directory.
+// A tool may outlive a killed run and leave an unsaved state in its checkout. Each run therefore leaves a note beside the checkout,
+// which a later run reads before it removes both.
 
 // An effectNote describes a driver run in progress.
 type effectNote struct {
@@ -37,37 +37,40 @@ const effectNoteName = "effect.json"
 // unsavedState is where terraform and OpenTofu write a state that they could not store.
 const unsavedState = "errored.tfstate"
 
-// NoteRun writes the note into the Unit's temporary directory.
+// NoteRun writes the note into the directory that holds the Unit's checkout, if it has one.
 func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Source) error {
+	if src == nil {
+		return nil
+	}
 	note := effectNote{
 		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.SourceDir, Keep: u.KeepDir,
-		Hold: h.localHoldPath(s, u.QualifiedName),
-	}
-	if src != nil {
-		note.Commit, note.Path = src.Revision, resource.AppliedPath(u.Spec)
+		Hold: h.localHoldPath(s, u.QualifiedName), Commit: src.Revision, Path: resource.AppliedPath(u.Spec),
 	}
 	data, err := json.Marshal(note)
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(u.TempDir, effectNoteName)
+	path := filepath.Join(filepath.Dir(u.SourceDir), effectNoteName)
 	if err := os.WriteFile(path+".new", data, 0o600); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path) // atomic, in case the run is killed
 }
 
-// Sweep rescues the unsaved states in the temporary directory of a dead run, blocks their Units and returns warnings. After an error
-// the directory must be kept.
+// Sweep rescues the unsaved states in a directory of a dead run, blocks their Units and returns warnings. The directory holds one checkout,
+// or several in its directories unit-*. After an error it must be kept.
 func Sweep(dir string, now time.Time) ([]report.Problem, error) {
-	notes, err := filepath.Glob(filepath.Join(dir, "unit-*", effectNoteName))
+	notes, err := fs.Glob(os.DirFS(dir), "unit-*/"+effectNoteName)
 	if err != nil {
 		return nil, err
 	}
 	var problems []report.Problem
-	for _, path := range notes {
+	for _, name := range append(notes, effectNoteName) {
 		var note effectNote
-		data, err := os.ReadFile(path)
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
 		if err == nil {
 			err = json.Unmarshal(data, &note)
 		}

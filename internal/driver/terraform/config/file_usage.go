@@ -23,8 +23,7 @@ func FileUsage(tree fs.FS, dir string, variables map[string]string) driver.FileU
 	a := analysis{tree: tree, root: dir, parsed: map[string][]*hclsyntax.Block{}}
 	a.module(".", variables)
 	slices.SortFunc(a.usage.Reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
-	slices.Sort(a.usage.AbsolutePaths)
-	return driver.FileUsage{Reads: slices.Compact(a.usage.Reads), AbsolutePaths: slices.Compact(a.usage.AbsolutePaths)}
+	return driver.FileUsage{Reads: slices.Compact(a.usage.Reads)}
 }
 
 type analysis struct {
@@ -43,7 +42,7 @@ func (a *analysis) module(dir string, arguments map[string]string) {
 	blocks := a.parse(path.Join(a.root, dir))
 	s := newStringScope(dir, blocks, arguments)
 	for _, block := range blocks {
-		_ = hclsyntax.Walk(block, &visitor{analysis: a, scope: s}) // the visitor reports no diagnostics
+		_ = hclsyntax.VisitAll(block, (&visitor{analysis: a, scope: s}).visit) // the visitor reports no diagnostics
 		if block.Type != "module" {
 			continue
 		}
@@ -77,19 +76,12 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 type visitor struct {
 	*analysis
 	scope *stringScope
-	// discarding counts the enclosing nodes that keep a path out of the state.
-	discarding int
 }
 
-func (v *visitor) Enter(node hclsyntax.Node) hcl.Diagnostics {
-	if discardsPath(node) {
-		v.discarding++
-	}
+func (v *visitor) visit(node hclsyntax.Node) hcl.Diagnostics {
 	switch n := node.(type) {
 	case *hclsyntax.FunctionCallExpr:
 		switch {
-		case n.Name == "abspath":
-			v.absolute(n)
 		case n.Name == "fileset" && len(n.Args) == 2:
 			v.read(n.Args[0], v.scope.eval(n.Args[1]))
 		case readsFile(n.Name) && len(n.Args) > 0:
@@ -101,25 +93,8 @@ func (v *visitor) Enter(node hclsyntax.Node) hcl.Diagnostics {
 		if dir != nil && !deferred && slices.Contains(n.Labels, "archive_file") {
 			v.read(dir.Expr, "**")
 		}
-	case *hclsyntax.ScopeTraversalExpr:
-		if nameOf(n) == "path.cwd" {
-			v.absolute(n)
-		}
 	}
 	return nil
-}
-
-func (v *visitor) Exit(node hclsyntax.Node) hcl.Diagnostics {
-	if discardsPath(node) {
-		v.discarding--
-	}
-	return nil
-}
-
-func (v *visitor) absolute(n hclsyntax.Node) {
-	if v.discarding == 0 {
-		v.usage.AbsolutePaths = append(v.usage.AbsolutePaths, location(n))
-	}
 }
 
 var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "{", `\{`, "}", `\}`)
@@ -139,16 +114,6 @@ func (v *visitor) read(expr hclsyntax.Expression, glob string) {
 
 func readsFile(function string) bool {
 	return strings.HasPrefix(function, "file") || function == "templatefile"
-}
-
-func discardsPath(node hclsyntax.Node) bool {
-	switch n := node.(type) {
-	case *hclsyntax.FunctionCallExpr:
-		return readsFile(n.Name) || n.Name == "basename"
-	case *hclsyntax.Block:
-		return n.Type == "provisioner" || n.Type == "provider"
-	}
-	return false
 }
 
 func location(n hclsyntax.Node) string {

@@ -10,21 +10,17 @@ func TestFileUsage(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		block, reads string
-		absolute     int
 	}{
-		{`locals { x = fileset("${path.module}/dist", "**") }`, "live/app/dist/**", 0},
-		{`locals { x = fileset(var.given, "*.{yaml,yml}") }`, "users/*.{yaml,yml}", 0},
-		{`locals { x = fileexists(local.config) }`, "live/app/default/config", 0},
-		{`locals { x = fileset("sites/${each.key}/dist", "*") }`, "live/app/sites/*/dist/*", 0},
-		{`locals { x = file("${abspath(path.root)}/[a]") }`, `live/app/\[a]`, 0},
-		{`locals { x = [file("a/${each.key}"), fileset(local.x, "*"), file("/etc/x"), file("../../../x")] }`, "", 0},
-		{`data "archive_file" "z" { source_dir = "build" }`, "live/app/build/**", 0},
-		{"module \"m\" {\nsource = \"../../site\"\ndir = \"${path.module}/out\"\n}", "live/app/out/* site/policy", 0},
-		{`module "self" { source = "./" }`, "", 0},
-		{`locals { x = abspath(path.module) }`, "", 1},
-		{`locals { x = "${path.cwd}/x" }`, "", 1},
-		{`locals { x = basename(abspath(path.module)) }`, "", 0},
-		{`locals { x = file(`, "", 0},
+		{`locals { x = fileset("${path.module}/dist", "**") }`, "live/app/dist/**"},
+		{`locals { x = fileset(var.given, "*.{yaml,yml}") }`, "users/*.{yaml,yml}"},
+		{`locals { x = fileexists(local.config) }`, "live/app/default/config"},
+		{`locals { x = fileset("sites/${each.key}/dist", "*") }`, "live/app/sites/*/dist/*"},
+		{`locals { x = file("${abspath(path.root)}/[a]") }`, `live/app/\[a]`},
+		{`locals { x = [file("a/${each.key}"), fileset(local.x, "*"), file("/etc/x"), file("../../../x")] }`, ""},
+		{`data "archive_file" "z" { source_dir = "build" }`, "live/app/build/**"},
+		{"module \"m\" {\nsource = \"../../site\"\ndir = \"${path.module}/out\"\n}", "live/app/out/* site/policy"},
+		{`module "self" { source = "./" }`, ""},
+		{`locals { x = file(`, ""},
 	} {
 		usage := FileUsage(fstest.MapFS{
 			"live/app/main.tf": {Data: []byte(tc.block)},
@@ -35,8 +31,8 @@ func TestFileUsage(t *testing.T) {
 		for _, read := range usage.Reads {
 			reads = append(reads, read.Pattern)
 		}
-		if strings.Join(reads, " ") != tc.reads || len(usage.AbsolutePaths) != tc.absolute {
-			t.Errorf("%s: want reads %q and %d absolute paths, got %+v", tc.block, tc.reads, tc.absolute, usage)
+		if strings.Join(reads, " ") != tc.reads {
+			t.Errorf("%s: want reads %q, got %+v", tc.block, tc.reads, usage)
 		}
 	}
 }

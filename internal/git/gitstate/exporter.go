@@ -1,0 +1,181 @@
+package gitstate
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/format/index"
+)
+
+// An Exporter writes Git directories for checkouts, so that tools can run Git there. Each borrows the objects of the clone and of
+// the private store, and has a copy of the clone's branches and tags. It gets none of the clone's configuration, which may hold
+// credentials, and Git commands in it change nothing in the clone. It is safe for concurrent use.
+type Exporter struct {
+	store *Store
+	// origin is the address of the remote "origin", or "".
+	origin string
+
+	mu sync.Mutex
+	// shared holds the files that all Git directories of a commit have in common, by commit and name.
+	shared map[string]map[string]string
+	refs   *string
+}
+
+// NewExporter needs a Store with a clone. origin must hold no credentials.
+func NewExporter(s *Store, origin string) *Exporter {
+	return &Exporter{store: s, origin: origin, shared: map[string]map[string]string{}}
+}
+
+// Export creates gitDir for a worktree that holds a fresh checkout of the commit. HEAD is detached.
+func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDir string) error {
+	files, err := x.sharedFiles(ctx, commit)
+	if err != nil {
+		return err
+	}
+	for _, dir := range []string{"objects/info", "refs"} {
+		if err := os.MkdirAll(filepath.Join(gitDir, dir), 0o700); err != nil {
+			return err
+		}
+	}
+	for name, content := range files {
+		if err := os.WriteFile(filepath.Join(gitDir, name), []byte(content), 0o600); err != nil {
+			return err
+		}
+	}
+	return writeIndex(commit, worktree, filepath.Join(gitDir, "index"))
+}
+
+func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[string]string, error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if files := x.shared[commit.revision]; files != nil {
+		return files, nil
+	}
+	clone, objects := x.store.Clone, x.store.objects
+	if x.refs == nil {
+		refs, err := clone.packedRefs(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("list the branches and tags of the clone: %w", err)
+		}
+		x.refs = &refs
+	}
+	if err := errors.Join(objects.flush(plumbing.NewHash(commit.revision)), objects.flushTree(commit.root)); err != nil {
+		return nil, fmt.Errorf("store commit %s: %w", commit.revision, err)
+	}
+	// The index has only sizes and modification times.
+	config := "[core]\n\tcheckStat = minimal\n\ttrustctime = false\n"
+	if x.origin != "" {
+		config += "[remote \"origin\"]\n\turl = " + strconv.Quote(x.origin) + "\n\tfetch = +refs/heads/*:refs/remotes/origin/*\n"
+	}
+	objectDirs := append(slices.Clone(clone.objectDirs), filepath.Join(objects.disk.private.Filesystem().Root(), "objects"))
+	files := map[string]string{"HEAD": commit.revision + "\n", "config": config, "packed-refs": *x.refs,
+		"objects/info/alternates": strings.Join(objectDirs, "\n") + "\n"}
+	shallow, err := os.ReadFile(filepath.Join(clone.commonDir, "shallow"))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if slices.ContainsFunc(commit.parents, func(parent string) bool { return !objects.disk.inClone(plumbing.NewHash(parent)) }) {
+		shallow = append(shallow, commit.revision+"\n"...)
+	}
+	if len(shallow) > 0 { // even an empty file marks a repository as shallow
+		files["shallow"] = string(shallow)
+	}
+	x.shared[commit.revision] = files
+	return files, nil
+}
+
+// packedRefs returns the clone's branches and tags in the format of the file packed-refs.
+func (c *Clone) packedRefs(ctx context.Context) (string, error) {
+	prefixes := []string{headsPrefix, "refs/remotes/", "refs/tags/"}
+	// Only Git reads every ref format.
+	if out, err := c.git(ctx, nil, append([]string{"for-each-ref", "--format=%(objectname) %(refname)"}, prefixes...)...); err == nil {
+		return string(out), nil
+	}
+	refs, err := c.refs().IterReferences()
+	if err != nil {
+		return "", err
+	}
+	var lines strings.Builder
+	err = refs.ForEach(func(ref *plumbing.Reference) error {
+		wanted := slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(ref.Name().String(), prefix) })
+		if wanted && ref.Type() == plumbing.HashReference {
+			fmt.Fprintln(&lines, ref.Hash(), ref.Name())
+		}
+		return ctx.Err()
+	})
+	return lines.String(), err
+}
+
+// flushTree calls flush for a tree and everything below it.
+func (o *objects) flushTree(t *tree) error {
+	err := o.flush(t.id)
+	for e := range t.all() {
+		if e.dir != nil {
+			err = errors.Join(err, o.flushTree(e.dir))
+		} else {
+			err = errors.Join(err, o.flush(e.id))
+		}
+	}
+	return err
+}
+
+// flush writes an object to the private repository if the store has it in memory.
+func (o *objects) flush(id plumbing.Hash) error {
+	o.mu.RLock()
+	obj, built := o.memory[id], o.built[id]
+	o.mu.RUnlock()
+	if built != nil {
+		obj = treeObject(built)
+	}
+	if obj == nil {
+		return nil
+	}
+	o.disk.mu.Lock()
+	defer o.disk.mu.Unlock()
+	_, err := o.disk.private.SetEncodedObject(obj)
+	return err
+}
+
+// inClone reports whether the clone itself has an object.
+func (d *diskObjects) inClone(id plumbing.Hash) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, l := range d.layers {
+		if l != &d.private.ObjectStorage && l.HasEncodedObject(id) == nil {
+			return true
+		}
+	}
+	_, err := d.readWithGit(id, plumbing.ErrObjectNotFound)
+	return err == nil
+}
+
+// writeIndex records the files of a commit as they are in the worktree, so that Git finds it clean without reading them. Those that
+// the worktree omits are marked as in a sparse checkout.
+func writeIndex(commit *Snapshot, worktree, file string) error {
+	staged := &index.Index{Version: 2}
+	commit.root.walk("", func(path string, e entry) {
+		item := &index.Entry{Name: path, Hash: e.id, Mode: e.mode}
+		if info, err := os.Lstat(filepath.Join(worktree, path)); err == nil {
+			item.ModifiedAt, item.Size = info.ModTime(), uint32(info.Size())
+		} else {
+			item.SkipWorktree, staged.Version = true, 3
+		}
+		staged.Entries = append(staged.Entries, item)
+	})
+	out, err := os.Create(file)
+	if err != nil {
+		return err
+	}
+	buffered := bufio.NewWriter(out)
+	return errors.Join(index.NewEncoder(buffered).Encode(staged), buffered.Flush(), out.Close())
+}
