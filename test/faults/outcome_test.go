@@ -56,6 +56,7 @@ func (s *shop) outcome(t *testing.T) outcome {
 // steady takes out of a document what no two runs have in common. unitBlob is the present desired document.
 func steady(doc map[string]any, unitBlob string) map[string]any {
 	delete(doc, "desiredRevision") // of teardown evidence
+	delete(doc, "specDigest")      // of a reference record: it covers the blobs of Receipts
 	if status, ok := doc["status"].(map[string]any); ok {
 		delete(status, "controller")
 	}

@@ -87,7 +87,7 @@ func TestSampleRun(t *testing.T) {
 		t.Fatalf("exit code %d:\n%s", code, stderr)
 	}
 	compare("consumer", "desired/app.yaml", "gitopsctr/desired/dev:units/app.yaml")
-	if diff := cmp.Diff("units/app.yaml\nunits/infrastructure.yaml\n", git(t, remote, "ls-tree", "-r", "--name-only", "gitopsctr/desired/dev")); diff != "" {
+	if diff := cmp.Diff(".gitopsctr/references/app.json\nunits/app.yaml\nunits/infrastructure.yaml\n", git(t, remote, "ls-tree", "-r", "--name-only", "gitopsctr/desired/dev")); diff != "" {
 		t.Errorf("desired tree (-want +got):\n%s", diff)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A HeldError reports that documents were not applied because they would undo a rollback. It does not fail the run.
@@ -46,11 +48,16 @@ func (g *Guards) Lifts(view *environment.View) bool {
 }
 
 // buildFrozen builds without documents under a hold. Units whose rollback the Stacks would undo keep their documents. Held Units
-// outside Stacks stop waiting, because the documents that made them wait are not applied.
+// outside Stacks stop waiting, because the documents that made them wait are not applied, and take the new values of restored
+// producers.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
-	in.Previous, in.Frozen = nil, stalled(view)
-	for _, d := range b.restoredDeclarations(ctx, view) {
-		in.Declarations, in.Frozen = append(slices.Clip(in.Declarations), d), append(in.Frozen, d.Name())
+	in.Frozen = stalled(view)
+	for _, name := range view.State.Names() {
+		u := view.State.Unit(name)
+		if u.Metadata.Owner == nil && !b.Documents.Given[name] && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0 {
+			in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit})
+			in.Frozen = append(in.Frozen, name)
+		}
 	}
 	for {
 		candidate, err := desired.Build(ctx, in)
@@ -63,6 +70,13 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		}
 		in.Frozen = append(in.Frozen, more...)
 	}
+}
+
+// restoresConsumers reports whether a rollback covers both a Unit and one of its producers.
+func restoresConsumers(view *environment.View) bool {
+	return view.Hold != nil && slices.ContainsFunc(view.State.Names(), func(name string) bool {
+		return view.Hold.Restores(name) && slices.ContainsFunc(view.State.Unit(name).Producers(), view.Hold.Restores)
+	})
 }
 
 // stalled returns the held Units outside Stacks that a transition block keeps from running.
@@ -100,8 +114,10 @@ func (in *Inputs) keepsRollback(ctx context.Context, view *environment.View, c *
 	case next == nil:
 		return true // it waits; its values are compared when they are known
 	}
+	// An equal input hash proves that the references are the restored ones, and so does a restored Stack.
+	proven, record := current.Source() != nil || in.StacksOnly, references.Read(view.State.Desired.Tree, name, current.Spec)
 	return d.Declaration.EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
-		return slices.Contains(current.Producers(), r.Unit) &&
+		return (proven || record.Has(r)) && slices.Contains(current.Producers(), r.Unit) &&
 			(r.Kind == expression.FromReceipt && view.Hold.Restores(r.Unit) || r.Kind == expression.FromArtifact && view.RolledBack(r.Unit))
 	})
 }

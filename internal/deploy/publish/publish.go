@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A Change is one commit for the desired branch, or for a candidate branch behind a change gate
@@ -245,7 +246,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
 			return Publication{}, view.Placed(err)
 		}
-		if !sameProposal(existing, commit) {
+		if !p.sameProposal(existing, view.Desired, c) {
 			return Publication{}, &CandidateError{Ref: ref, Revision: existing.Revision(),
 				Subject: existing.Subject(), Want: commit.Subject()}
 		}
@@ -261,10 +262,25 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	return publication, nil
 }
 
-// sameProposal reports whether two candidates have the same tree, base and message.
-func sameProposal(existing, want *gitstate.Snapshot) bool {
-	return existing.TreeID() == want.TreeID() && slices.Equal(existing.Parents(), want.Parents()) &&
-		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(want.Message(), "\n")
+// sameProposal reports whether an existing candidate has the tree, base and message of a change.
+func (p *Publisher) sameProposal(existing, base *gitstate.Snapshot, c *Change) bool {
+	tree, err := p.Environments.Store.Committer.BuildTree(base, Comparable(c.Edits, base, existing))
+	return err == nil && existing.TreeID() == tree.ID() && slices.Equal(existing.Parents(), []string{base.Revision()}) &&
+		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(c.Message, "\n")
+}
+
+// Comparable returns the edits of base that a candidate must match. Earlier releases write no reference records, so a candidate
+// may lack a record or leave it unchanged.
+func Comparable(edits []gitstate.Edit, base, candidate *gitstate.Snapshot) []gitstate.Edit {
+	edits = slices.DeleteFunc(slices.Clone(edits), func(e gitstate.Edit) bool {
+		return references.IsPath(e.Path) && (candidate.BlobID(e.Path) == "" || candidate.BlobID(e.Path) == base.BlobID(e.Path))
+	})
+	for _, f := range base.Files(references.Dir) {
+		if candidate.BlobID(f.Path) == "" {
+			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
+		}
+	}
+	return edits
 }
 
 // CheckChange loads the state that a change would produce, so that nothing unreadable is published.
@@ -299,6 +315,9 @@ func CandidateID(s *environment.Scope, base string, c *Change, tree *gitstate.Sn
 	identity := resource.CandidateIdentity{Operation: c.Operation.Token(), Environment: s.Environment, TargetRef: s.Refs.Desired,
 		TargetRevision: base, Context: c.Context}
 	for _, f := range tree.Files("") {
+		if references.IsPath(f.Path) {
+			continue
+		}
 		data, err := tree.ReadFile(f.Path)
 		if err != nil {
 			return "", err

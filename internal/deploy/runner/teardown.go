@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -180,6 +181,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 		edits := []gitstate.Edit{
 			{Path: u.Path, Delete: true},
 			{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
+			{Path: references.Path(u.Name), Delete: true},
 			{Path: tombstone.Path(), Content: data},
 		}
 		blocks, err := teardown.WithoutBlock(current, u.Name)

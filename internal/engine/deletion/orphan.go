@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -76,6 +77,7 @@ func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gits
 	return tombstone, slices.Concat([]gitstate.Edit{
 		{Path: u.Path, Delete: true},
 		{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
+		{Path: references.Path(u.Name), Delete: true},
 		{Path: tombstone.Path(), Content: data},
 	}, blocks), errors.Join(err, blocksErr)
 }

@@ -164,7 +164,7 @@ func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
 
 // gives reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
 func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
-	tree, err := r.svc.Environments.Store.Committer.BuildTree(r.view.Desired, edits)
+	tree, err := r.svc.Environments.Store.Committer.BuildTree(r.view.Desired, publish.Comparable(edits, r.view.Desired, r.head))
 	if err != nil {
 		return false, err
 	}

@@ -92,7 +92,8 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 	if err != nil {
 		return false
 	}
-	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, theirs.Edits()); err != nil || tree.ID() != open.TreeID() {
+	edits := publish.Comparable(theirs.Edits(), view.Desired, open)
+	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, edits); err != nil || tree.ID() != open.TreeID() {
 		return false
 	}
 	return a.SameUnits(ctx, ours, b.Builder, theirs) &&

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A treeFile is an existing blob or new content.
@@ -44,12 +45,13 @@ func (t tree) replace(s *gitstate.Snapshot, prefix string) {
 	t.copyFrom(s, prefix)
 }
 
-// replaceUnit replaces a Unit's document and payload with those of s, if any.
+// replaceUnit replaces a Unit's document and payload with those of s, if any. Its reference record stays unless s has one.
 func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
 		t.replace(s, path)
 	}
 	t.replace(s, resource.MaterializedPath+"/"+name)
+	t.copyFrom(s, references.Path(name))
 }
 
 // keepForeign copies the user's own files from s, so that a rollback does not change them.
@@ -70,6 +72,7 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 func (b *Candidate) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
+		t.copyFrom(b.Head, references.Dir) // for a target from before the records
 		t.copyFrom(b.Target, "")
 		t.keepForeign(b.Head)
 	} else {

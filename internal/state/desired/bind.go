@@ -204,7 +204,7 @@ func (b *binder) retain(name string) {
 	if current := b.State.Unit(name); current != nil {
 		o := b.replace(name, Retained)
 		o.keepDocument(current)
-		o.keepPayload(b.State)
+		o.keepAttachments(b.State)
 	}
 }
 

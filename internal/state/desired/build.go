@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // An Input is everything that a candidate is built from.
@@ -91,9 +92,11 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 // An outcome is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
 type outcome struct {
 	Decision
-	files map[string]File // its document and payload
+	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
 	block string          // the reason to store, if any
+	// corrects is set if the references differ from the recorded ones although their values are equal.
+	corrects bool
 }
 
 // outcomes are the outcomes of a build by Unit name.
@@ -116,6 +119,14 @@ func (o *outcome) keepPayload(state *observed.State) {
 	}
 }
 
+// keepAttachments adds the Unit's current payload and reference record.
+func (o *outcome) keepAttachments(state *observed.State) {
+	o.keepPayload(state)
+	if blob := blobIn(state.Desired.Tree, references.Path(o.Unit)); blob != "" {
+		o.put(references.Path(o.Unit), File{Blob: blob})
+	}
+}
+
 // collect adds the outcomes in the order of their names, so a Stack's Unit overrides the payload of a Unit with the Stack's name.
 func (c *Candidate) collect(units outcomes) {
 	sorted := make([]*outcome, 0, len(units))
@@ -125,7 +136,7 @@ func (c *Candidate) collect(units outcomes) {
 	slices.SortFunc(sorted, func(x, y *outcome) int { return strings.Compare(x.Unit, y.Unit) })
 	c.Decisions = make([]Decision, len(sorted))
 	for i, o := range sorted {
-		c.Decisions[i] = o.Decision
+		c.Decisions[i], c.corrects = o.Decision, c.corrects || o.corrects
 		for path, f := range o.files {
 			c.Put(path, f)
 		}

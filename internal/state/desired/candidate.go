@@ -71,9 +71,10 @@ type Candidate struct {
 	Decisions []Decision // sorted by Unit
 	Blocks    resource.TransitionBlocks
 
-	current observed.Tree
-	units   map[string]*candidateUnit
-	differs map[string]bool // the paths that differ from the current tree
+	current  observed.Tree
+	units    map[string]*candidateUnit
+	differs  map[string]bool // the paths that differ from the current tree
+	corrects bool            // see outcome
 	// resolved is the resolver that a later build can resume, or nil.
 	resolved *resolver
 }
@@ -85,6 +86,9 @@ type candidateUnit struct {
 
 // Edits returns the differences from the current tree, sorted by path.
 func (c *Candidate) Edits() []gitstate.Edit {
+	if c.onlyRecords() {
+		return nil
+	}
 	edits := make([]gitstate.Edit, 0, len(c.differs))
 	for _, path := range slices.Sorted(maps.Keys(c.differs)) {
 		if f, kept := c.Files[path]; kept {

@@ -24,13 +24,12 @@ func (in *unitInput) typeError(err error) error {
 	if !errors.As(err, &all) {
 		return in.locate(err)
 	}
-	references := in.references()
 	var out document.Errors
 	for _, e := range all {
 		placed := *e
 		placed.File = in.doc.File
 		placed.Line, placed.Column = in.doc.position(e.Pointer)
-		if r, below := covering(references, e.Pointer); r != nil {
+		if r, below := covering(in.references, e.Pointer); r != nil {
 			placed.Message = fmt.Sprintf("%s: the value is %s", e.Message, in.origin(r, below))
 			placed.Fix = "change that value, or reference another one"
 		}
@@ -45,7 +44,6 @@ func (in *unitInput) refuse(spec *document.Node) bool {
 	if !shape.HasReferences(spec) {
 		return false
 	}
-	references := in.references()
 	var errs document.Errors
 	var walk func(pointer string, n *document.Node)
 	walk = func(pointer string, n *document.Node) {
@@ -62,7 +60,7 @@ func (in *unitInput) refuse(spec *document.Node) bool {
 				walk(at, f.Value)
 				continue
 			}
-			r, below := covering(references, at)
+			r, below := covering(in.references, at)
 			if r == nil {
 				continue // the decoder reports authored keys
 			}
@@ -89,18 +87,6 @@ func refusedReason(r *expression.Reference) string {
 		return "value cannot be stored"
 	}
 	return "value cannot be stored: " + r.Unit
-}
-
-// references returns the Unit's references outside fallbacks, in document order.
-func (in *unitInput) references() []*expression.Reference {
-	var all []*expression.Reference
-	for _, template := range in.doc.Unit.Templates() {
-		_ = expression.Walk(template.Pointer, template.Node, func(r *expression.Reference) error { // parsed before
-			all = append(all, r)
-			return nil
-		})
-	}
-	return all
 }
 
 // covering returns the reference that supplied the value at pointer, and the remaining pointer within that value.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // Keep reverts the changes to a Unit that is locked by a lease, so that the rest can be published (docs/spec/d-reconcile.md, section
@@ -18,7 +19,7 @@ func (c *Candidate) Keep(name string) {
 				return true
 			}
 		}
-		return strings.HasPrefix(path, resource.MaterializedPath+"/"+name+"/")
+		return path == references.Path(name) || strings.HasPrefix(path, resource.MaterializedPath+"/"+name+"/")
 	}
 	for path := range c.Files {
 		if belongs(path) {
@@ -84,11 +85,12 @@ func (c *Candidate) currentStack(name string) *resource.Stack {
 	return nil
 }
 
-// OnlyNotesWaits reports whether the candidate only adds or rewords waits, given the current blocks. The approval record and the
+// OnlyNotesWaits reports whether the candidate only adds or rewords waits, given the current blocks. Approval and reference records and the
 // initial file of a gated branch do not count.
 func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	for path := range c.differs {
-		if path != resource.BlocksPath && path != resource.ApprovalPath && !slices.Contains(resource.Representations("environment"), path) {
+		if path != resource.BlocksPath && path != resource.ApprovalPath && !references.IsPath(path) &&
+			!slices.Contains(resource.Representations("environment"), path) {
 			return false
 		}
 	}
@@ -97,7 +99,7 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 			return false
 		}
 	}
-	return len(c.differs) > 0
+	return len(c.differs) > 0 && !c.corrects
 }
 
 // OnlyNotesFailedRenderings reports whether the candidate changes nothing but the blocks of Units that cannot be rendered. Such a

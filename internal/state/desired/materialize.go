@@ -62,7 +62,7 @@ func NotRendered(file, kind string) *document.Error {
 // Unit keeps its payload, whatever the renderer's version. A blocked Unit is rendered only as a check, so that nothing is destroyed
 // for a replacement that cannot be rendered. Any other Unit that cannot be rendered is refused, and the build continues.
 func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
-	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
+	kind, _ := resource.UnitKindOf(in.doc.Kind())
 	if !kind.Materializes() {
 		return nil, nil
 	}

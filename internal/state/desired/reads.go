@@ -49,3 +49,15 @@ func eachReference(u *resource.AuthoredUnit, visit func(*expression.Reference)) 
 	}
 	_ = expression.Walk("", u.Spec, walk) // CheckReferences reports parse errors
 }
+
+// referencesOf returns a Unit's references outside fallbacks, in document order.
+func referencesOf(u *resource.AuthoredUnit) []*expression.Reference {
+	var all []*expression.Reference
+	for _, template := range u.Templates() {
+		_ = expression.Walk(template.Pointer, template.Node, func(r *expression.Reference) error { // parsed before
+			all = append(all, r)
+			return nil
+		})
+	}
+	return all
+}

@@ -38,7 +38,7 @@ func (r *resolver) settle(in *unitInput) error {
 			}
 			d.Disposition = Marked
 		}
-		in.out.keepPayload(r.State)
+		in.out.keepAttachments(r.State)
 	case len(in.waits) == 0 && in.refused == nil:
 		d.Disposition = Resolved
 	case current == nil:
@@ -54,7 +54,7 @@ func (r *resolver) settle(in *unitInput) error {
 			return err
 		}
 		in.out.unit = nil
-		in.out.keepPayload(r.State)
+		in.out.keepAttachments(r.State)
 	}
 	if d.Reason != "" && stored {
 		in.out.block = d.Reason

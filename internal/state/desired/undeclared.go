@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // carryUndeclared keeps the files and resources that have no document, or marks the resources for deletion if they belong to the
@@ -40,7 +41,8 @@ func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
 
 // isControl reports whether a path is a tombstone, a projection context, the promotion or a file that gitopsctr does not manage.
 func isControl(path string) bool {
-	return strings.HasPrefix(path, ".gitopsctr/") && path != resource.BlocksPath || isPromotion(path) || resource.IsForeign(path)
+	return strings.HasPrefix(path, ".gitopsctr/") && path != resource.BlocksPath && !references.IsPath(path) ||
+		isPromotion(path) || resource.IsForeign(path)
 }
 
 func isPromotion(path string) bool {
@@ -51,7 +53,7 @@ func isPromotion(path string) bool {
 func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, error) {
 	o := &outcome{Decision: Decision{Unit: u.Name, Disposition: Untouched, Gone: deletionReason(in, u, pruned)}}
 	o.keepDocument(u)
-	o.keepPayload(in.State)
+	o.keepAttachments(in.State)
 	if !slices.Contains(in.Frozen, u.Name) {
 		o.Reason, o.block = in.State.Blocks[u.Name], in.State.Blocks[u.Name]
 	}

@@ -21,6 +21,8 @@ type unitInput struct {
 	hash   string // the input hash, once computed
 	stage  stage
 	waits  []*expression.Unavailable
+	// references are those that supply its values, in document order.
+	references []*expression.Reference
 	// blocked is the reason why another resource of this name must be deleted first.
 	blocked string
 	// ahead are the waits that a blocked Unit will have once it is unblocked.
@@ -52,11 +54,8 @@ const (
 	settled // its outcome is complete
 )
 
-// prepare checks whether the Unit is blocked, and resolves its source (docs/spec/b-apply-references.md, section 4).
+// prepare checks that a new Unit can be created, and resolves its source (docs/spec/b-apply-references.md, section 4).
 func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed.Unit) error {
-	if err := r.checkBlocked(in, current); err != nil {
-		return err
-	}
 	if in.blocked != "" || current == nil {
 		if err := r.checkCreatable(in, current); err != nil {
 			return err
@@ -64,10 +63,6 @@ func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed
 		current = nil // the replacement is a new resource
 	}
 	if in.doc.Unit == nil {
-		return nil
-	}
-	if current != nil && slices.Contains(r.Frozen, in.name) {
-		in.source = current.Source()
 		return nil
 	}
 	if err := r.Source.pin(ctx, in, current); err != nil || !in.moved {
@@ -112,19 +107,19 @@ func (r *resolver) resolve(ctx context.Context, in *unitInput) {
 
 func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 	current := r.State.Unit(in.name)
-	if err := r.prepare(ctx, in, current); err != nil {
+	if err := r.checkBlocked(in, current); err != nil {
 		return err
 	}
-	if current != nil && slices.Contains(r.Frozen, in.name) {
-		spec, err := r.resolveAgain(ctx, in, current)
-		if err != nil {
-			return err
-		}
-		return r.write(in, spec)
+	if current != nil && in.blocked == "" && slices.Contains(r.Frozen, in.name) {
+		return r.resolveFrozen(ctx, in, current)
+	}
+	if err := r.prepare(ctx, in, current); err != nil {
+		return err
 	}
 	if in.doc.Unit == nil {
 		return r.writeCanonical(in)
 	}
+	in.references = referencesOf(in.doc.Unit)
 	evidence := r.evidence
 	if in.doc.Environment != nil {
 		own := *r.evidence
@@ -174,16 +169,24 @@ func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lo
 	if in.refuse(spec) {
 		return nil
 	}
-	read := inputs.Node()
+	return r.complete(ctx, in, spec, inputs.Node())
+}
+
+// complete writes the payload, the document and the reference record of a Unit whose values are resolved. read holds the
+// fingerprints of their evidence.
+func (r *resolver) complete(ctx context.Context, in *unitInput, spec, read *document.Node) error {
 	materialization, err := r.materialization(ctx, in, spec, read)
 	if err != nil || in.refused != nil {
 		return err
 	}
-	desired, err := resource.BuildDesiredSpec(in.doc.Unit.Kind, spec, in.source, read, materialization)
+	desired, err := resource.BuildDesiredSpec(in.doc.Kind(), spec, in.source, read, materialization)
 	if err != nil {
 		return in.typeError(err)
 	}
-	return r.write(in, desired)
+	if err := r.write(in, desired); err != nil || in.blocked != "" {
+		return err
+	}
+	return r.record(in)
 }
 
 // write adds a Unit's document to the candidate. An equal document keeps its bytes. A blocked Unit is only validated.

@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // Restoring reports whether a Unit's next run deploys a rollback. That is so until the first complete success after the rollback,
@@ -25,8 +26,8 @@ func (v *View) Restoring(ctx context.Context, name string) (bool, error) {
 	return v.repository.Store.History.IsAncestor(ctx, receipt.DesiredRevision, v.Hold.From)
 }
 
-// asRestored reports whether a Unit has the document of the rollback, apart from new outputs of restored producers. The hold
-// guarantees that for frozen Units. Later commits may edit the Units that the rollback left unchanged.
+// asRestored reports whether a Unit has the document of the rollback, apart from the recorded references to restored producers.
+// The hold guarantees that for frozen Units. Later commits may edit the Units that the rollback left unchanged.
 func (v *View) asRestored(ctx context.Context, name string, known map[string]bool) bool {
 	u := v.State.Unit(name)
 	if restored, seen := known[name]; seen || u == nil || u.Metadata.Deletion != nil || !v.Hold.Restores(name) {
@@ -35,19 +36,25 @@ func (v *View) asRestored(ctx context.Context, name string, known map[string]boo
 	if known[name] = v.RolledBack(name); known[name] {
 		return true
 	}
+	target, err := v.repository.Store.SourceSnapshot(ctx, v.Hold.Target)
 	then := v.repository.UnitAt(ctx, v.Hold.Target, name)
-	if then == nil || u.Source() != nil && !document.Equal(then.Spec.Get("source"), u.Spec.Get("source")) {
+	if err != nil || then == nil {
 		return false
 	}
-	var results []*document.Node
-	for _, producer := range u.Producers() {
-		if receipt, _ := v.State.Receipt(producer); receipt != nil && v.asRestored(ctx, producer, known) {
-			results = append(results, receipt.Result)
+	expected, record := then.Spec, references.Read(v.Desired, name, u.Spec)
+	for _, ref := range references.Read(target, name, then.Spec) {
+		receipt, _ := v.State.Receipt(ref.Unit) // the producer's status reports an invalid one
+		if ref.Kind != expression.FromReceipt || !record.Has(ref) || receipt == nil || !v.asRestored(ctx, ref.Unit, known) {
+			continue
+		}
+		if value, err := receipt.Result.At(ref.Pointer); err == nil {
+			expected = expected.WithAt(ref.At, value)
 		}
 	}
 	settings := func(spec *document.Node) *document.Node {
 		return spec.Without("resolvedInputs").Without("materialization")
 	}
-	known[name] = slices.Equal(then.Producers(), u.Producers()) && freshness.Follows(settings(then.Spec), settings(u.Spec), results)
+	known[name] = slices.Equal(then.Producers(), u.Producers()) &&
+		(document.Equal(settings(expected), settings(u.Spec)) || document.Equal(settings(then.Spec), settings(u.Spec)))
 	return known[name]
 }

@@ -1,8 +1,7 @@
 // Package freshness finds the consumers whose inputs differ from their producers' current values (docs/spec/deployments.md).
 //
-// A desired document records fingerprints of the Receipts and Artifacts that it was resolved from, but not its references. If a
-// fingerprint has changed, the old version is read from the history of the observed branch, and the consumer is outdated if its
-// spec contains one of the values that changed. The package therefore needs neither authored documents nor knowledge of kinds.
+// A desired document holds fingerprints of the Receipts and Artifacts that it was resolved from. If one has changed, the Unit's
+// reference record names the fields to compare. The package therefore needs neither authored documents nor knowledge of kinds.
 package freshness
 
 import (
@@ -15,15 +14,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A Checker checks the states of one run. It is not safe for concurrent use.
 type Checker struct {
 	Store *gitstate.Store
-	// Offline tolerates missing history. A consumer whose old input cannot be read counts as outdated.
+	// Offline tolerates missing history. A consumer without a record whose old input cannot be read counts as outdated.
 	Offline bool
 
-	versions map[string]*document.Node // old inputs by fingerprint
+	records map[string]references.Record // by the blob IDs of Unit and record
+	results map[string]*document.Node    // of earlier Receipts, by blob ID
 }
 
 // Check records the outdated inputs in a state. hold is nil if no rollback is in force.
@@ -67,13 +68,17 @@ func (c *Checker) find(ctx context.Context, state *observed.State) (observed.Out
 		}
 		found := unrecordedChanges(state, u)
 		for _, in := range replacedInputs(state, u) {
-			before, err := c.version(ctx, in)
-			if err != nil {
-				return nil, err
+			record := c.record(state, u)
+			change := in.describeChange(u, record)
+			if record == nil {
+				var err error
+				if change, err = c.possibleChange(ctx, in); err != nil {
+					return nil, err
+				}
 			}
-			if change := in.describeChange(before, u.Values()); change != "" {
+			if change != "" {
 				found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact,
-					Change: change, Before: before, Remedy: observed.ApplyDocuments})
+					Change: change, Unrecorded: record == nil, Remedy: observed.ApplyDocuments})
 			}
 		}
 		if len(found) > 0 {
@@ -117,6 +122,9 @@ func underHold(state *observed.State, outdated observed.Outdated, hold *holds.Ho
 					continue // the Receipt is still that of the release that was rolled back
 				}
 				in.Remedy, waiting = observed.ResolveAgain, append(waiting, name)
+				if in.Unrecorded {
+					in.Change += "; revert the documents and run converge --lift-hold"
+				}
 			case slices.Contains(hold.Units, name):
 				in.Remedy = observed.LiftHold
 			}

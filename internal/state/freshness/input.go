@@ -1,15 +1,18 @@
 package freshness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
-	"strings"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // An input is a Receipt or Artifact that its producer has replaced since a consumer read it.
@@ -17,7 +20,7 @@ type input struct {
 	producer, artifact string
 	// fingerprint identifies the version that the consumer read.
 	fingerprint string
-	// current is the content of file at the observed commit revision.
+	// current is the part that references read, at the observed commit revision. file is the producer's Receipt.
 	current        *document.Node
 	file, revision string
 }
@@ -35,7 +38,6 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 			return
 		}
 		if d, ok := receipt.Artifact(in.artifact); ok && d.Digest != in.fingerprint {
-			in.file = d.Path
 			in.current, _ = observed.ArtifactsOf(owner).LastValue(name, in.artifact, d.GVK)
 		} else if in.artifact == "" && receipt.Blob != in.fingerprint {
 			in.file, in.current = receipt.Path, receipt.Result
@@ -53,50 +55,72 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 	return replaced
 }
 
-// version returns an input as the consumer read it, or nil if the history of the observed branch does not have it.
-func (c *Checker) version(ctx context.Context, in input) (*document.Node, error) {
-	version, known := c.versions[in.fingerprint]
-	if known {
-		return version, nil
+// record returns a Unit's reference record, or nil.
+func (c *Checker) record(state *observed.State, u *observed.Unit) references.Record {
+	key := u.Blob
+	for _, f := range state.Desired.Tree.Files(references.Path(u.Name)) {
+		key += f.Blob
 	}
-	files, seen := resource.Representations(strings.TrimSuffix(in.file, path.Ext(in.file))), map[string]bool{}
+	if c.records == nil {
+		c.records = map[string]references.Record{}
+	}
+	if _, known := c.records[key]; !known {
+		c.records[key] = references.Read(state.Desired.Tree, u.Name, u.Spec)
+	}
+	return c.records[key]
+}
+
+// describeChange names the parts of an input that differ from the values which a consumer took. It returns "" if there are none.
+func (in input) describeChange(u *observed.Unit, record references.Record) string {
+	var parts []string
+	for _, ref := range record.To(in.producer, in.artifact) {
+		taken, _ := u.Spec.At(ref.At) // Read has checked the pointer
+		now, gone := in.current.At(ref.Pointer)
+		part := cmp.Or(ref.Pointer, "its result")
+		if observed.IsImagePin(taken.Str()) && observed.IsImagePin(now.Str()) {
+			part += " from " + taken.Str() + " to " + now.Str()
+		}
+		if (gone != nil || !document.Equal(taken, now)) && !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return in.producer + " has changed " + wording.Some(parts, 3)
+}
+
+// possibleChange is describeChange for a consumer without a record. It returns "" only if the producer's whole result is the same.
+func (c *Checker) possibleChange(ctx context.Context, in input) (string, error) {
+	if in.artifact == "" {
+		if before, err := c.earlierResult(ctx, in); err != nil || before != nil && document.Equal(before, in.current) {
+			return "", err
+		}
+	}
+	return in.producer + " has a new result, and the fields that read it are not recorded yet", nil
+}
+
+// earlierResult returns the result that a consumer read, or nil if the history of the observed branch does not have its Receipt.
+func (c *Checker) earlierResult(ctx context.Context, in input) (*document.Node, error) {
+	result, known := c.results[in.fingerprint]
+	if known {
+		return result, nil
+	}
 	err := c.Store.History.Walk(ctx, in.revision, func(at *gitstate.Snapshot) (bool, error) {
-		for _, file := range files {
-			blob := at.BlobID(file)
-			if in.artifact == "" { // the fingerprint is a blob ID, which any fetched commit may have brought
-				blob = in.fingerprint
-			}
-			if seen[file+blob] || blob == "" {
-				continue
-			}
-			if data, err := at.ReadBlob(blob); err == nil {
-				if seen[file+blob], version = true, in.decode(file, data); version != nil {
-					return false, nil
-				}
+		data, missing := at.ReadBlob(in.fingerprint) // any fetched commit may have brought it
+		if missing == nil {
+			if receipt, err := resource.DecodeReceipt(in.file, data); err == nil {
+				result = receipt.Result
 			}
 		}
-		return true, nil
+		return missing != nil, nil
 	})
 	if err != nil && !c.Offline {
 		return nil, fmt.Errorf("read an earlier version of %s: %w", in.file, err)
 	}
-	if c.versions == nil {
-		c.versions = map[string]*document.Node{}
+	if c.results == nil {
+		c.results = map[string]*document.Node{}
 	}
-	c.versions[in.fingerprint] = version
-	return version, nil
-}
-
-// decode returns the part of a file that references read, or nil if it is not the version with the fingerprint.
-func (in input) decode(file string, data []byte) *document.Node {
-	if in.artifact == "" {
-		if receipt, err := resource.DecodeReceipt(file, data); err == nil {
-			return receipt.Result
-		}
-	} else if resource.ContentHash(data) == in.fingerprint {
-		if artifact, err := resource.DecodeArtifact(file, data); err == nil {
-			return artifact.ReferenceValue()
-		}
-	}
-	return nil
+	c.results[in.fingerprint] = result
+	return result, nil
 }

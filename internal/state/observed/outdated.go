@@ -3,8 +3,6 @@ package observed
 import (
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // Outdated holds the inputs that differ from their producers' current values, by consumer. Package freshness computes it.
@@ -18,9 +16,9 @@ type OutdatedInput struct {
 	Producer, Artifact string
 	// Change describes the difference. It contains no values except image digests.
 	Change string
-	// Before is the result or Artifact that the consumer was resolved from, or nil if that is unavailable.
-	Before *document.Node
-	Remedy Remedy
+	// Unrecorded is set if the consumer has no reference record, so that it may not read the part that changed.
+	Unrecorded bool
+	Remedy     Remedy
 }
 
 // A Remedy is the step that brings an outdated input up to date.

@@ -1,0 +1,81 @@
+// Package references stores which fields of a desired Unit were read from which producer (docs/spec/deployments.md).
+//
+// A desired document holds only values, and a literal may equal an output. The builder therefore writes a record beside each
+// consumer. The record names the digest of the spec that it describes, so it expires if another program changes the Unit.
+package references
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Dir holds the records on a desired branch.
+const Dir = ".gitopsctr/references"
+
+const kind = "UnitReferences"
+
+// A Record lists the fromReceipt and fromArtifact references that a Unit was resolved from, in document order.
+type Record []*expression.Reference
+
+// Path returns the file of a Unit's record.
+func Path(unit string) string { return Dir + "/" + unit + ".json" }
+
+// IsPath reports whether a file is a record.
+func IsPath(file string) bool { return strings.HasPrefix(file, Dir+"/") }
+
+// Read returns the record of a Unit with a desired spec. It is nil if the file is missing, invalid or for another spec; nothing
+// is then known about the Unit's fields.
+func Read(tree observed.Tree, unit string, spec *document.Node) Record {
+	data, err := tree.ReadFile(Path(unit))
+	if err != nil {
+		return nil
+	}
+	n, err := document.DecodeLenient(Path(unit), data)
+	if err != nil || n.Get("kind").Str() != kind || n.Get("specDigest").Str() != digest(spec) {
+		return nil
+	}
+	var record Record
+	for _, f := range n.Get("references").Fields() {
+		ref, err := expression.Parse(f.Key, f.Value)
+		if _, missing := spec.At(f.Key); err != nil || missing != nil || ref == nil || !ref.ReadsProducer() {
+			return nil
+		}
+		record = append(record, ref)
+	}
+	return record
+}
+
+// Encode returns the file for a desired spec.
+func (r Record) Encode(spec *document.Node) ([]byte, error) {
+	references := document.NewMap()
+	for _, ref := range r {
+		key := string(ref.Kind)
+		normal, err := expression.Normal(ref.Node.With(key, ref.Node.Get(key).Without("dryFallback")), true)
+		if err != nil {
+			return nil, err
+		}
+		references.Add(document.NewField(ref.At, normal))
+	}
+	return document.Encode(document.JSON, document.NewMap(
+		document.NewField("schema", document.NewInt(1)), document.NewField("kind", document.NewString(kind)),
+		document.NewField("specDigest", document.NewString(digest(spec))), document.NewField("references", references)))
+}
+
+// digest identifies the values of a spec. It leaves out the source, which a waiting Unit may change on its own.
+func digest(spec *document.Node) string { return document.Digest(spec.Without("source")) }
+
+// Has reports whether the same field was read from the same place.
+func (r Record) Has(ref *expression.Reference) bool {
+	return slices.ContainsFunc(r, func(own *expression.Reference) bool {
+		return own.At == ref.At && own.Kind == ref.Kind && own.Unit == ref.Unit && own.Name == ref.Name && own.Pointer == ref.Pointer
+	})
+}
+
+// To returns the references to a producer's artifact, or to its Receipt if artifact is "".
+func (r Record) To(producer, artifact string) Record {
+	return slices.DeleteFunc(slices.Clone(r), func(ref *expression.Reference) bool { return ref.Unit != producer || ref.Name != artifact })
+}
