@@ -115,16 +115,20 @@ func (h *History) Ancestors(ctx context.Context, revision string, visit func(rev
 		func(c *object.Commit) (bool, error) { return visit(c.Hash.String()), nil })
 }
 
-// commitsDeepening returns a commit reader that fetches depth commits whenever one is missing.
+// commitsDeepening returns a commit reader that fetches depth commits whenever one is missing. A server that serves only
+// the tips of refs counts the depth from there, so deeper fetches may have to follow.
 func (h *History) commitsDeepening(ctx context.Context, depth int) func(plumbing.Hash) (*object.Commit, error) {
 	return func(id plumbing.Hash) (*object.Commit, error) {
 		c, err := h.objects.commit(id)
-		if !errors.Is(err, plumbing.ErrObjectNotFound) {
-			return c, err
+		for _, step := range []int{depth, depth + deepening[1], 0} {
+			if !errors.Is(err, plumbing.ErrObjectNotFound) {
+				break
+			}
+			if err := h.deepen(ctx, []plumbing.Hash{id}, step); err != nil {
+				return nil, fmt.Errorf("history of %s: %w", id, err)
+			}
+			c, err = h.objects.commit(id)
 		}
-		if err := h.deepen(ctx, []plumbing.Hash{id}, depth); err != nil {
-			return nil, fmt.Errorf("history of %s: %w", id, err)
-		}
-		return h.objects.commit(id)
+		return c, err
 	}
 }
