@@ -29,6 +29,8 @@ type Description struct {
 	Desired, Receipt *document.Node
 	// Events are the last changes of its desired document.
 	Events []Event
+	// EventsTruncated reports that older commits may hold further changes.
+	EventsTruncated bool
 }
 
 // lastEvents is the number of changes in a description.
@@ -89,8 +91,10 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 			_, d.Held = held(name)
 		}
 	}
-	d.Events, err = r.History(ctx, t, name, lastEvents)
-	return d, err
+	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
+		return d, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
+	}
+	return d, nil
 }
 
 // Text prints the summary, followed by the documents.
@@ -135,6 +139,10 @@ func (d Description) Text(now time.Time) string {
 		for text := range strings.Lines(HistoryTable(d.Events, now)) {
 			b.WriteString("  " + text)
 		}
+	}
+	if d.EventsTruncated {
+		fmt.Fprintf(&b, "\nSearched the last %d commits. For older changes: gitopsctr history %s --environment %s\n",
+			recentCommits, d.Unit, d.Environment)
 	}
 	for _, part := range []struct {
 		title string
@@ -181,7 +189,7 @@ func (d Description) Node() *document.Node {
 		document.NewField("readsFrom", document.NewStrings(d.Producers)),
 		document.NewField("readBy", document.NewStrings(d.Consumers)),
 		document.NewField("changes", document.NewList(changes...)),
-		document.NewField("changesTruncated", document.NewBool(false)), // a released field
+		document.NewField("changesTruncated", document.NewBool(d.EventsTruncated)),
 		document.NewField("desired", orNone(d.Desired)),
 		document.NewField("receipt", orNone(d.Receipt)))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An Event is one commit of a desired branch.
@@ -32,16 +33,6 @@ var sourceRevision = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 
 // History lists up to limit commits of the desired branch, newest first. With a Unit, it lists those that changed its document.
 func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]Event, error) {
-	return r.searchHistory(ctx, t, unit, limit, math.MaxInt)
-}
-
-// recentCommits limits the search for a deleted Unit, so that a mistyped name does not fetch the whole history.
-const recentCommits = 500
-
-// searchHistory is History within the newest depth commits.
-func (r *Reader) searchHistory(
-	ctx context.Context, t environment.Target, unit string, limit, depth int,
-) (events []Event, err error) {
 	s, err := r.Environments.Open(ctx, t)
 	if err != nil {
 		return nil, err
@@ -57,28 +48,9 @@ func (r *Reader) searchHistory(
 	if head == nil {
 		return nil, s.NoDesired()
 	}
-	var child *gitstate.Snapshot
-	tell := func(before *gitstate.Snapshot) bool {
-		e := r.event(child, before)
-		if unit == "" || slices.Contains(e.Units, unit) {
-			events = append(events, e)
-		}
-		return len(events) < limit
-	}
-	err = r.Environments.Store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
-		if child != nil && !slices.Contains(child.Parents(), at.Revision()) {
-			return true, nil // on a merged branch
-		}
-		more := child == nil || tell(at)
-		child = at
-		depth--
-		return more && depth >= 0, nil
-	})
+	events, _, err := r.searchHistory(ctx, head.Revision(), unit, limit, math.MaxInt)
 	if err != nil {
 		return nil, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
-	}
-	if len(events) < limit && len(child.Parents()) == 0 {
-		tell(gitstate.EmptySnapshot())
 	}
 	if unit != "" && len(events) == 0 {
 		return nil, r.neverResolved(s, head, unit)
@@ -86,10 +58,58 @@ func (r *Reader) searchHistory(
 	return events, nil
 }
 
+// recentCommits limits the search of describe, so that its cost does not grow with the age of the environment.
+const recentCommits = 500
+
+// searchHistory returns up to limit events within depth commits, starting at a revision. truncated reports that older commits may
+// hold more.
+func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []Event, truncated bool, err error) {
+	var child *gitstate.Snapshot
+	add := func(before *gitstate.Snapshot) {
+		if e := r.event(child, before); unit == "" || slices.Contains(e.Units, unit) {
+			events = append(events, e)
+		}
+	}
+	err = r.Environments.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
+		if child != nil {
+			if !slices.Contains(child.Parents(), at.Revision()) {
+				return true, nil // on a merged branch
+			}
+			add(at)
+		}
+		child = at
+		depth--
+		return len(events) < limit && depth >= 0, nil
+	})
+	if err != nil || len(events) >= limit {
+		return events, false, err
+	}
+	if len(child.Parents()) > 0 {
+		return events, true, nil
+	}
+	add(gitstate.EmptySnapshot())
+	return events, false, nil
+}
+
+// lastChanges returns the recent changes of a Unit or, if it has none, the last one. receipt may be nil.
+func (r *Reader) lastChanges(ctx context.Context, view *environment.View, u *observed.Unit,
+	receipt *observed.Receipt) (events []Event, truncated bool, err error) {
+	from := view.Desired.Revision()
+	events, truncated, err = r.searchHistory(ctx, from, u.Name, lastEvents, recentCommits)
+	if err != nil || len(events) > 0 {
+		return events, truncated, err
+	}
+	if receipt != nil && receipt.Current(u.Blob) && r.commit(ctx, receipt.DesiredRevision) != nil {
+		from = receipt.DesiredRevision // it was deployed soon after that change
+	}
+	events, _, err = r.searchHistory(ctx, from, u.Name, 1, math.MaxInt)
+	return events, truncated, err
+}
+
 // unknownUnit returns the error for a missing Unit, naming the commit that deleted it, if any.
 func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name string) error {
 	unknown := view.UnknownUnit(name, view.State.Names())
-	events, err := r.searchHistory(ctx, view.Target, name, 1, recentCommits)
+	events, _, err := r.searchHistory(ctx, view.Desired.Revision(), name, 1, recentCommits)
 	if err != nil || len(events) == 0 {
 		return unknown //nolint:nilerr // the history only adds detail to this error
 	}
