@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -18,6 +19,8 @@ type Lock struct {
 	Reason string
 	// Stuck is set if only an operator can release the lease.
 	Stuck bool
+	// Dependency is set if the lease is not on the Unit itself, but on this Unit that it depends on.
+	Dependency string
 }
 
 // unlockedEdits returns the edits of a candidate that leases allow. Unless KeepLeased is set, one locked Unit refuses all.
@@ -27,22 +30,56 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
 	}
 	all, err := a.svc.Runner.Leases.Blocking(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	if err != nil {
+		return nil, err
+	}
 	for name, l := range all {
 		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
-		c.Keep(name)
+	}
+	if err := a.keepLocked(view, c); err != nil {
+		return nil, err
 	}
 	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool {
 		return e.Path == resource.ApprovalPath && a.Chain != nil && len(a.Locked) > 0 // the chain is not complete yet
-	}), err
+	}), nil
+}
+
+// keepLocked reverts the changes of the locked Units and of their transitive dependents. A dependent that was published alone would
+// be deployed before the change that it needs.
+func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error {
+	if len(a.Locked) == 0 {
+		return nil
+	}
+	next, err := StateAfter(view.State, view, c)
+	if err != nil {
+		return err
+	}
+	order := workset.Set{State: next, Documents: a.Documents}.Schedule()
+	edited := editedUnits(c.Edits())
+	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != "" }) {
+		_, changes := slices.BinarySearch(edited, name)
+		if u := next.Unit(name); changes && name != dependency && u != nil && u.Metadata.Deletion == nil {
+			lock := a.Locked[dependency]
+			a.Locked[name] = Lock{Reason: "it depends on " + dependency + ", which is " + lock.Reason, Stuck: lock.Stuck, Dependency: dependency}
+		}
+	}
+	for name := range a.Locked {
+		c.Keep(name)
+	}
+	return nil
 }
 
 // reportLocked logs each locked Unit once per run.
 func (a *Applier) reportLocked() {
 	for _, name := range slices.Sorted(maps.Keys(a.Locked)) {
-		if !a.loggedLocks[name] {
-			a.loggedLocks[name] = true
-			a.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, a.Locked[name].Reason))
+		switch lock := a.Locked[name]; {
+		case a.loggedLocks[name]:
+		case lock.Dependency != "":
+			a.Emit(report.Notef("HELD", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
+		default:
+			a.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
 		}
+		a.loggedLocks[name] = true
 	}
 }
 

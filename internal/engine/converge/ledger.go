@@ -116,6 +116,9 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	case err != nil:
 	case r != nil && r.running, l.failed(name, status), l.locked(name, status):
 		return schedule.Busy, nil
+	case l.waitingDependency(name, status) != "":
+		l.tracker.Touch(name) // the dependency may stop waiting while this Unit stays the same
+		return schedule.Busy, nil
 	case l.deferred(name): // its consumers may be the cause, so it must not block them
 	case status.Condition == observed.Ready, r == nil && l.repairs.reapplies(name, status):
 		return schedule.Ready, nil
@@ -138,6 +141,21 @@ func (l *ledger) locked(name string, status observed.Status) bool {
 	}
 	attempt, err := l.view.State.Attempt(name)
 	return r.result.Outcome == report.Waiting || err == nil && attempt.Invalidates()
+}
+
+// waitingDependency returns a Unit that a ready Unit must follow by its template's dependsOn, and that waits for its own document, or "".
+// The format publishes the dependent's document regardless, unlike with spec.dependsOn.
+func (l *ledger) waitingDependency(name string, status observed.Status) string {
+	if status.Condition != observed.Ready {
+		return ""
+	}
+	state := l.view.State
+	for _, dependency := range state.Roots.TemplateDependencies(state.Unit(name)) {
+		if state.Blocks[dependency] != "" {
+			return dependency
+		}
+	}
+	return ""
 }
 
 // tried reports whether a Unit is running or has already run with its current document.

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -33,10 +34,11 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 		return
 	}
 	failedProducer, lockedProducer := res.ledger.blockedBy(res.ledger.failed), res.ledger.blockedBy(res.ledger.locked)
+	waitingProducer := res.ledger.blockedBy(func(name string, s observed.Status) bool { return res.ledger.waitingDependency(name, s) != "" })
 	gone, waiting := maps.Clone(res.ledger.destroyed), false
 	for i := range units {
 		r := &units[i]
-		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit])
+		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit], waitingProducer[r.Unit])
 		delete(gone, r.Unit)
 		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting || r.Deferred && r.State == report.Ready
 		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
@@ -83,7 +85,7 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 }
 
 // explain adds to a Unit's state what the run did with it, or why it did nothing.
-func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer string) {
+func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, waitingProducer string) {
 	u := res.view.State.Unit(r.Unit)
 	_, inReview := slices.BinarySearch(res.source.proposed, r.Unit)
 	var lock apply.Lock
@@ -93,6 +95,8 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil { // even if its accepted document was deployed first
 		defer func() { r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error()) }()
 	}
+	status, _ := res.view.State.Status(r.Unit) // states has reported an error
+	dependency := res.ledger.waitingDependency(r.Unit, status)
 	switch record := res.ledger.records[r.Unit]; {
 	case record != nil:
 		final := *r
@@ -101,7 +105,7 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 		if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
 			r.Reason += "; now waits: " + final.Reason
 		}
-		if status, err := res.view.State.Status(r.Unit); err == nil && r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
+		if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
 			r.Outcome, r.Reason = report.Waiting, status.Reason
 		}
 		if inReview && r.Outcome != report.Failed {
@@ -120,6 +124,10 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer s
 		r.Outcome, r.Reason = report.Skipped, "its producer "+failedProducer+" failed"
 	case lockedProducer != "":
 		r.Outcome, r.Reason = report.Waiting, "its producer "+lockedProducer+" is leased by another run"
+	case dependency != "":
+		r.Outcome, r.Reason = report.Waiting, "its dependency "+dependency+" waits for its new document"
+	case waitingProducer != "":
+		r.Outcome, r.Reason = report.Waiting, "its producer "+waitingProducer+" waits for a dependency"
 	case r.State == report.Ready:
 		r.Outcome, r.Reason = report.Skipped, "the run ended before it started"
 	}

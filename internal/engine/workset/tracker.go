@@ -16,13 +16,14 @@ type Tracker struct {
 	touched  []string
 }
 
-// Touch notes Units whose driver started or finished.
+// Touch notes Units that the next Update has to evaluate, such as those whose driver started or finished.
 func (t *Tracker) Touch(names ...string) { t.touched = append(t.touched, names...) }
 
 // Update evaluates the Units that changed since the last call, or all of them if membership or dependencies changed.
 func (t *Tracker) Update(set Set, stateOf func(name string) (schedule.State, error)) error {
 	changed, known := set.State.Touched(t.state)
 	names := slices.Concat(changed, t.touched)
+	t.touched = nil // stateOf may touch a Unit for the next call
 	rewired := func(name string) bool {
 		has := set.has(name)
 		return has != t.Schedule.Has(name) || has && !t.Schedule.SameProducers(name, set.Producers(name))
@@ -42,7 +43,7 @@ func (t *Tracker) Update(set Set, stateOf func(name string) (schedule.State, err
 		}
 		t.Schedule.Set(name, state)
 	}
-	t.state, t.touched = set.State, nil
+	t.state = set.State
 	return nil
 }
 

@@ -58,12 +58,14 @@ func (c *Candidate) keepBinding(name string) {
 		if err == nil {
 			active = next.Spec.Get("activeProjection")
 		}
-		if was == nil || active.IsNull() {
+		if active.IsNull() {
 			continue
 		}
 		bindings := active.Get("units").Without(local)
-		if old := was.Spec.Path("activeProjection", "units", local); old != nil {
-			bindings = active.Get("units").With(local, old)
+		if was != nil { // a new Stack has no earlier binding
+			if old := was.Spec.Path("activeProjection", "units", local); old != nil {
+				bindings = active.Get("units").With(local, old)
+			}
 		}
 		active = active.With("units", bindings)
 		next.Spec = next.Spec.With("activeProjection",
