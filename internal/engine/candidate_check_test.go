@@ -20,7 +20,7 @@ func TestRollbackIsBuiltAgainOnALostRace(t *testing.T) {
 	f.publish(units("two", "two"))
 	_, p := f.open(t, "")
 	winner := f.publish(units("two", "three")) // after the planes were read
-	publication, err := f.apply.PublishChange(t.Context(), p, func() (*publish.Change, error) {
+	publication, err := f.gate.Apply.PublishChange(t.Context(), p, func() (*publish.Change, error) {
 		b, err := f.gate.Rollbacks.Prepare(t.Context(), p, rollback.Selection{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
 		if err != nil {
 			return nil, err

@@ -19,17 +19,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -93,6 +88,15 @@ type Config struct {
 // An Engine runs operations on one repository. It is made for one process and not reused after Close.
 type Engine struct {
 	Config
+	applies
+	promotions
+	shards
+	candidates
+	driverCalls
+	rollbacks
+	deletions
+	recoveries
+
 	// Checkout and Inspect answer questions about the clone and about the environments.
 	Checkout *Checkout
 	Inspect  *inspect.Reader
@@ -117,16 +121,11 @@ type Engine struct {
 	warned warned
 
 	report    operation.Reporter
-	apply     *apply.Service
-	promote   *promote.Service
 	gate      *gate.Service
 	plan      *plan.Service
 	converge  *converge.Service
 	reconcile *reconcile.Service
-	deletion  *deletion.Service
 	repair    *repair.Service
-	rollback  *rollback.Service
-	recovery  *recovery.Service
 }
 
 // Open prepares the engine: it finds the repository and opens the private object store.

@@ -29,13 +29,6 @@ func SplitExternal(name string) (environment, unit string) {
 // IsExternal reports whether a name refers to a Unit of another environment.
 func IsExternal(name string) bool { return strings.Contains(name, ":") }
 
-// ExternalProducers returns the Units of other environments in the resolvedInputs of a desired Unit or a Receipt, sorted.
-func ExternalProducers(resolvedInputs *document.Node) []string {
-	names := slices.DeleteFunc(producersIn(resolvedInputs), func(name string) bool { return !IsExternal(name) })
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 // ExternalReceipts maps the external names of deployed producers to the blob IDs of their Receipts. A gated candidate records
 // them, so that it can be replayed after the other environments have changed.
 type ExternalReceipts map[string]string

@@ -24,9 +24,6 @@ func DecodeOpaqueRoot(file string, data []byte) (*OpaqueRoot, error) {
 	return &OpaqueRoot{metadataOf(n.Get("metadata")), n.Get("payload")}, nil
 }
 
-// Path returns the root's path, which keeps the suffix of the original document.
-func (o *OpaqueRoot) Path(suffix string) string { return CleanupPath + "/" + o.Metadata.Name + suffix }
-
 func (o *OpaqueRoot) node(metadata Metadata) *document.Node {
 	return document.NewMap(schemaOne, controlKind("OpaqueCleanupRoot"),
 		document.NewField("metadata", metadata.Node()), document.NewField("payload", o.Payload))

@@ -23,9 +23,9 @@ const shownTargets = 10
 // maxTargets limits how many commits are searched for rollback targets.
 const maxTargets = 200
 
-// Targets returns the fully deployed final state of each earlier change, newest first. Intermediate commits are merged into
+// RollbackTargets returns the fully deployed final state of each earlier change, newest first. Intermediate commits are merged into
 // their change.
-func (svc *Service) Targets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
+func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
 	s, err := svc.Environments.Open(ctx, t)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 // noTarget returns the usage error for a missing target revision, with the possible targets.
 func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
 	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
-	targets, err := svc.Targets(ctx, t, shownTargets)
+	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
 	switch {
 	case err != nil:
 		return err

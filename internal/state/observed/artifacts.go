@@ -42,17 +42,7 @@ func (as Artifacts) Check(u *Unit, r *Receipt) error {
 	return nil
 }
 
-// Current returns the payloads of a Unit's artifacts by name. It returns nil if the Receipt is stale or an artifact is invalid.
-func (as Artifacts) Current(name string) (map[string]*document.Node, error) {
-	u := as.state.Unit(name)
-	r, err := as.state.Receipt(name)
-	if err != nil || u == nil || r == nil || r.UnitBlob != u.Blob {
-		return nil, err
-	}
-	return as.Last(name)
-}
-
-// Last is like Current, but accepts a stale Receipt.
+// Last returns the payloads of the artifacts of a Unit's last Receipt by name, or nil if one is invalid.
 func (as Artifacts) Last(name string) (map[string]*document.Node, error) {
 	u := as.state.Unit(name)
 	r, err := as.state.Receipt(name)
