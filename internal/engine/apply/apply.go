@@ -5,7 +5,6 @@ package apply
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -66,19 +65,9 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return svc.Abort(run, start, err)
 	}
-	if !r.Dry {
-		svc.Tidy(ctx, view)
-	}
-	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
-	run.Result, run.WouldPublish = report.RunUnchanged, r.Dry && len(candidate.Edits()) > 0
-	if publication.Revision != "" {
-		run.Result = publication.Result()
-	}
-	run.DesiredRevision = view.Desired.Revision()
-	if run.Units, err = a.Results(view, candidate); err != nil {
+	if err := a.Conclude(ctx, &run, view, candidate, publication); err != nil {
 		return operation.Outcome{}, err
 	}
-	MarkProposed(run.Units, candidate, publication)
 	svc.Inspect.ReportInvalid(run.Units)
 	svc.ReportLineage(ctx, &run, view.Desired)
 	run.Duration = svc.Report.Now().Sub(start)

@@ -2,16 +2,38 @@ package apply
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
+
+// Conclude completes the report of a run that has published a candidate, or previewed it.
+func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environment.View, c *desired.Candidate, p publish.Publication) (err error) {
+	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
+	run.DesiredRevision, run.Result = view.Desired.Revision(), report.RunUnchanged
+	if a.Request.Dry {
+		if len(c.Edits()) > 0 {
+			run.Result = report.RunPlanned
+		}
+		run.Units, err = a.preview(ctx, view, c)
+		return err
+	}
+	a.svc.Tidy(ctx, view)
+	if p.Revision != "" {
+		run.Result = p.Result()
+	}
+	run.Units, err = a.Results(view, c)
+	MarkProposed(run.Units, c, p)
+	return err
+}
 
 // Results combines the state of each Unit with the candidate's decision.
 func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {

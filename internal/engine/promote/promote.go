@@ -87,7 +87,6 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	run := operation.NewRun("promote", view)
 	run.SourceRevision = t.revision
-	base := view.Desired
 	approve := a.ConfirmAll("promote")
 	a.Confirm = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if err := t.checkProven(ctx, r, c); err != nil {
@@ -102,10 +101,9 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}
-	if !r.Dry {
-		svc.Apply.Tidy(ctx, view)
+	if err := a.Conclude(ctx, &run, view, candidate, publication); err != nil {
+		return operation.Outcome{}, err
 	}
-	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	for _, text := range t.unproven {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("UNPROVEN", "%s (not proven in %s)", text, r.From)))
 	}
@@ -114,21 +112,13 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		svc.Report.Emit(problem)
 		run.Problems = append(run.Problems, problem)
 	}
-	run.DesiredRevision = view.Desired.Revision()
-	if run.Units, err = a.Results(view, candidate); err != nil {
-		return operation.Outcome{}, err
-	}
-	apply.MarkProposed(run.Units, candidate, publication)
 	outcome := operation.Outcome{Publication: publication}
-	run.Result = report.RunUnchanged
 	switch {
 	case r.Dry:
-		if edits := candidate.Edits(); len(edits) > 0 {
-			run.Result = report.RunPlanned
-			svc.Report.Diffs(apply.ProposedUnits(base, candidate))
+		if run.Result == report.RunPlanned {
+			svc.Report.Diffs(apply.ProposedUnits(view.Desired, candidate))
 		}
 	case publication.Revision != "":
-		run.Result = publication.Result()
 		outcome.Promotion, err = t.record(publication)
 	case view.Desired.Revision() != "":
 		// A promotion without changes reports the current publication.

@@ -115,9 +115,10 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	outcome.Provenance = document.EncodeJSON(b.Provenance())
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged
+	state, units := view.State, []report.ProposedUnit(nil)
 	switch {
 	case r.Dry:
-		units := publish.Units(base, c.Edits)
+		state, units = restored, publish.Units(base, c.Edits)
 		svc.Report.Diffs(units)
 		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 			s.Refs.Desired, report.Abbreviate(b.Target.Revision()), describeUnits(units)))
@@ -127,9 +128,10 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	default:
 		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: s.Refs.Desired, Status: "published"}
 	}
-	if run.Units, err = inspect.Results(view.State, view.State.Names()); err != nil {
+	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
+	apply.MarkPlanned(run.Units, state, units)
 	svc.Report.PinnedInputs(restored, run.Units)
 	svc.Report.Finish(&run, start)
 	outcome.Run = run

@@ -1,0 +1,47 @@
+package apply
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// preview returns the results of the Units in the state that publishing a candidate would give.
+func (a *Applier) preview(ctx context.Context, view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
+	after, err := StateAfter(view.State, view, c)
+	if err != nil {
+		return nil, err
+	}
+	next := *view
+	next.State, after.Environment = after, view.Environment
+	if err := next.CheckInputs(ctx); err != nil {
+		return nil, err
+	}
+	results, err := a.Results(&next, c)
+	MarkPlanned(results, after, ProposedUnits(view.Desired, c))
+	return results, err
+}
+
+// MarkPlanned notes in the results of a dry run which Units it would change. A Unit that fails, or waits for a value, keeps that
+// outcome.
+func MarkPlanned(results []report.UnitResult, after *observed.State, units []report.ProposedUnit) {
+	changes := make(map[string]report.ProposedUnit, len(units))
+	for _, u := range units {
+		changes[u.Unit] = u
+	}
+	for i := range results {
+		r := &results[i]
+		u, changed := changes[r.Unit]
+		if !changed || u.Change == "waits" || r.Outcome == report.Failed ||
+			after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil {
+			continue
+		}
+		r.Outcome, r.Reason = report.Planned, "its desired document would be "+u.Change
+		if u.Reason != "" {
+			r.Reason += ": " + u.Reason
+		}
+	}
+}
