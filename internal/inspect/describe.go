@@ -15,22 +15,26 @@ import (
 
 // A Description holds the details of one Unit.
 type Description struct {
-	Environment, Unit, Kind string
+	Environment string `json:"environment"`
+	Unit        string `json:"unit"`
+	Kind        string `json:"kind" document:"nullzero"`
 	// Template is the result of TemplateOf.
-	Template string
-	Status   observed.Status
-	// Producers are the Units that it reads from, Consumers those that read from it, sorted.
-	Producers, Consumers []string
+	Template string             `json:"template" document:"nullzero"`
+	State    observed.Condition `json:"state"`
+	Reason   string             `json:"reason" document:"nullzero"`
 	// Held describes the holder of its lease, if any.
-	Held string
+	Held string `json:"held" document:"nullzero"`
 	// LastFailure is the last driver run if it did not succeed.
-	LastFailure *report.Failure
+	LastFailure *report.Failure `json:"lastFailure"`
+	// Producers are the Units that it reads from, Consumers those that read from it, sorted.
+	Producers []string `json:"readsFrom"`
+	Consumers []string `json:"readBy"`
+	// Events are the last changes of its desired document. EventsTruncated reports that older commits may hold further ones.
+	Events          []Event `json:"changes"`
+	EventsTruncated bool    `json:"changesTruncated"`
 	// Desired and Receipt are the persisted documents; nil when there is none.
-	Desired, Receipt *document.Node
-	// Events are the last changes of its desired document.
-	Events []Event
-	// EventsTruncated reports that older commits may hold further changes.
-	EventsTruncated bool
+	Desired *document.Node `json:"desired"`
+	Receipt *document.Node `json:"receipt"`
 }
 
 // lastEvents is the number of changes in a description.
@@ -58,9 +62,11 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	d := Description{Environment: s.Environment, Unit: name,
 		Consumers: slices.Concat(view.State.Consumers(name), view.State.External().Consumers[name])}
-	if d.Status, err = view.State.Status(name); err != nil {
+	status, err := view.State.Status(name)
+	if err != nil {
 		return d, err
 	}
+	d.State, d.Reason = status.Condition, status.Reason
 	if u == nil {
 		return d, nil // it waits for its first document
 	}
@@ -111,9 +117,9 @@ func (d Description) Text(now time.Time) string {
 	if d.Template != "" {
 		line("Template", d.Template)
 	}
-	state := string(d.Status.Condition)
-	if d.Status.Reason != "" {
-		state += ": " + d.Status.Reason
+	state := string(d.State)
+	if d.Reason != "" {
+		state += ": " + d.Reason
 	}
 	line("State", state)
 	if f := d.LastFailure; f != nil {
@@ -160,52 +166,4 @@ func (d Description) Text(now time.Time) string {
 }
 
 // Node returns the description in JSON form.
-func (d Description) Node() *document.Node {
-	changes := make([]*document.Node, len(d.Events))
-	for i, e := range d.Events {
-		changes[i] = document.NewMap(
-			document.NewField("revision", document.NewString(e.Revision)),
-			document.NewField("time", document.NewString(e.Time.Format(time.RFC3339))),
-			document.NewField("by", document.NewString(e.By)),
-			document.NewField("source", orNull(e.Source)),
-			document.NewField("what", document.NewString(e.What)),
-			document.NewField("units", document.NewStrings(e.Units)))
-	}
-	orNone := func(n *document.Node) *document.Node {
-		if n == nil {
-			return document.NewNull()
-		}
-		return n
-	}
-	return document.NewMap(
-		document.NewField("environment", document.NewString(d.Environment)),
-		document.NewField("unit", document.NewString(d.Unit)),
-		document.NewField("kind", orNull(d.Kind)),
-		document.NewField("template", orNull(d.Template)),
-		document.NewField("state", document.NewString(string(d.Status.Condition))),
-		document.NewField("reason", orNull(d.Status.Reason)),
-		document.NewField("held", orNull(d.Held)),
-		document.NewField("lastFailure", failureNode(d.LastFailure)),
-		document.NewField("readsFrom", document.NewStrings(d.Producers)),
-		document.NewField("readBy", document.NewStrings(d.Consumers)),
-		document.NewField("changes", document.NewList(changes...)),
-		document.NewField("changesTruncated", document.NewBool(d.EventsTruncated)),
-		document.NewField("desired", orNone(d.Desired)),
-		document.NewField("receipt", orNone(d.Receipt)))
-}
-
-func failureNode(f *report.Failure) *document.Node {
-	if f == nil {
-		return document.NewNull()
-	}
-	return document.NewMap(
-		document.NewField("operation", document.NewString(string(f.Operation))),
-		document.NewField("outcome", document.NewString(string(f.Outcome))),
-		document.NewField("time", document.NewString(f.Time.Format(time.RFC3339))),
-		document.NewField("runUrl", document.NewString(f.RunURL)),
-		document.NewField("step", document.NewString(f.Step)),
-		document.NewField("planned", document.NewString(f.Planned)),
-		document.NewField("dirty", document.NewBool(f.Dirty)),
-		document.NewField("changed", document.NewStrings(f.Changed)),
-		document.NewField("changedOmitted", document.NewInt(f.ChangedOmitted)))
-}
+func (d Description) Node() *document.Node { return document.From(d) }

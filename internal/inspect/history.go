@@ -23,7 +23,7 @@ type Event struct {
 	// By is the author of the source commit or, if the clone lacks that, of the desired commit.
 	By string `json:"by"`
 	// Source is the source commit, "" when the change was not made from one.
-	Source string `json:"source,omitempty"`
+	Source string `json:"source,omitempty" document:"nullzero"`
 	What   string `json:"what"`
 	// Units are those whose desired document changed, sorted.
 	Units []string `json:"units"`

@@ -2,6 +2,7 @@ package document
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 )
@@ -9,8 +10,9 @@ import (
 // As decodes n into a T. It does not validate, because the schema has done that: null, and a value of another type such as an
 // unresolved reference, leave the zero value. An absent list is therefore nil, and an empty one is not.
 //
-// T is built from strings, booleans, integers, time.Duration, slices, pointers, Table, and *Node for free-form values. Struct
-// fields need a json tag, and embedded structs are inlined. A union is one struct with the fields of all its variants.
+// T is built from strings, booleans, integers, time.Duration, time.Time, slices, maps, pointers, Table, and *Node for free-form values.
+// Struct fields need a json tag; those that are embedded or have the option inline are inlined.
+// A union is one struct with the fields of all its variants.
 func As[T any](n *Node) T {
 	var v T
 	Into(n, &v)
@@ -37,6 +39,7 @@ func (Table[T]) table() {}
 var (
 	nodeType     = reflect.TypeFor[*Node]()
 	durationType = reflect.TypeFor[time.Duration]()
+	timeType     = reflect.TypeFor[time.Time]()
 	decoderType  = reflect.TypeFor[Decoder]()
 	tableType    = reflect.TypeFor[interface{ table() }]()
 )
@@ -55,6 +58,10 @@ func decodeValue(n *Node, v reflect.Value) bool {
 		d, err := time.ParseDuration(n.Str())
 		v.SetInt(int64(d))
 		return err == nil
+	case t == timeType:
+		at, err := time.Parse(time.RFC3339, n.Str())
+		v.Set(reflect.ValueOf(at))
+		return err == nil
 	case v.CanInt():
 		i, ok := n.Int64()
 		v.SetInt(i)
@@ -70,12 +77,19 @@ func decodeValue(n *Node, v reflect.Value) bool {
 		}
 		v.Set(p)
 	case t.Kind() == reflect.Struct && n.Kind == Map:
-		eachField(v, func(name string, _ bool, field reflect.Value) { decodeValue(n.Get(name), field) })
+		eachField(v, func(name string, _ reflect.StructTag, field reflect.Value) { decodeValue(n.Get(name), field) })
 	case t.Implements(tableType) && n.Kind == Map:
 		v.Set(reflect.MakeSlice(t, len(n.Fields()), len(n.Fields())))
 		for i, f := range n.Fields() {
 			v.Index(i).Field(0).SetString(f.Key)
 			decodeValue(f.Value, v.Index(i).Field(1))
+		}
+	case t.Kind() == reflect.Map && n.Kind == Map:
+		v.Set(reflect.MakeMap(t))
+		for _, f := range n.Fields() {
+			value := reflect.New(t.Elem()).Elem()
+			decodeValue(f.Value, value)
+			v.SetMapIndex(reflect.ValueOf(f.Key), value)
 		}
 	case t.Kind() == reflect.Slice && n.Kind == List:
 		v.Set(reflect.MakeSlice(t, len(n.Items()), len(n.Items())))
@@ -88,8 +102,9 @@ func decodeValue(n *Node, v reflect.Value) bool {
 	return true
 }
 
-// From encodes a value that As can decode, with fields in the order of their declaration. A nil pointer is null, a nil slice or
-// Table is empty, and the tag option omitzero omits a field that has its zero value. It panics for other types.
+// From encodes a value that As can decode, with fields in the order of their declaration. A nil pointer is null, a nil slice, map or
+// Table is empty, and maps are sorted. A field that has its zero value is omitted with the option omitzero, and null with the tag
+// document:"nullzero". It panics for other types.
 func From[T any](v T) *Node { return encodeValue(reflect.ValueOf(v)) }
 
 func encodeValue(v reflect.Value) *Node {
@@ -101,6 +116,13 @@ func encodeValue(v reflect.Value) *Node {
 		n, _ = v.Interface().(*Node)
 	case t == durationType:
 		n = NewString(time.Duration(v.Int()).String())
+	case t == timeType:
+		at, _ := v.Interface().(time.Time)
+		n = NewString(at.Format(time.RFC3339))
+	case t.Kind() == reflect.Map:
+		for _, key := range slices.SortedFunc(v.Seq(), func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) }) {
+			n.Add(NewField(key.String(), encodeValue(v.MapIndex(key))))
+		}
 	case v.CanInt():
 		n = NewInt(v.Int())
 	case t.Kind() == reflect.String:
@@ -119,8 +141,12 @@ func encodeValue(v reflect.Value) *Node {
 			n.Append(encodeValue(item))
 		}
 	default:
-		eachField(v, func(name string, omitZero bool, field reflect.Value) {
-			if !omitZero || !field.IsZero() {
+		eachField(v, func(name string, tag reflect.StructTag, field reflect.Value) {
+			switch {
+			case strings.HasSuffix(tag.Get("json"), ",omitzero") && field.IsZero():
+			case tag.Get("document") == "nullzero" && field.IsZero():
+				n.Add(NewField(name, NewNull()))
+			default:
 				n.Add(NewField(name, encodeValue(field)))
 			}
 		})
@@ -128,12 +154,12 @@ func encodeValue(v reflect.Value) *Node {
 	return n
 }
 
-// eachField visits the tagged fields of a struct and of the structs that it embeds.
-func eachField(v reflect.Value, visit func(name string, omitZero bool, field reflect.Value)) {
+// eachField visits the tagged fields of a struct and of the structs that it inlines.
+func eachField(v reflect.Value, visit func(name string, tag reflect.StructTag, field reflect.Value)) {
 	for f, field := range v.Fields() {
 		if name, option, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			visit(name, option == "omitzero", field)
-		} else if f.Anonymous {
+			visit(name, f.Tag, field)
+		} else if f.Anonymous || option == "inline" {
 			eachField(field, visit)
 		}
 	}

@@ -3,7 +3,6 @@ package resource
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
@@ -11,51 +10,32 @@ import (
 // them has its document. Other implementations ignore it and drop it with their next apply.
 type Approval struct {
 	// SourceRevision is the commit whose documents are approved.
-	SourceRevision string
+	SourceRevision string `json:"sourceRevision"`
 	// ObservedRevision is the observed commit that the proposal was built from, or "".
-	ObservedRevision string
+	ObservedRevision string `json:"observedRevision" document:"nullzero"`
 	// Files are the documents, sorted. Empty means all documents of the environment.
-	Files []string
+	Files []string `json:"files" document:"nullzero"`
 	// Partition is the partition that the documents define, or "".
-	Partition string
+	Partition string `json:"partition" document:"nullzero"`
 	// Levels are the changed Units in dependency order, starting with those in the merge itself. Each level is sorted.
-	Levels [][]string
+	Levels [][]string `json:"levels"`
 }
 
 // DecodeApproval reads .gitopsctr/approval.json.
 func DecodeApproval(file string, data []byte) (*Approval, error) {
-	n, err := decodeControl(file, data, approvalShape)
-	if err != nil {
-		return nil, err
-	}
-	a := &Approval{SourceRevision: n.Get("sourceRevision").Str(), ObservedRevision: n.Get("observedRevision").Str(),
-		Partition: n.Get("partition").Str()}
-	if files := n.Get("files"); !files.IsNull() {
-		a.Files = files.Strs()
-	}
-	for _, level := range n.Get("levels").Items() {
-		a.Levels = append(a.Levels, level.Strs())
-	}
-	return a, nil
+	return decodeRecord[Approval](file, data, approvalShape)
 }
 
 // Encode writes the file.
 func (a *Approval) Encode() ([]byte, error) {
-	levels := &document.Node{Kind: document.List}
-	for _, units := range a.Levels {
-		levels.Append(document.NewStrings(units))
+	record := struct {
+		Approval
+		Covers string `json:"covers"`
+	}{*a, "chain"}
+	if len(a.Files) == 0 {
+		record.Files = nil
 	}
-	files := document.NewNull()
-	if len(a.Files) > 0 {
-		files = document.NewStrings(a.Files)
-	}
-	return encodeControl(schemaOne, controlKind("ChangeApproval"),
-		document.NewField("covers", document.NewString("chain")),
-		document.NewField("sourceRevision", document.NewString(a.SourceRevision)),
-		document.NewField("observedRevision", nullable(a.ObservedRevision)),
-		document.NewField("files", files),
-		document.NewField("partition", nullable(a.Partition)),
-		document.NewField("levels", levels))
+	return encodeRecord("ChangeApproval", record)
 }
 
 // LevelOf returns the highest level of the given Units, counted from 1, or 0 if none is listed.

@@ -17,24 +17,26 @@ func AttemptPath(qualified string) string { return AttemptsPath + "/" + qualifie
 // cover all of those runs; the other fields describe the latest.
 type Attempt struct {
 	// UnitBlob is the desired document of the run, and DesiredRevision a commit that contains it.
-	UnitBlob, DesiredRevision string
-	Operation                 AttemptOperation
-	Outcome                   AttemptOutcome
+	UnitBlob        string           `json:"unitBlob"`
+	DesiredRevision string           `json:"desiredRevision"`
+	Operation       AttemptOperation `json:"operation"`
+	Outcome         AttemptOutcome   `json:"outcome"`
 	// Time is when the outcome was recorded.
-	Time time.Time
+	Time time.Time `json:"time"`
 	// RunURL is the page of the workflow run, "" outside a workflow.
-	RunURL string
+	RunURL string `json:"runUrl"`
 	// Step is the driver's last step, and Planned a summary of its plan. Either may be "".
-	Step, Planned string
+	Step    string `json:"step"`
+	Planned string `json:"planned"`
 	// Dirty reports that the infrastructure may have changed since the Unit's Receipt was written.
-	Dirty bool
+	Dirty bool `json:"dirty"`
 	// UnrecordedOutputs reports that outputs which the Receipt does not record may have changed too.
-	UnrecordedOutputs bool
+	UnrecordedOutputs bool `json:"unrecordedOutputs"`
 	// Changed lists completed changes as "action address". ChangedOmitted counts those that did not fit.
-	Changed        []string
-	ChangedOmitted int64
+	Changed        []string `json:"changed"`
+	ChangedOmitted int64    `json:"changedOmitted"`
 	// Inventory identifies the objects that may have been created, sorted. The driver defines the format.
-	Inventory []string
+	Inventory []string `json:"inventory"`
 }
 
 // An AttemptOperation is the driver call of an Attempt.
@@ -61,41 +63,22 @@ const (
 
 // DecodeAttempt reads an attempt record.
 func DecodeAttempt(file string, data []byte) (*Attempt, error) {
-	n, err := decodeControl(file, data, attemptShape)
+	a, err := decodeRecord[Attempt](file, data, attemptShape)
 	if err != nil {
 		return nil, err
 	}
-	at, err := time.Parse(time.RFC3339, n.Get("time").Str())
-	if err != nil {
+	if a.Time.IsZero() {
 		return nil, &document.Error{File: file, Pointer: "/time", Message: "is not an RFC 3339 time",
 			Fix: "restore the file from the history of the branch"}
 	}
-	omitted, _ := n.Get("changedOmitted").Int64()
-	return &Attempt{
-		UnitBlob: n.Get("unitBlob").Str(), DesiredRevision: n.Get("desiredRevision").Str(),
-		Operation: AttemptOperation(n.Get("operation").Str()), Outcome: AttemptOutcome(n.Get("outcome").Str()),
-		Time: at, RunURL: n.Get("runUrl").Str(), Step: n.Get("step").Str(), Planned: n.Get("planned").Str(),
-		Dirty: n.Get("dirty").Bool, Changed: n.Get("changed").Strs(), ChangedOmitted: omitted, Inventory: n.Get("inventory").Strs(),
-		UnrecordedOutputs: n.Get("unrecordedOutputs").Bool,
-	}, nil
+	return a, nil
 }
 
 // Encode returns the content of the record's file.
 func (a *Attempt) Encode() ([]byte, error) {
-	return encodeControl(schemaOne, controlKind("UnitAttempt"),
-		document.NewField("unitBlob", document.NewString(a.UnitBlob)),
-		document.NewField("desiredRevision", document.NewString(a.DesiredRevision)),
-		document.NewField("operation", document.NewString(string(a.Operation))),
-		document.NewField("outcome", document.NewString(string(a.Outcome))),
-		document.NewField("time", document.NewString(a.Time.UTC().Format(time.RFC3339))),
-		document.NewField("runUrl", document.NewString(a.RunURL)),
-		document.NewField("step", document.NewString(a.Step)),
-		document.NewField("planned", document.NewString(a.Planned)),
-		document.NewField("dirty", document.NewBool(a.Dirty)),
-		document.NewField("unrecordedOutputs", document.NewBool(a.UnrecordedOutputs)),
-		document.NewField("changed", document.NewStrings(a.Changed)),
-		document.NewField("changedOmitted", document.NewInt(a.ChangedOmitted)),
-		document.NewField("inventory", document.NewStrings(a.Inventory)))
+	record := *a
+	record.Time = a.Time.UTC()
+	return encodeRecord("UnitAttempt", record)
 }
 
 // Invalidates reports whether the Unit's Receipt no longer describes its infrastructure. It is false for a nil Attempt.

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -28,11 +29,7 @@ func DecodeTransitionBlocks(file string, data []byte) (TransitionBlocks, error) 
 	if err := c.Err(); err != nil {
 		return nil, err
 	}
-	all := TransitionBlocks{}
-	for _, f := range blocks.Fields() {
-		all[f.Key] = f.Value.Str()
-	}
-	return all, nil
+	return document.As[TransitionBlocks](blocks), nil
 }
 
 // Encode returns the file's content. It returns nil without blocks, in which case the file must not exist.
@@ -40,19 +37,10 @@ func (b TransitionBlocks) Encode() ([]byte, error) {
 	if len(b) == 0 {
 		return nil, nil
 	}
-	blocks := document.NewMap()
-	for _, name := range b.Units() {
-		blocks.Add(document.NewField(name, document.NewString(b[name])))
-	}
-	return encodeControl(document.NewField("schema", document.NewInt(1)), document.NewField("blocks", blocks))
+	return encodeControl(schemaOne, document.NewField("blocks", document.From(b)))
 }
 
 // Units returns the qualified names of the waiting Units, sorted.
 func (b TransitionBlocks) Units() []string {
-	names := make([]string, 0, len(b))
-	for name := range b {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(b))
 }

@@ -20,6 +20,25 @@ func decodeControl(file string, data []byte, s *shape.Shape) (*document.Node, er
 	return shape.Complete(s, n), nil
 }
 
+// decodeRecord reads a control file into the struct whose tags name its fields.
+func decodeRecord[T any](file string, data []byte, s *shape.Shape) (*T, error) {
+	n, err := decodeControl(file, data, s)
+	if err != nil {
+		return nil, err
+	}
+	if n.Has("unitName") {
+		if err := checkLocalName(file, n, "unitName"); err != nil {
+			return nil, err
+		}
+	}
+	return document.As[*T](n), nil
+}
+
+// encodeRecord writes a control file with the tagged fields of a struct.
+func encodeRecord[T any](kind string, record T) ([]byte, error) {
+	return encodeControl(append([]document.Field{schemaOne, controlKind(kind)}, document.From(record).Fields()...)...)
+}
+
 // encodeControl writes a control file.
 func encodeControl(fields ...document.Field) ([]byte, error) {
 	return document.Encode(document.JSON, document.NewMap(fields...))

@@ -1,8 +1,6 @@
 package resource
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -43,18 +41,10 @@ func DecodeExternalReceipts(data []byte) (ExternalReceipts, error) {
 	if err != nil {
 		return nil, err
 	}
-	receipts := ExternalReceipts{}
-	for _, f := range n.Get("receipts").Fields() {
-		receipts[f.Key] = f.Value.Str()
-	}
-	return receipts, nil
+	return document.As[ExternalReceipts](n.Get("receipts")), nil
 }
 
 // Encode returns the contents of the file.
 func (r ExternalReceipts) Encode() ([]byte, error) {
-	receipts := document.NewMap()
-	for _, name := range slices.Sorted(maps.Keys(r)) {
-		receipts.Add(document.NewField(name, document.NewString(r[name])))
-	}
-	return encodeControl(schemaOne, controlKind("ExternalReceipts"), document.NewField("receipts", receipts))
+	return encodeControl(schemaOne, controlKind("ExternalReceipts"), document.NewField("receipts", document.From(r)))
 }

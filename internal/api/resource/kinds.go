@@ -10,7 +10,10 @@ const (
 )
 
 // A GVK names a document type, as apiVersion and kind do in the document.
-type GVK struct{ APIVersion, Kind string }
+type GVK struct {
+	APIVersion string `json:"apiVersion" document:"nullzero"`
+	Kind       string `json:"kind" document:"nullzero"`
+}
 
 // String returns "apiVersion/Kind".
 func (g GVK) String() string { return g.APIVersion + "/" + g.Kind }

@@ -1,52 +1,35 @@
 package resource
 
-import (
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/shape"
-)
+import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
 // An EffectLease gives one run the exclusive right to change a Unit's infrastructure (docs/spec/d-reconcile.md, section 6.2).
 type EffectLease struct {
-	Name, QualifiedName, UID string
+	Name          string `json:"unitName"`
+	QualifiedName string `json:"qualifiedName"`
+	UID           string `json:"uid"`
 	// Token proves ownership; Owner is informational.
-	Token, Owner string
+	Token string `json:"token"`
+	Owner string `json:"owner"`
 	// DesiredRevision is the desired commit at acquisition, or at the last rebase.
-	DesiredRevision string
+	DesiredRevision string `json:"desiredRevision"`
 	// Snapshot is nil in old leases; such a lease can only be recovered.
-	Snapshot *LeaseSnapshot
+	Snapshot *LeaseSnapshot `json:"snapshot,omitzero"`
 }
 
 // A LeaseSnapshot records the Unit as the lease holder saw it. Missing values are "".
 type LeaseSnapshot struct {
-	UnitPath, UnitBlob       string
-	GVK                      GVK
-	Driver                   string
-	SourceRevision           string
-	CleanupPath, CleanupBlob string
+	UnitPath       string `json:"unitPath" document:"nullzero"`
+	UnitBlob       string `json:"unitBlob" document:"nullzero"`
+	GVK            GVK    `json:",inline"`
+	Driver         string `json:"driver" document:"nullzero"`
+	SourceRevision string `json:"sourceRevision" document:"nullzero"`
+	CleanupPath    string `json:"cleanupPath" document:"nullzero"`
+	CleanupBlob    string `json:"cleanupBlob" document:"nullzero"`
 }
 
 // DecodeEffectLease reads a lease. It returns all problems as document.Errors.
 func DecodeEffectLease(file string, data []byte) (*EffectLease, error) {
-	n, err := decodeControl(file, data, leaseShape)
-	if err != nil {
-		return nil, err
-	}
-	if err := checkLocalName(file, n, "unitName"); err != nil {
-		return nil, err
-	}
-	l := &EffectLease{
-		Name: n.Get("unitName").Str(), QualifiedName: n.Get("qualifiedName").Str(), UID: n.Get("uid").Str(),
-		Token: n.Get("token").Str(), Owner: n.Get("owner").Str(), DesiredRevision: n.Get("desiredRevision").Str(),
-	}
-	if s := n.Get("snapshot"); s != nil {
-		l.Snapshot = &LeaseSnapshot{
-			UnitPath: s.Get("unitPath").Str(), UnitBlob: s.Get("unitBlob").Str(),
-			GVK:    GVK{s.Get("apiVersion").Str(), s.Get("kind").Str()},
-			Driver: s.Get("driver").Str(), SourceRevision: s.Get("sourceRevision").Str(),
-			CleanupPath: s.Get("cleanupPath").Str(), CleanupBlob: s.Get("cleanupBlob").Str(),
-		}
-	}
-	return l, nil
+	return decodeRecord[EffectLease](file, data, leaseShape)
 }
 
 // Path returns the lease's path on its branch.
@@ -54,26 +37,7 @@ func (l *EffectLease) Path() string { return LeasesPath + "/" + l.QualifiedName 
 
 // Encode writes the file.
 func (l *EffectLease) Encode() ([]byte, error) {
-	fields := []document.Field{schemaOne, controlKind("UnitEffectLease"),
-		document.NewField("unitName", document.NewString(l.Name)),
-		document.NewField("qualifiedName", document.NewString(l.QualifiedName)),
-		document.NewField("uid", document.NewString(l.UID)),
-		document.NewField("token", document.NewString(l.Token)),
-		document.NewField("owner", document.NewString(l.Owner)),
-		document.NewField("desiredRevision", document.NewString(l.DesiredRevision)),
-	}
-	if s := l.Snapshot; s != nil {
-		fields = append(fields, document.NewField("snapshot", document.NewMap(
-			document.NewField("unitPath", nullable(s.UnitPath)),
-			document.NewField("unitBlob", nullable(s.UnitBlob)),
-			document.NewField("apiVersion", nullable(s.GVK.APIVersion)),
-			document.NewField("kind", nullable(s.GVK.Kind)),
-			document.NewField("driver", nullable(s.Driver)),
-			document.NewField("sourceRevision", nullable(s.SourceRevision)),
-			document.NewField("cleanupPath", nullable(s.CleanupPath)),
-			document.NewField("cleanupBlob", nullable(s.CleanupBlob)))))
-	}
-	return encodeControl(fields...)
+	return encodeRecord("UnitEffectLease", l)
 }
 
 var leaseShape = shape.Object("", needSchemaOne,

@@ -10,10 +10,13 @@ import (
 type Promotion struct {
 	// File is where it was read from, "" for a new one.
 	File string
-	// Environment is the source environment, and metadata.name.
-	Environment string
+	// Environment is the source environment, and metadata.name. The tagged fields are spec.source.
+	Environment string `json:"environment"`
 	// The refs are short branch names; ObservedRevision is "" when the source had no observed state.
-	DesiredRef, DesiredRevision, ObservedRef, ObservedRevision string
+	DesiredRef       string `json:"desiredRef"`
+	DesiredRevision  string `json:"desiredRevision"`
+	ObservedRef      string `json:"observedRef"`
+	ObservedRevision string `json:"observedRevision" document:"nullzero"`
 	// SpecificationRevision is the commit whose authored documents were used.
 	SpecificationRevision string
 }
@@ -30,16 +33,8 @@ func DecodePromotion(file string, data []byte) (*Promotion, error) {
 	if err := shape.Check(file, "", promotionShape, n); err != nil {
 		return nil, err
 	}
-	source := n.Path("spec", "source")
-	p := &Promotion{
-		File:                  file,
-		Environment:           source.Get("environment").Str(),
-		DesiredRef:            source.Get("desiredRef").Str(),
-		DesiredRevision:       source.Get("desiredRevision").Str(),
-		ObservedRef:           source.Get("observedRef").Str(),
-		ObservedRevision:      source.Get("observedRevision").Str(),
-		SpecificationRevision: n.Path("spec", "specificationRevision").Str(),
-	}
+	p := document.As[*Promotion](n.Path("spec", "source"))
+	p.File, p.SpecificationRevision = file, n.Path("spec", "specificationRevision").Str()
 	if name := n.Path("metadata", "name").Str(); name != p.Environment {
 		return nil, errorAt(file, n, "must be the source environment, "+shape.Quote(p.Environment), "", "metadata", "name")
 	}
@@ -48,12 +43,7 @@ func DecodePromotion(file string, data []byte) (*Promotion, error) {
 
 func (p *Promotion) spec() []document.Field {
 	return []document.Field{
-		document.NewField("source", document.NewMap(
-			document.NewField("environment", document.NewString(p.Environment)),
-			document.NewField("desiredRef", document.NewString(p.DesiredRef)),
-			document.NewField("desiredRevision", document.NewString(p.DesiredRevision)),
-			document.NewField("observedRef", document.NewString(p.ObservedRef)),
-			document.NewField("observedRevision", nullable(p.ObservedRevision)))),
+		document.NewField("source", document.From(p)),
 		document.NewField("specificationRevision", document.NewString(p.SpecificationRevision)),
 	}
 }

@@ -9,31 +9,21 @@ import (
 
 // A TeardownEvidence records on the observed ref that a Unit was torn down (docs/spec/d-reconcile.md, section 7.4).
 type TeardownEvidence struct {
-	Name, QualifiedName, UID string
-	DeletionGeneration       int64
+	Name               string `json:"unitName"`
+	QualifiedName      string `json:"qualifiedName"`
+	UID                string `json:"uid"`
+	DeletionGeneration int64  `json:"deletionGeneration"`
 	// DesiredRevision is the desired commit that the teardown worked on.
-	DesiredRevision string
+	DesiredRevision string `json:"desiredRevision"`
 	// EffectLeaseRef is the branch of the lease that the teardown held, "" for none.
-	EffectLeaseRef string
+	EffectLeaseRef string `json:"effectLeaseRef" document:"nullzero"`
 	// Details are the driver's; never nil after decoding.
-	Details *document.Node
+	Details *document.Node `json:"details"`
 }
 
 // DecodeTeardownEvidence reads teardown evidence. It returns all problems as document.Errors.
 func DecodeTeardownEvidence(file string, data []byte) (*TeardownEvidence, error) {
-	n, err := decodeControl(file, data, teardownShape)
-	if err != nil {
-		return nil, err
-	}
-	if err := checkLocalName(file, n, "unitName"); err != nil {
-		return nil, err
-	}
-	generation, _ := n.Get("deletionGeneration").Int64()
-	return &TeardownEvidence{
-		Name: n.Get("unitName").Str(), QualifiedName: n.Get("qualifiedName").Str(), UID: n.Get("uid").Str(),
-		DeletionGeneration: generation, DesiredRevision: n.Get("desiredRevision").Str(),
-		EffectLeaseRef: n.Get("effectLeaseRef").Str(), Details: n.Get("details"),
-	}, nil
+	return decodeRecord[TeardownEvidence](file, data, teardownShape)
 }
 
 // Path returns the evidence's path on the observed branch.
@@ -43,18 +33,11 @@ func (e *TeardownEvidence) Path() string {
 
 // Encode writes the file.
 func (e *TeardownEvidence) Encode() ([]byte, error) {
-	details := e.Details
-	if details.IsNull() {
-		details = document.NewMap()
+	record := *e
+	if e.Details.IsNull() {
+		record.Details = document.NewMap()
 	}
-	return encodeControl(schemaOne, controlKind("UnitTeardownEvidence"),
-		document.NewField("unitName", document.NewString(e.Name)),
-		document.NewField("qualifiedName", document.NewString(e.QualifiedName)),
-		document.NewField("uid", document.NewString(e.UID)),
-		document.NewField("deletionGeneration", document.NewInt(e.DeletionGeneration)),
-		document.NewField("desiredRevision", document.NewString(e.DesiredRevision)),
-		document.NewField("effectLeaseRef", nullable(e.EffectLeaseRef)),
-		document.NewField("details", details))
+	return encodeRecord("UnitTeardownEvidence", record)
 }
 
 var teardownShape = shape.Object("", needSchemaOne,

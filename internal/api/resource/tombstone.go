@@ -9,13 +9,15 @@ import (
 
 // A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/d-reconcile.md, section 7.5).
 type Tombstone struct {
-	GVK                      GVK
-	Name, QualifiedName, UID string
-	DeletionGeneration       int64
+	GVK                GVK    `json:",inline"`
+	Name               string `json:"name"`
+	QualifiedName      string `json:"qualifiedName"`
+	UID                string `json:"uid"`
+	DeletionGeneration int64  `json:"deletionGeneration"`
 	// Partition is that of the managing root, "" for none.
-	Partition string
+	Partition string `json:"partition,omitzero"`
 	// EffectLeaseRef is the branch of the lease that the teardown held, "" for none.
-	EffectLeaseRef string
+	EffectLeaseRef string `json:"effectLeaseRef" document:"nullzero"`
 }
 
 // DecodeTombstone reads a tombstone. It returns all problems as document.Errors.
@@ -27,13 +29,7 @@ func DecodeTombstone(file string, data []byte) (*Tombstone, error) {
 	if err := checkLocalName(file, n, "name", "resource"); err != nil {
 		return nil, err
 	}
-	r := n.Get("resource")
-	generation, _ := r.Get("deletionGeneration").Int64()
-	return &Tombstone{
-		GVK:  GVK{r.Get("apiVersion").Str(), r.Get("kind").Str()},
-		Name: r.Get("name").Str(), QualifiedName: r.Get("qualifiedName").Str(), UID: r.Get("uid").Str(),
-		DeletionGeneration: generation, Partition: r.Get("partition").Str(), EffectLeaseRef: r.Get("effectLeaseRef").Str(),
-	}, nil
+	return document.As[*Tombstone](n.Get("resource")), nil
 }
 
 // Path returns the tombstone's path on the desired branch.
@@ -43,18 +39,7 @@ func (t *Tombstone) Path() string {
 
 // Encode writes the file.
 func (t *Tombstone) Encode() ([]byte, error) {
-	resource := document.NewMap(
-		document.NewField("apiVersion", document.NewString(t.GVK.APIVersion)),
-		document.NewField("kind", document.NewString(t.GVK.Kind)),
-		document.NewField("name", document.NewString(t.Name)),
-		document.NewField("uid", document.NewString(t.UID)),
-		document.NewField("deletionGeneration", document.NewInt(t.DeletionGeneration)),
-		document.NewField("qualifiedName", document.NewString(t.QualifiedName)),
-		document.NewField("effectLeaseRef", nullable(t.EffectLeaseRef)))
-	if t.Partition != "" {
-		resource.Add(document.NewField("partition", document.NewString(t.Partition)))
-	}
-	return encodeControl(schemaOne, controlKind("ResourceIncarnationTombstone"), document.NewField("resource", resource))
+	return encodeControl(schemaOne, controlKind("ResourceIncarnationTombstone"), document.NewField("resource", document.From(t)))
 }
 
 var tombstoneShape = shape.Object("", needSchemaOne,

@@ -24,20 +24,22 @@ const file = "hold.json"
 // A Hold says that a rollback counts until it is lifted.
 type Hold struct {
 	// Desired is the branch whose environment is held.
-	Environment, Desired string
+	Environment string `json:"environment"`
+	Desired     string `json:"desiredRef"`
 	// From is the desired commit that was rolled back, Target the one that the rollback went back to.
-	From, Target string
-	Reason       string
+	From   string `json:"fromDesiredRevision"`
+	Target string `json:"targetDesiredRevision"`
+	Reason string `json:"reason"`
 	// Units are those whose documents the rollback changed, sorted.
-	Units []string
+	Units []string `json:"units"`
 	// Unchanged are the other Units that it covered, whose documents already were the earlier ones.
-	Unchanged []string
+	Unchanged []string `json:"unchangedUnits"`
 	// Tree is the tree of the candidate that proposes the rollback, "" for one that was published directly. Such a hold begins when
 	// the candidate is merged.
-	Tree string
+	Tree string `json:"candidateTree"`
 	// At is when the rollback was made, By who or which run made it.
-	At time.Time
-	By string
+	At time.Time `json:"at"`
+	By string    `json:"by"`
 	// Revision is the head of the hold branch, "" for an implied hold.
 	Revision string
 	// shadowed is set if that head is the hold of a later rollback that is not merged yet.
@@ -65,34 +67,18 @@ func Read(head *gitstate.Snapshot) (*Hold, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
 	}
-	text := func(key string) string { return n.Path(key).Str() }
-	if text("candidateTree") == liftedTree {
+	h := document.As[Hold](n)
+	if h.Tree == liftedTree {
 		return nil, nil
 	}
-	h := &Hold{
-		Environment: text("environment"), Desired: text("desiredRef"), From: text("fromDesiredRevision"),
-		Target: text("targetDesiredRevision"),
-		Reason: text("reason"), Tree: text("candidateTree"), By: text("by"), Revision: head.Revision(),
-	}
-	h.At, _ = time.Parse(time.RFC3339, text("at")) // for people only
-	h.Units, h.Unchanged = n.Path("units").Strs(), n.Path("unchangedUnits").Strs()
-	return h, nil
+	h.Revision = head.Revision()
+	return &h, nil
 }
 
 func (h *Hold) encode() []byte {
-	return document.EncodeJSON(document.NewMap(
-		document.NewField("schema", document.NewInt(1)),
-		document.NewField("environment", document.NewString(h.Environment)),
-		document.NewField("desiredRef", document.NewString(h.Desired)),
-		document.NewField("fromDesiredRevision", document.NewString(h.From)),
-		document.NewField("targetDesiredRevision", document.NewString(h.Target)),
-		document.NewField("reason", document.NewString(h.Reason)),
-		document.NewField("units", document.NewStrings(h.Units)),
-		document.NewField("unchangedUnits", document.NewStrings(h.Unchanged)),
-		document.NewField("candidateTree", document.NewString(h.Tree)),
-		document.NewField("at", document.NewString(h.At.UTC().Format(time.RFC3339))),
-		document.NewField("by", document.NewString(h.By)),
-	))
+	record := *h
+	record.At = h.At.UTC()
+	return document.EncodeJSON(document.From(record).With("schema", document.NewInt(1)))
 }
 
 // Place publishes a hold. Units that an earlier hold keeps stay held. It also returns that earlier hold, or nil, as it was at
