@@ -33,23 +33,29 @@ type Upstream struct {
 	ShowUnknown bool
 }
 
-// Changes counts the resources that a plan touches and lists them, destroys and replacements first.
+// Changes counts the resources that a plan touches and lists them, destroys and replacements first. Its tags are part of the JSON report.
 type Changes struct {
-	Create, Update, Replace, Destroy int
+	Create  int `json:"create"`
+	Update  int `json:"update"`
+	Replace int `json:"replace"`
+	Destroy int `json:"destroy"`
 	// Forget counts resources that will not be managed any more, although they stay. Move and Import count those whose place
 	// in the state changes; they may be counted as updated or replaced as well.
-	Forget, Move, Import int
+	Forget int `json:"forget"`
+	Move   int `json:"move"`
+	Import int `json:"import"`
 	// Superseded is the part of Destroy that every release removes, such as the old assets of a frontend.
-	Superseded int
-	// Outputs counts changed outputs. OutputNames are their names, of very many the first.
-	Outputs     int
-	OutputNames []string
+	Superseded int `json:"-"`
+	// Outputs counts changed outputs.
+	Outputs int `json:"outputs"`
 	// Resources lists each changed resource once; of a very large plan the first of each action.
-	Resources []ResourceChange
+	Resources []ResourceChange `json:"resources"`
+	// OutputNames are the names of the changed outputs; of very many the first.
+	OutputNames []string `json:"outputNames,omitempty"`
 	// External lists the resources that were updated or destroyed outside Git. They are not counted as changes.
-	External []ResourceChange
+	External []ResourceChange `json:"external,omitempty"`
 	// Unrefreshed reports that the plan did not read the live infrastructure, so the apply may do more.
-	Unrefreshed bool
+	Unrefreshed bool `json:"unrefreshed,omitempty"`
 }
 
 // Any reports whether the plan changes anything.
@@ -92,9 +98,10 @@ func (c Changes) String() string {
 
 // A ResourceChange is one changed resource of a plan. Action is one of Actions.
 type ResourceChange struct {
-	Address, Action string
+	Address string `json:"address"`
+	Action  string `json:"action"`
 	// ForcedBy names the attributes that force a replacement, if the driver knows them.
-	ForcedBy string
+	ForcedBy string `json:"forcedBy,omitempty"`
 }
 
 // Actions lists the actions on a resource, the most destructive first.

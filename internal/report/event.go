@@ -40,9 +40,10 @@ const (
 
 // A Position points into an authored document. The zero value is "unknown".
 type Position struct {
-	File         string // relative to the repository root
-	Line, Column int    // 1-based, 0 unknown
-	Pointer      string // JSON Pointer from the document's root
+	File    string `json:"file"`    // relative to the repository root
+	Line    int    `json:"line"`    // 1-based, 0 unknown
+	Column  int    `json:"column"`  // 1-based, 0 unknown
+	Pointer string `json:"pointer"` // JSON Pointer from the document's root
 }
 
 // RunStarted opens a run.
@@ -107,11 +108,11 @@ type UnitFinished struct{ Result UnitResult }
 
 // Problem is an error or warning that the user has to act on.
 type Problem struct {
-	Severity Severity
-	Unit     string // "" if it concerns no single Unit
-	Position Position
-	Message  string
-	Fix      string
+	Severity Severity `json:"severity"`
+	Unit     string   `json:"unit"` // "" if it concerns no single Unit
+	Position Position `json:"position"`
+	Message  string   `json:"message"`
+	Fix      string   `json:"fix"`
 }
 
 // Note is one status line of the log.

@@ -9,15 +9,17 @@ import (
 // A Lineage describes where an environment was promoted from, and how far that source has advanced.
 type Lineage struct {
 	// Environment is the promoted one, Source the one it was promoted from.
-	Environment, Source string
+	Environment string `json:"-"`
+	Source      string `json:"source"`
 	// SourceRevision is the desired commit of the source that was promoted, SpecificationRevision that of the documents.
-	SourceRevision, SpecificationRevision string
+	SourceRevision        string `json:"sourceRevision"`
+	SpecificationRevision string `json:"specificationRevision"`
 	// SourceHead is the source's desired head now, "" when its branch is gone.
-	SourceHead string
+	SourceHead string `json:"sourceHead"`
 	// Behind is how many commits the source has made since; -1 when the promoted commit is not in its history any more.
-	Behind int
+	Behind int `json:"behind"`
 	// AtLeast reports that the counting stopped at Behind.
-	AtLeast bool
+	AtLeast bool `json:"atLeast"`
 }
 
 func (l Lineage) String() string {

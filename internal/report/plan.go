@@ -7,18 +7,18 @@ import (
 
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
 type Forecast struct {
-	Certainty Certainty
+	Certainty Certainty `json:"certainty"`
 	// Awaited are the values that the Unit waits for, when it is Deferred, or that are assumed, when it is Approximate.
-	Awaited []Awaited
+	Awaited []Awaited `json:"awaited"`
 	// Fallbacks are the fields that were planned with a dryFallback.
-	Fallbacks []Fallback
+	Fallbacks []Fallback `json:"fallbacks"`
 	// Changed reports that the desired document would change. Diff may be empty even then.
-	Changed bool
-	Diff    string
+	Changed bool   `json:"changed"`
+	Diff    string `json:"diff"`
 	// Teardown reports that the Unit is marked for deletion: everything that it manages will be destroyed.
-	Teardown bool
+	Teardown bool `json:"teardown"`
 	// Remade reports that the Unit is created again after its teardown.
-	Remade bool
+	Remade bool `json:"remade,omitempty"`
 }
 
 // Certainty classifies how reliable a plan is.
@@ -43,15 +43,19 @@ const (
 // An Awaited is one value that a Unit waits for.
 type Awaited struct {
 	// Value names it: "infrastructure.api_url".
-	Value string
+	Value string `json:"value"`
 	// At is the JSON Pointer of the reference, and Cause the reason why it is unresolved.
-	At, Cause string
+	At    string `json:"pointer"`
+	Cause string `json:"cause"`
 	// Unknown reports that the Unit was planned with the value unknown, instead of with its last value.
-	Unknown bool
+	Unknown bool `json:"unknown,omitempty"`
 }
 
 // A Fallback is a use of dryFallback: its JSON Pointer and its reference.
-type Fallback struct{ At, Reference string }
+type Fallback struct {
+	At        string `json:"pointer"`
+	Reference string `json:"reference"`
+}
 
 // Losses counts the resources that the Unit's plan destroys or replaces.
 func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace }

@@ -25,10 +25,10 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		Desired:        jsonRef{run.DesiredRef, run.DesiredBefore, run.DesiredRevision},
 		Observed:       jsonRef{run.ObservedRef, run.ObservedBefore, run.ObservedRevision},
 		DriversRan:     append([]string{}, run.DriversRan...),
-		Lineage:        jsonLineageOf(run.Lineage),
+		Lineage:        run.Lineage,
 		Units:          make([]jsonUnit, len(run.Units)),
 		Leases:         []jsonLease{},
-		Problems:       []jsonProblem{},
+		Problems:       append([]report.Problem{}, report.AllProblems(run)...),
 	}
 	for _, l := range run.Leases {
 		lease := jsonLease{Unit: l.Unit, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: l.Page, Over: l.Over, Ended: l.Ended}
@@ -40,9 +40,6 @@ func WriteJSON(w io.Writer, run report.Run) error {
 	for i, u := range run.Units {
 		out.Units[i] = jsonUnitOf(u)
 	}
-	for _, p := range report.AllProblems(run) {
-		out.Problems = append(out.Problems, jsonProblem{p.Severity, p.Unit, jsonPosition(p.Position), p.Message, p.Fix})
-	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
@@ -53,19 +50,19 @@ func WriteJSON(w io.Writer, run report.Run) error {
 }
 
 type jsonRun struct {
-	Schema         int           `json:"schema"`
-	Operation      string        `json:"operation"`
-	Environment    string        `json:"environment"`
-	Result         report.Result `json:"result"`
-	DurationMS     int64         `json:"durationMs"`
-	SourceRevision string        `json:"sourceRevision"`
-	Desired        jsonRef       `json:"desired"`
-	Observed       jsonRef       `json:"observed"`
-	DriversRan     []string      `json:"driversRan"`
-	Lineage        *jsonLineage  `json:"lineage,omitempty"`
-	Units          []jsonUnit    `json:"units"`
-	Leases         []jsonLease   `json:"leases"`
-	Problems       []jsonProblem `json:"problems"`
+	Schema         int              `json:"schema"`
+	Operation      string           `json:"operation"`
+	Environment    string           `json:"environment"`
+	Result         report.Result    `json:"result"`
+	DurationMS     int64            `json:"durationMs"`
+	SourceRevision string           `json:"sourceRevision"`
+	Desired        jsonRef          `json:"desired"`
+	Observed       jsonRef          `json:"observed"`
+	DriversRan     []string         `json:"driversRan"`
+	Lineage        *report.Lineage  `json:"lineage,omitempty"`
+	Units          []jsonUnit       `json:"units"`
+	Leases         []jsonLease      `json:"leases"`
+	Problems       []report.Problem `json:"problems"`
 }
 
 type jsonLease struct {
@@ -86,46 +83,25 @@ type jsonRef struct {
 }
 
 type jsonUnit struct {
-	Unit        string          `json:"unit"`
-	Kind        string          `json:"kind"`
-	Outcome     report.Outcome  `json:"outcome"`
-	State       report.State    `json:"state"`
-	Reason      string          `json:"reason"`
-	Action      report.Action   `json:"action"`
-	DurationMS  int64           `json:"durationMs"`
-	Changes     jsonChanges     `json:"changes"`
-	Plan        string          `json:"plan"`
-	Error       string          `json:"error"`
-	Receipt     jsonReceipt     `json:"receipt"`
-	Position    jsonPosition    `json:"position"`
-	Producers   []string        `json:"producers"`
-	LastFailure *report.Failure `json:"lastFailure,omitempty"`
-	Tool        string          `json:"tool,omitempty"`
-	DeleteWith  string          `json:"deleteWith,omitempty"`
-	Template    string          `json:"template,omitempty"`
-	Details     []jsonNote      `json:"details,omitempty"`
-	Forecast    *jsonForecast   `json:"foresight,omitempty"`
-}
-
-type jsonChanges struct {
-	Create      int            `json:"create"`
-	Update      int            `json:"update"`
-	Replace     int            `json:"replace"`
-	Destroy     int            `json:"destroy"`
-	Forget      int            `json:"forget"`
-	Move        int            `json:"move"`
-	Import      int            `json:"import"`
-	Outputs     int            `json:"outputs"`
-	Resources   []jsonResource `json:"resources"`
-	OutputNames []string       `json:"outputNames,omitempty"`
-	External    []jsonResource `json:"external,omitempty"`
-	Unrefreshed bool           `json:"unrefreshed,omitempty"`
-}
-
-type jsonResource struct {
-	Address  string `json:"address"`
-	Action   string `json:"action"`
-	ForcedBy string `json:"forcedBy,omitempty"`
+	Unit        string           `json:"unit"`
+	Kind        string           `json:"kind"`
+	Outcome     report.Outcome   `json:"outcome"`
+	State       report.State     `json:"state"`
+	Reason      string           `json:"reason"`
+	Action      report.Action    `json:"action"`
+	DurationMS  int64            `json:"durationMs"`
+	Changes     driver.Changes   `json:"changes"`
+	Plan        string           `json:"plan"`
+	Error       string           `json:"error"`
+	Receipt     jsonReceipt      `json:"receipt"`
+	Position    report.Position  `json:"position"`
+	Producers   []string         `json:"producers"`
+	LastFailure *report.Failure  `json:"lastFailure,omitempty"`
+	Tool        string           `json:"tool,omitempty"`
+	DeleteWith  string           `json:"deleteWith,omitempty"`
+	Template    string           `json:"template,omitempty"`
+	Details     []jsonNote       `json:"details,omitempty"`
+	Forecast    *report.Forecast `json:"foresight,omitempty"`
 }
 
 type jsonReceipt struct {
@@ -133,50 +109,28 @@ type jsonReceipt struct {
 	Revision string `json:"revision"`
 }
 
-type jsonPosition struct {
-	File    string `json:"file"`
-	Line    int    `json:"line"`
-	Column  int    `json:"column"`
-	Pointer string `json:"pointer"`
-}
-
-type jsonProblem struct {
-	Severity report.Severity `json:"severity"`
-	Unit     string          `json:"unit"`
-	Position jsonPosition    `json:"position"`
-	Message  string          `json:"message"`
-	Fix      string          `json:"fix"`
-}
-
-func jsonChangesOf(c driver.Changes) jsonChanges {
-	return jsonChanges{c.Create, c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import, c.Outputs,
-		jsonResourcesOf(c.Resources), c.OutputNames, jsonResourcesOf(c.External), c.Unrefreshed}
-}
-
-func jsonResourcesOf(changes []driver.ResourceChange) []jsonResource {
-	resources := make([]jsonResource, len(changes))
-	for i, r := range changes {
-		resources[i] = jsonResource(r)
-	}
-	return resources
-}
-
 func jsonUnitOf(u report.UnitResult) jsonUnit {
+	u.Changes.Resources = append([]driver.ResourceChange{}, u.Changes.Resources...)
+	if u.Forecast != nil {
+		f := *u.Forecast
+		f.Awaited, f.Fallbacks = append([]report.Awaited{}, f.Awaited...), append([]report.Fallback{}, f.Fallbacks...)
+		u.Forecast = &f
+	}
 	return jsonUnit{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, State: u.State, Reason: u.Reason, Action: u.Action,
 		DurationMS:  u.Duration.Milliseconds(),
-		Changes:     jsonChangesOf(u.Changes),
+		Changes:     u.Changes,
 		Plan:        u.PlanText,
 		Error:       u.Err,
 		Receipt:     jsonReceipt{u.Receipt, u.ReceiptRevision},
-		Position:    jsonPosition(u.Position),
+		Position:    u.Position,
 		Producers:   append([]string{}, u.Producers...),
 		Tool:        u.Tool,
 		LastFailure: u.LastFailure,
 		DeleteWith:  u.DeleteWith,
 		Template:    u.Template,
 		Details:     jsonNotesOf(u.Details),
-		Forecast:    jsonForecastOf(u.Forecast),
+		Forecast:    u.Forecast,
 	}
 }
 
@@ -192,20 +146,4 @@ func jsonNotesOf(notes []report.Note) []jsonNote {
 		out = append(out, jsonNote{strings.ToLower(n.Word), n.Text})
 	}
 	return out
-}
-
-type jsonLineage struct {
-	Source                string `json:"source"`
-	SourceRevision        string `json:"sourceRevision"`
-	SpecificationRevision string `json:"specificationRevision"`
-	SourceHead            string `json:"sourceHead"`
-	Behind                int    `json:"behind"`
-	AtLeast               bool   `json:"atLeast"`
-}
-
-func jsonLineageOf(l *report.Lineage) *jsonLineage {
-	if l == nil {
-		return nil
-	}
-	return &jsonLineage{l.Source, l.SourceRevision, l.SpecificationRevision, l.SourceHead, l.Behind, l.AtLeast}
 }
