@@ -14,11 +14,7 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	if run.Environment == "" || ctx.Err() != nil {
 		return
 	}
-	s, err := e.environments.Open(ctx, Target{Environment: run.Environment, DesiredRef: run.DesiredRef, ObservedRef: run.ObservedRef})
-	if err != nil {
-		return
-	}
-	view, err := e.environments.Read(ctx, s)
+	view, err := e.environments.View(ctx, Target{Environment: run.Environment, DesiredRef: run.DesiredRef, ObservedRef: run.ObservedRef})
 	if err != nil {
 		return
 	}
@@ -27,7 +23,7 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 		run.DesiredRef, run.DesiredBefore, run.DesiredRevision = now.DesiredRef, now.DesiredBefore, now.DesiredRevision
 		run.ObservedRef, run.ObservedBefore, run.ObservedRevision = now.ObservedRef, now.ObservedBefore, now.ObservedRevision
 	}
-	held, err := e.Inspect.Leases(ctx, s, view.Desired, view.Observed)
+	held, err := e.Inspect.Leases(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {
 		return
 	}

@@ -18,11 +18,7 @@ import (
 // Status reports the state of every Unit. It writes nothing.
 func (e *Engine) Status(ctx context.Context, r StatusRequest) (Outcome, error) {
 	start := e.Now()
-	s, err := e.environments.Open(ctx, r.Target)
-	if err != nil {
-		return Outcome{}, err
-	}
-	view, err := e.environments.Read(ctx, s)
+	view, err := e.environments.View(ctx, r.Target)
 	if err != nil {
 		return Outcome{}, err
 	}

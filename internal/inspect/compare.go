@@ -42,18 +42,14 @@ type side struct {
 
 // Compare returns the differences, sorted by Unit.
 func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, error) {
-	s, err := r.Environments.Open(ctx, q.Target)
-	if err != nil {
-		return nil, err
-	}
-	view, err := r.Environments.Read(ctx, s)
+	view, err := r.Environments.View(ctx, q.Target)
 	if err != nil {
 		return nil, err
 	}
 	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
-	from, to, err := r.sides(ctx, q, s, view)
+	from, to, err := r.sides(ctx, q, view.Scope, view)
 	if err != nil {
 		return nil, err
 	}
@@ -97,11 +93,7 @@ func difference(unit string, from, to side) Difference {
 func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Scope, view *environment.View) (from, to side, err error) {
 	switch {
 	case q.With != "":
-		other, err := r.Environments.Open(ctx, environment.Target{Environment: q.With})
-		if err != nil {
-			return from, to, err
-		}
-		there, err := r.Environments.Read(ctx, other)
+		there, err := r.Environments.View(ctx, environment.Target{Environment: q.With})
 		if err != nil {
 			return from, to, err
 		}

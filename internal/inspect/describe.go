@@ -42,11 +42,7 @@ const lastEvents = 5
 
 // Describe returns the details of one Unit.
 func (r *Reader) Describe(ctx context.Context, t environment.Target, name string) (Description, error) {
-	s, err := r.Environments.Open(ctx, t)
-	if err != nil {
-		return Description{}, err
-	}
-	view, err := r.Environments.Read(ctx, s)
+	view, err := r.Environments.View(ctx, t)
 	if err != nil {
 		return Description{}, err
 	}
@@ -60,7 +56,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if err := view.ReadConsumers(ctx); err != nil {
 		return Description{}, err
 	}
-	d := Description{Environment: s.Environment, Unit: name,
+	d := Description{Environment: view.Environment, Unit: name,
 		Consumers: slices.Concat(view.State.Consumers(name), view.State.External().Consumers[name])}
 	status, err := view.State.Status(name)
 	if err != nil {
@@ -89,7 +85,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	d.LastFailure = report.FailureOf(attempt)
 	if r.Runner != nil && !r.Environments.Offline {
-		held, err := r.heldUnits(ctx, s, view.Desired, view.Observed)
+		held, err := r.heldUnits(ctx, view.Scope, view.Desired, view.Observed)
 		if err != nil {
 			return d, err
 		}
@@ -98,7 +94,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		}
 	}
 	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
-		return d, fmt.Errorf("read the history of %s: %w", s.Refs.Desired, err)
+		return d, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 	}
 	return d, nil
 }

@@ -11,11 +11,7 @@ import (
 
 // Endpoints returns the public URLs in the Receipts of a run's Units. A partition, if given, limits the Units.
 func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition string, units []report.UnitResult) ([]report.Endpoint, error) {
-	s, err := r.Environments.Open(ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	view, err := r.Environments.Read(ctx, s)
+	view, err := r.Environments.View(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package inspect
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -23,25 +22,15 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	if r.Environments.Offline {
 		return nil, nil
 	}
-	all, err := r.Runner.Leases.List(ctx, s)
+	all, err := r.Runner.Leases.Own(ctx, s, desired, observed)
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
 	out := map[string]HeldUnit{}
-	for _, l := range all {
-		ours, err := r.Runner.Leases.IsOurs(ctx, desired, l)
-		if err != nil {
-			return nil, fmt.Errorf("whose is the lease of Unit %s: %w", l.QualifiedName, err)
-		}
-		if !ours {
-			continue
-		}
-		ended, err := r.Runner.Leases.EndedByReceipt(ctx, desired, observed, l)
-		if err != nil {
-			return nil, err
-		}
-		h := HeldUnit{Report: r.leaseReport(ctx, s, l, ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
-		if ended {
+	for _, held := range all {
+		l := held.EffectLease
+		h := HeldUnit{Report: r.leaseReport(ctx, s, l, held.Ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
+		if held.Ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
 		out[l.QualifiedName] = h

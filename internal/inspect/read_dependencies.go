@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
@@ -63,11 +64,7 @@ func (r *Reader) Dependencies(ctx context.Context, asked DependenciesRequest) (D
 
 // desiredDependencies are those that the desired Units were resolved with, and those that Stacks declare.
 func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) (*graph.Graph, string, error) {
-	s, err := r.Environments.Open(ctx, t)
-	if err != nil {
-		return nil, "", err
-	}
-	p, err := r.Environments.Read(ctx, s)
+	p, err := r.Environments.View(ctx, t)
 	if err != nil {
 		return nil, "", err
 	}
@@ -77,30 +74,10 @@ func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) 
 	all := &graph.Graph{}
 	for _, name := range p.State.Names() {
 		u := p.State.Unit(name)
-		addUnit(all, s.Environment, name, append(u.Producers(), u.ExternalProducers()...))
+		addUnit(all, p.Environment, name, slices.Concat(u.Producers(), u.ExternalProducers(), p.State.Roots.TemplateDependencies(u)))
 	}
-	stacks, err := p.State.Roots.Stacks()
-	if err != nil {
-		return nil, "", err
-	}
-	for _, stack := range stacks {
-		bindings := stack.Spec.Path("activeProjection", "units")
-		if bindings.IsNull() {
-			continue
-		}
-		for _, b := range bindings.Fields() {
-			name := stack.Metadata.Name + "/" + b.Key
-			if !all.Has(name) {
-				continue // it waits for its first desired document
-			}
-			before := b.Value.Get("dependsOn").Strs()
-			for i := range before {
-				before[i] = stack.Metadata.Name + "/" + before[i]
-			}
-			all.Add(name, before...)
-		}
-	}
-	return all, p.Desired.Revision(), nil
+	_, err = p.State.Roots.Stacks() // an unreadable Stack would hide edges
+	return all, p.Desired.Revision(), err
 }
 
 // addUnit adds a Unit of an environment to a graph. Its producers in other environments become leaves.

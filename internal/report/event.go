@@ -84,8 +84,8 @@ type RefUpdated struct {
 	Units []string
 }
 
-// RefKept reports that a ref needed no commit.
-type RefKept struct{ Plane, Ref, Revision string }
+// RefKept reports that the desired branch needed no commit.
+type RefKept struct{ Ref string }
 
 // UnitStarted reports that a driver starts.
 type UnitStarted struct {

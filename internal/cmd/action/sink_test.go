@@ -151,7 +151,7 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 			report.UnitFinished{Result: report.UnitResult{Unit: evil, Outcome: report.Failed, Err: evil, Reason: evil}},
 			report.UnitFinished{Result: report.UnitResult{Unit: "a", Outcome: report.Outcome(evil), Reason: evil}},
 			report.RefUpdated{Ref: evil, Old: evil, New: evil, Message: evil},
-			report.RefKept{Ref: evil, Revision: evil},
+			report.RefKept{Ref: evil},
 			report.Problem{Severity: report.Error, Unit: evil, Position: report.Position{File: evil, Pointer: evil}, Message: evil, Fix: evil},
 			report.Note{Word: evil, Text: evil},
 			report.RunFinished{Run: report.Run{Operation: evil, Environment: evil, Result: report.Result(evil), DriversRan: []string{evil}}},

@@ -131,7 +131,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 	}
 	if len(result.Commits) == 0 {
 		if !withheld {
-			p.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
+			p.Emit(report.RefKept{Ref: view.Refs.Desired})
 		}
 		return Publication{}, nil
 	}
@@ -152,7 +152,7 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 			return Publication{}, err
 		}
 		if len(c.Edits) == 0 {
-			p.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
+			p.Emit(report.RefKept{Ref: view.Refs.Desired})
 			return Publication{}, nil
 		}
 		if view.Desired.Revision() == "" {

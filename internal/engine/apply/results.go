@@ -134,7 +134,7 @@ func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate
 	case view.Gated() && len(c.Waiting()) > 0:
 		a.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:
-		a.Emit(report.RefKept{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision()})
+		a.Emit(report.RefKept{Ref: view.Refs.Desired})
 	}
 }
 

@@ -18,11 +18,7 @@ type ExecRequest struct {
 
 // Exec runs the tool for the Unit as the desired branch defines it, and returns the tool's exit code.
 func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
-	scope, err := svc.Environments.Open(ctx, r.Target)
-	if err != nil {
-		return 0, err
-	}
-	view, err := svc.Environments.Read(ctx, scope)
+	view, err := svc.Environments.View(ctx, r.Target)
 	if err != nil {
 		return 0, err
 	}
@@ -40,7 +36,7 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	session, err := svc.Drivers.OpenSession(ctx, scope)
+	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return 0, err
 	}

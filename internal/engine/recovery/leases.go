@@ -57,7 +57,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		svc.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, nil
 	}
-	all, err := svc.Runner.Leases.List(ctx, s)
+	all, err := svc.Runner.Leases.Own(ctx, s, view.Desired, view.Observed)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -75,12 +75,9 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		if len(r.Units) > 0 && !slices.Contains(r.Units, l.QualifiedName) {
 			continue
 		}
-		result, err := svc.recoverLease(ctx, view, r, l)
+		result, err := svc.recoverLease(ctx, view, r, l.EffectLease, l.Ended)
 		if err != nil {
 			return operation.Outcome{}, err
-		}
-		if result == nil { // of another environment
-			continue
 		}
 		run.Units = append(run.Units, *result)
 		released = released || result.Outcome == report.Unchanged
@@ -101,20 +98,12 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
-// recoverLease releases one lease if its holder has finished. The result is nil for a lease of another environment.
+// recoverLease releases one lease if its holder has finished. ended is described at leases.Held.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
-	l *resource.EffectLease) (*report.UnitResult, error) {
-	ours, err := svc.Runner.Leases.IsOurs(ctx, view.Desired, l)
-	if err != nil || !ours {
-		return nil, err
-	}
+	l *resource.EffectLease, ended bool) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
 	if u := view.State.Unit(l.QualifiedName); u != nil {
 		result.Kind = u.Kind
-	}
-	ended, err := svc.Runner.Leases.EndedByReceipt(ctx, view.Desired, view.Observed, l)
-	if err != nil {
-		return nil, err
 	}
 	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
 	_, _, kept := lease.Kept(l)
@@ -136,7 +125,7 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}
-	_, err = view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
+	_, err := view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
 	var other *lease.MismatchError
 	if errors.As(err, &other) { // another run has acquired it since
 		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")

@@ -57,11 +57,7 @@ func (svc *Service) Repair(ctx context.Context, r converge.Request) (operation.O
 
 // selected returns the desired Units that the request covers and that a driver delivers.
 func (svc *Service) selected(ctx context.Context, r converge.Request) ([]string, error) {
-	scope, err := svc.Environments.Open(ctx, r.Target)
-	if err != nil {
-		return nil, err
-	}
-	view, err := svc.Environments.Read(ctx, scope)
+	view, err := svc.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}

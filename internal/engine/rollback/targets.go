@@ -26,11 +26,7 @@ const maxTargets = 200
 // RollbackTargets returns the fully deployed final state of each earlier change, newest first. Intermediate commits are merged into
 // their change.
 func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
-	s, err := svc.Environments.Open(ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	view, err := svc.Environments.Read(ctx, s)
+	view, err := svc.Environments.View(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +39,7 @@ func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, l
 	listed := false
 	finish := func() {
 		if listed {
-			last.What = svc.describeChange(ctx, s, at, last)
+			last.What = svc.describeChange(ctx, view.Scope, at, last)
 			out = append(out, last)
 		}
 	}

@@ -78,7 +78,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.RefUpdated:
 		return []Line{refUpdated(e)}
 	case report.RefKept:
-		return []Line{refKept(e)}
+		return []Line{{Word: "KEEP", spans: []span{{entity, e.Ref}, {text, " is already resolved"}}}}
 	case report.UnitStarted:
 		return t.unitStarted(e)
 	case report.UnitRunning:
@@ -161,14 +161,6 @@ func refUpdated(e report.RefUpdated) Line {
 	}
 	spans := append([]span{{text, "Observation "}, {entity, e.Ref}, {text, " "}}, described(e.Old, "")...)
 	return Line{Word: "UPDATED", spans: append(append(spans, span{text, " → "}), after...)}
-}
-
-func refKept(e report.RefKept) Line {
-	if e.Plane != "observed" {
-		return Line{Word: "KEEP", spans: []span{{entity, e.Ref}, {text, " is already resolved"}}}
-	}
-	return Line{Word: "UNCHANGED", spans: append([]span{{text, "Observation "}, {entity, e.Ref}, {text, " at "}},
-		described(e.Revision, "")...)}
 }
 
 func unitState(e report.UnitState) []Line {

@@ -32,6 +32,15 @@ type View struct {
 	pinned bool
 }
 
+// View opens an environment and reads it.
+func (r *Repository) View(ctx context.Context, t Target) (*View, error) {
+	s, err := r.Open(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return r.Read(ctx, s)
+}
+
 // Read fetches a consistent view of an environment, and refuses branches that have another use.
 func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 	heads, err := r.Heads(ctx, s.viewRefs()...)

@@ -163,32 +163,53 @@ func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resourc
 	return leases, nil
 }
 
-// Report reports the leases of the wanted Units. verbose always adds the recovery command.
-func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
-	leases, err := in.List(ctx, view.Scope)
+// A Held is a lease of one environment.
+type Held struct {
+	*resource.EffectLease
+	// Ended is the result of EndedByReceipt.
+	Ended bool
+}
+
+// Own returns the leases that were taken for the environment with this desired branch.
+func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) ([]Held, error) {
+	leases, err := in.List(ctx, s)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	var own []Held
 	for _, l := range leases {
-		if !wanted(l.QualifiedName) {
-			continue
-		}
-		ours, err := in.IsOurs(ctx, view.Desired, l)
+		ours, err := in.IsOurs(ctx, desired, l)
 		if err != nil {
-			return err
+			return nil, fmt.Errorf("find the environment of the lease of Unit %s: %w", l.QualifiedName, err)
 		}
 		if !ours {
 			continue
 		}
-		ended, err := in.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+		ended, err := in.EndedByReceipt(ctx, desired, observed, l)
 		if err != nil {
-			return err
+			return nil, err
+		}
+		own = append(own, Held{l, ended})
+	}
+	return own, nil
+}
+
+// Report reports the leases of the wanted Units. verbose always adds the recovery command.
+func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
+	own, err := in.Own(ctx, view.Scope, view.Desired, view.Observed)
+	if err != nil {
+		return err
+	}
+	for _, held := range own {
+		l := held.EffectLease
+		if !wanted(l.QualifiedName) {
+			continue
 		}
 		text := in.Reason(ctx, view.Scope, l, "")
 		if command := RecoverCommand(view.Environment, l); verbose && !strings.Contains(text, command) {
 			text += "; once the run and all its processes have stopped: " + command
 		}
-		if ended {
+		if held.Ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
 		in.Emit(report.Notef("LEASED", "%s: %s", l.QualifiedName, text))
