@@ -83,3 +83,22 @@ child:
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestRecordRoundTrip(t *testing.T) {
+	t.Parallel()
+	type record struct {
+		At     time.Time      `json:"at"`
+		Counts map[string]int `json:"counts"`
+		Ref    string         `json:"ref" document:"nullzero"`
+		Limits Inlined        `json:",inline"`
+	}
+	want := record{At: time.Date(2031, 4, 5, 6, 7, 8, 0, time.UTC), Counts: map[string]int{"b": 2, "a": 1}, Limits: Inlined{Wait: time.Second}}
+	n := document.From(want)
+	const text = `{"at":"2031-04-05T06:07:08Z","counts":{"a":1,"b":2},"ref":null,"wait":"1s"}`
+	if diff := cmp.Diff(text, string(document.CanonicalJSON(n))); diff != "" {
+		t.Errorf("From (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(want, document.As[record](n)); diff != "" {
+		t.Errorf("As (-want +got):\n%s", diff)
+	}
+}

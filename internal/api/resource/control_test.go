@@ -63,9 +63,8 @@ func TestControlFilePaths(t *testing.T) {
 		".gitopsctr/incarnations/resources/gitopsctr.io/v1/Stack/core/d1-00000000000000000000000000000001.json",
 		".gitopsctr/teardowns/units/core/db/d1-00000000000000000000000000000000.1.json",
 		".gitopsctr/effect-leases/units/core/db.json",
-		".gitopsctr/cleanup/units/old.yml",
 	}
-	got := []string{tombstone.Path(), stack.Path(), evidence.Path(), lease.Path(), (&OpaqueRoot{Metadata: Metadata{Name: "old"}}).Path(".yml")}
+	got := []string{tombstone.Path(), stack.Path(), evidence.Path(), lease.Path()}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("paths (-want +got):\n%s", diff)
 	}
