@@ -63,7 +63,9 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
 	}
 	fields := params.DeleteFields(&r)
-	delete(fields, "keep-resources")
+	if kind != "Stack" {
+		delete(fields, "keep-resources")
+	}
 	delete(fields, "torn-down-by-hand")
 	o.bind(c, params.Delete, fields)
 	yesFlag(c, &yes)
@@ -117,8 +119,7 @@ a newer Unit of the same name. "gitopsctr get unit NAME -o yaml" shows the UID.
 If the driver does not destroy resources, remove them manually and run the
 command again with --torn-down-by-hand.
 
---keep-resources removes the Unit immediately without running its driver. To
-rename a Terraform Unit, delete the old name with this flag, then converge.`,
+--keep-resources removes the Unit immediately without running its driver.`,
 		Example: `  gitopsctr delete unit app -e dev
   gitopsctr delete unit web -e dev --torn-down-by-hand
   gitopsctr delete unit old -e dev --keep-resources`,

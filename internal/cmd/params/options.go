@@ -125,8 +125,8 @@ var Options = slices.Concat(
 	}),
 	group("Deletion", []Option{
 		{Name: "keep-resources", Default: "false", For: ops{Delete}, Strict: true,
-			Text: "Stop managing the Unit without destroying its resources. No driver runs.",
-			Help: "stop managing the Unit without destroying its resources"},
+			Text: "Stop managing the Unit or Stack without destroying its resources. No driver runs.",
+			Help: "stop managing the resources without destroying them"},
 		{Name: "cancel", Default: "false", For: ops{Delete}, Strict: true,
 			Text: "Cancel a deletion that has not finished. No driver runs.",
 			Help: "cancel a deletion that has not finished"},

@@ -1,8 +1,8 @@
 package deletion
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,30 +13,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// deleteKeepingResources orphans a Unit, for example after a rename. One commit replaces the document by its tombstone, so no run
-// ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again.
+// deleteKeepingResources stops managing a Unit, or a Stack and its Units. One commit replaces the documents by tombstones, so no
+// run ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again.
 func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
-	if r.Kind != "" && r.Kind != "Unit" {
-		return publish.Publication{}, &operation.UsageError{Message: "--keep-resources is for Units; a " + r.Kind + " has no resources of its own"}
+	if r.Kind == "StackTemplate" {
+		return publish.Publication{}, &operation.UsageError{Message: "--keep-resources is for Units and Stacks; a StackTemplate has no resources"}
 	}
 	if err := view.RequireLiveDesired(); err != nil {
 		return publish.Publication{}, err
 	}
-	var tombstone *resource.Tombstone
-	build := func() (*publish.Change, error) {
-		var edits []gitstate.Edit
-		var err error
-		if tombstone, edits, err = OrphanEdits(view, r); err != nil {
-			return nil, err
+	var units []*observed.Unit
+	build := func() (c *publish.Change, err error) {
+		c = &publish.Change{Operation: publish.Orphan, Context: r.identity().With("keepResources", document.NewBool(true)),
+			Message: "Let go of " + cmp.Or(r.Kind, "Unit") + " " + r.Name + " and keep its resources"}
+		units, c.Edits, err = OrphanEdits(view, r)
+		for _, u := range units {
+			c.Units = append(c.Units, u.Name)
 		}
-		return &publish.Change{
-			Operation: publish.Orphan, Context: r.identity().With("keepResources", document.NewBool(true)),
-			Message: "Let go of Unit " + r.Name + " and keep its resources", Edits: edits, Units: []string{r.Name},
-		}, nil
+		return c, err
 	}
 	if r.Dry {
 		_, err := build()
@@ -50,34 +48,47 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
 		return publication, err
 	}
-	evidence := &resource.TeardownEvidence{
-		Name: r.Name, QualifiedName: r.Name, UID: r.UID, DeletionGeneration: tombstone.DeletionGeneration, DesiredRevision: desiredRevision,
-		EffectLeaseRef: view.LeaseRef(), Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
-	}
-	if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence); err != nil {
-		return publication, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", r.Name,
-			view.Refs.Desired, view.Refs.Observed, err)
+	for _, u := range units {
+		evidence := &resource.TeardownEvidence{
+			Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: teardown.Generation(u.Metadata),
+			DesiredRevision: desiredRevision, EffectLeaseRef: view.LeaseRef(),
+			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
+		}
+		if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence); err != nil {
+			return publication, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", u.Name,
+				view.Refs.Desired, view.Refs.Observed, err)
+		}
 	}
 	return publication, nil
 }
 
-// OrphanEdits returns the edits that replace a Unit, marked or not, with a tombstone.
-func OrphanEdits(view *environment.View, r Request) (*resource.Tombstone, []gitstate.Edit, error) {
-	u, err := deletable(view, r)
-	if err != nil {
-		return nil, nil, err
+// OrphanEdits returns the Units of a request, and the edits that replace them and their Stack, marked or not, with tombstones.
+func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edits []gitstate.Edit, err error) {
+	blocked := []string{r.Name}
+	if r.Kind == "Stack" {
+		root, err := requestedRoot(view, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		if edits, err = teardown.ReleaseRoot(root); err != nil {
+			return nil, nil, err
+		}
+		units = teardown.Members(view.State, root)
+		blocked = slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool { return resource.StackOf(name) != r.Name })
+	} else {
+		u, err := deletable(view, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		units = []*observed.Unit{u}
 	}
-	tombstone := &resource.Tombstone{GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: 1,
-		EffectLeaseRef: view.LeaseRef(), Partition: view.State.Roots.PartitionOf(u)}
-	if u.Metadata.Deletion != nil {
-		tombstone.DeletionGeneration = u.Metadata.Deletion.Generation
+	for _, u := range units {
+		own, err := teardown.Release(view.State, u, view.LeaseRef())
+		if err != nil {
+			return nil, nil, err
+		}
+		edits = append(edits, own...)
 	}
-	data, err := tombstone.Encode()
-	blocks, blocksErr := teardown.WithoutBlock(view.Desired, u.Name)
-	return tombstone, slices.Concat([]gitstate.Edit{
-		{Path: u.Path, Delete: true},
-		{Path: resource.MaterializedPath + "/" + u.Name, Delete: true},
-		{Path: references.Path(u.Name), Delete: true},
-		{Path: tombstone.Path(), Content: data},
-	}, blocks), errors.Join(err, blocksErr)
+	blocks, err := teardown.WithoutBlock(view.Desired, blocked...)
+	return units, append(edits, blocks...), err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -14,21 +15,28 @@ import (
 // (docs/spec/d-reconcile.md, section 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the
 // document.
 
-// markRoot marks a Stack with its Units, or a StackTemplate.
-func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
+// requestedRoot returns the Stack or StackTemplate of a request.
+func requestedRoot(view *environment.View, r Request) (*observed.Root, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	root := roots[r.Kind+" "+r.Name]
 	switch {
 	case root == nil:
-		return nil, nil, fmt.Errorf("environment %s has no %s %q on %s", view.Environment, r.Kind, r.Name, view.Refs.Desired)
+		return nil, fmt.Errorf("environment %s has no %s %q on %s", view.Environment, r.Kind, r.Name, view.Refs.Desired)
 	case root.Metadata.UID != r.UID:
-		return nil, nil, fmt.Errorf("%s %s on %s has the UID %s, not %s: it is another one of that name; inspect it, then pass its UID",
+		return nil, fmt.Errorf("%s %s on %s has the UID %s, not %s: it is another one of that name; inspect it, then pass its UID",
 			r.Kind, r.Name, view.Refs.Desired, root.Metadata.UID, r.UID)
-	case root.Metadata.Deletion != nil:
-		return nil, nil, nil
+	}
+	return root, nil
+}
+
+// markRoot marks a Stack with its Units, or a StackTemplate.
+func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
+	root, err := requestedRoot(view, r)
+	if err != nil || root.Metadata.Deletion != nil {
+		return nil, nil, err
 	}
 	var data []byte
 	if r.Kind == "Stack" {
@@ -40,16 +48,15 @@ func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units [
 		return nil, nil, fmt.Errorf("mark %s %s for deletion: %w", r.Kind, r.Name, err)
 	}
 	edits = []gitstate.Edit{{Path: root.Path, Content: data}}
-	for _, name := range view.State.Names() {
-		u := view.State.Unit(name)
-		if !teardown.Owns(root, u) || u.Metadata.Deletion != nil {
+	for _, u := range teardown.Members(view.State, root) {
+		if u.Metadata.Deletion != nil {
 			continue
 		}
 		edit, err := markUnit(u)
 		if err != nil {
 			return nil, nil, err
 		}
-		edits, units = append(edits, edit), append(units, name)
+		edits, units = append(edits, edit), append(units, u.Name)
 	}
 	return edits, units, nil
 }

@@ -132,7 +132,7 @@ func (r *replay) markAll(ctx context.Context) (string, error) {
 }
 
 func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
-	if c.removed && c.Kind == "Unit" && c.opaque == nil {
+	if c.removed && c.Kind != "StackTemplate" && resource.StackOf(c.Name) == "" && c.opaque == nil {
 		_, edits, err = deletion.OrphanEdits(r.view, c.Request)
 	}
 	return edits, err

@@ -20,6 +20,16 @@ func Owns(root *observed.Root, u *observed.Unit) bool {
 	return owner != nil && owner.Kind == root.Kind && owner.Name == root.Name && owner.UID == root.Metadata.UID
 }
 
+// Members returns the Units of a root, sorted by name.
+func Members(state *observed.State, root *observed.Root) (units []*observed.Unit) {
+	for _, name := range state.Names() {
+		if u := state.Unit(name); Owns(root, u) {
+			units = append(units, u)
+		}
+	}
+	return units
+}
+
 // FinalizableRoots are the marked Stacks and StackTemplates that nothing on the desired tree needs any more, once the Unit
 // named gone is removed; a StackTemplate counts as unused when its last Stack is among them. The order is by kind and name.
 func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, error) {
@@ -70,11 +80,7 @@ func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]
 			}
 		}
 	}
-	grave := &resource.Tombstone{GVK: resource.GVK{APIVersion: resource.CoreAPI, Kind: root.Kind},
-		Name: root.Name, QualifiedName: root.Name,
-		UID: root.Metadata.UID, DeletionGeneration: root.Metadata.Deletion.Generation, Partition: root.Metadata.Partition()}
-	data, err := grave.Encode()
-	return []gitstate.Edit{{Path: root.Path, Delete: true}, {Path: grave.Path(), Content: data}}, err
+	return ReleaseRoot(root)
 }
 
 // Cascade returns the edits that finalize a Stack with its last Unit, and its unused StackTemplate in the same partition.

@@ -132,8 +132,8 @@ func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvid
 	return found, nil
 }
 
-// WithoutBlock removes the transition block of a finalized Unit, which no later apply would do.
-func WithoutBlock(current *gitstate.Snapshot, unit string) ([]gitstate.Edit, error) {
+// WithoutBlock removes the transition blocks of finalized Units, which no later apply would do.
+func WithoutBlock(current *gitstate.Snapshot, units ...string) ([]gitstate.Edit, error) {
 	if current.BlobID(resource.BlocksPath) == "" {
 		return nil, nil
 	}
@@ -142,10 +142,10 @@ func WithoutBlock(current *gitstate.Snapshot, unit string) ([]gitstate.Edit, err
 		return nil, err
 	}
 	blocks, err := resource.DecodeTransitionBlocks(resource.BlocksPath, data)
-	if err != nil || blocks[unit] == "" {
+	if err != nil || !slices.ContainsFunc(units, func(unit string) bool { return blocks[unit] != "" }) {
 		return nil, err
 	}
-	delete(blocks, unit)
+	maps.DeleteFunc(blocks, func(unit, _ string) bool { return slices.Contains(units, unit) })
 	data, err = blocks.Encode()
 	return []gitstate.Edit{{Path: resource.BlocksPath, Content: data, Delete: data == nil}}, err
 }
