@@ -21,6 +21,8 @@ type Deployment struct {
 	UID string
 	// OutputGeneration counts the runs that changed outputs which the Receipt does not record.
 	OutputGeneration int64
+	// ChangeGeneration counts the runs after the first that changed something.
+	ChangeGeneration int64
 	// InputGenerations are the output generations of the Unit's producers when its driver started.
 	InputGenerations Generations
 	// State describes the tool's own state, in the driver's format.
@@ -32,9 +34,12 @@ type Deployment struct {
 // Generations maps producers to their output generations. Generation 0 is left out.
 type Generations map[string]int64
 
+// RerunSuffix follows the name of a Unit of rerunAfter in a key of Generations.
+const RerunSuffix = "@changes"
+
 // Empty reports whether the record says no more than a missing one.
 func (d Deployment) Empty() bool {
-	return d.OutputGeneration == 0 && len(d.InputGenerations) == 0 && d.State == "" && d.Deferred == ""
+	return d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0 && d.State == "" && d.Deferred == ""
 }
 
 // DecodeDeployment reads a deployment record.
@@ -45,6 +50,7 @@ func DecodeDeployment(file string, data []byte) (Deployment, error) {
 	}
 	d := Deployment{UID: n.Get("uid").Str(), State: n.Get("state").Str(), Deferred: n.Get("deferred").Str(), InputGenerations: Generations{}}
 	d.OutputGeneration, _ = n.Get("outputGeneration").Int64()
+	d.ChangeGeneration, _ = n.Get("changeGeneration").Int64()
 	for _, f := range n.Get("inputGenerations").Fields() {
 		d.InputGenerations[f.Key], _ = f.Value.Int64()
 	}
@@ -60,6 +66,7 @@ func (d Deployment) Encode() ([]byte, error) {
 	return encodeControl(schemaOne, controlKind("UnitDeployment"),
 		document.NewField("uid", document.NewString(d.UID)),
 		document.NewField("outputGeneration", document.NewInt(d.OutputGeneration)),
+		document.NewField("changeGeneration", document.NewInt(d.ChangeGeneration)),
 		document.NewField("inputGenerations", inputs),
 		document.NewField("state", document.NewString(d.State)),
 		document.NewField("deferred", document.NewString(d.Deferred)))
@@ -70,6 +77,7 @@ var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitDeployment"), ""),
 	shape.Required("uid", shape.AnyText, ""),
 	shape.Required("outputGeneration", shape.AnyInteger, ""),
+	shape.Default("changeGeneration", shape.AnyInteger, document.NewInt(0), ""),
 	shape.Required("inputGenerations", shape.Table("", nil, shape.AnyInteger), ""),
 	shape.Required("state", shape.AnyText, ""),
 	shape.Required("deferred", shape.AnyText, "")))

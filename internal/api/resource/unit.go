@@ -84,9 +84,9 @@ func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source
 func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
 
 // Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
-// spec.dependsOn and fromOutput, sorted. Units of other environments are left out.
+// dependsOn, rerunAfter and fromOutput, sorted. Units of other environments are left out.
 func (u *Unit) Producers() []string {
-	names := append(u.Spec.Get("dependsOn").Strs(), slices.DeleteFunc(u.reads(), IsExternal)...)
+	names := append(DependencyNames(u.Spec), slices.DeleteFunc(u.reads(), IsExternal)...)
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -13,6 +13,8 @@ import (
 type Settings struct {
 	// DependsOn names the Units that are deployed before this one and destroyed after it.
 	DependsOn []string `json:"dependsOn"`
+	// RerunAfter names further dependencies. The Unit runs again after each of their deployments that changed something.
+	RerunAfter []string `json:"rerunAfter"`
 	// Timeout limits one operation, including its retries; 0 is no limit.
 	Timeout time.Duration `json:"timeout"`
 	Retry   Retry         `json:"retry"`
@@ -42,6 +44,35 @@ func SettingsOf(spec *document.Node) Settings {
 	return s
 }
 
+// DependencyFields are the fields of a spec that list Units to deploy first.
+var DependencyFields = []string{"dependsOn", "rerunAfter"}
+
+// A Dependency is one entry of dependsOn or rerunAfter.
+type Dependency struct {
+	Unit, Field string
+	// At is the JSON Pointer of Node below spec.
+	At   string
+	Node *document.Node
+}
+
+// Dependencies returns the entries of dependsOn and rerunAfter in an authored or desired spec.
+func Dependencies(spec *document.Node) (all []Dependency) {
+	for _, field := range DependencyFields {
+		for i, n := range spec.Get(field).Items() {
+			all = append(all, Dependency{Unit: n.Str(), Field: field, At: fmt.Sprintf("/%s/%d", field, i), Node: n})
+		}
+	}
+	return all
+}
+
+// DependencyNames returns the Units of Dependencies.
+func DependencyNames(spec *document.Node) (names []string) {
+	for _, field := range DependencyFields {
+		names = append(names, spec.Get(field).Strs()...)
+	}
+	return names
+}
+
 var (
 	// The bounds on digits and parts keep every match within time.Duration.
 	durationRule = shape.Pattern(`^([0-9]{1,5}(ms|s|m|h)){1,3}$`, "a duration such as 90s, 20m or 1h30m")
@@ -53,6 +84,8 @@ func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
 	return shape.Object(doc, append(fields,
 		shape.Added("dependsOn", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), Unique: true},
 			"Units that are deployed before this one and destroyed after it. A reference implies this order already."),
+		shape.Added("rerunAfter", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), Unique: true},
+			"Like dependsOn. This Unit also runs again after each deployment of these Units that changed something."),
 		shape.Added("timeout", shape.Text(durationRule),
 			"Time limit for one operation, including retries, for example 30m. The tool is then interrupted and may stop gracefully."),
 		shape.Added("retry", shape.Object("When a failed operation is retried.",

@@ -124,7 +124,13 @@ func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observ
 	if err != nil {
 		return nil, err
 	}
-	return s.unclean(state)
+	units, err := s.unclean(state)
+	for _, name := range state.Names() {
+		if changed := state.RerunDue(name); changed != "" {
+			units = append(units, observed.Status{Unit: changed, Condition: observed.Ready, Reason: name + " has not run since its deployment"})
+		}
+	}
+	return units, err
 }
 
 func (s *Source) load(at *gitstate.Snapshot, cache *observed.Cache) (*observed.State, error) {

@@ -43,7 +43,12 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool) error {
 		}
 		change.After = change.After.With(changeset.FilesAttribute, changeset.ValueOf(files))
 	}
-	return r.Review(ctx, driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}})
+	proposal := driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}}
+	if !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != "" &&
+		document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+		proposal.Resources = nil // the reviewed document asks for this run, whatever allowed the other Unit's change
+	}
+	return r.Review(ctx, proposal)
 }
 
 // reviewedFields returns a spec without the fields that hold commits and fingerprints, which a merge changes.

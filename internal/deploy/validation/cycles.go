@@ -61,9 +61,10 @@ func unknownProducer(u *resource.AuthoredUnit, producer string, known []string) 
 // referenceTo locates a Unit's first reference to a producer.
 func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
 	at := report.Position{File: u.File}
-	if i := slices.Index(u.Spec.Get("dependsOn").Strs(), producer); i >= 0 {
-		n := u.Spec.Get("dependsOn").Items()[i]
-		at.Line, at.Column, at.Pointer = int(n.Line), int(n.Column), fmt.Sprintf("%s/spec/dependsOn/%d", u.At, i)
+	for _, d := range resource.Dependencies(u.Spec) {
+		if d.Unit == producer && at.Line == 0 {
+			at.Line, at.Column, at.Pointer = int(d.Node.Line), int(d.Node.Column), u.At+"/spec"+d.At
+		}
 	}
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // parsed before
 		if r.Unit == producer && at.Line == 0 && r.Node != nil {

@@ -66,7 +66,24 @@ func (p *planning) rereadReason(name string) string {
 	if uses := p.outputsRead(name, outputReread); len(uses) > 0 {
 		return "outputs of " + uses[0].Output.Producer() + " will change"
 	}
+	for _, producer := range p.next.Unit(name).Spec.Get("rerunAfter").Strs() {
+		if p.willChange(producer) {
+			return "it reruns after " + producer
+		}
+	}
 	return ""
+}
+
+// willChange reports whether the deployment of a Unit may change something. Only the empty, exact plan of a driver that
+// proposes its changes rules that out.
+func (p *planning) willChange(name string) bool {
+	plan := p.plans[name]
+	if plan == nil || plan.result.Outcome != report.Planned || plan.result.Restamped {
+		return false
+	}
+	attempt, _ := p.next.Attempt(name) // its own status reports an invalid one
+	return plan.result.Changes.Any() || plan.inexact != "" || plan.receipt == nil || attempt.Invalidates() ||
+		!p.svc.Drivers.Runner.Drivers.Capabilities(plan.result.Kind).ProposesChanges
 }
 
 // changingOutputs returns the sources that a Unit's plan treats as unknown.

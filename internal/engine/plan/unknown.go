@@ -130,6 +130,24 @@ func (p *planning) unknownValues(name string) []string {
 			pointers = append(pointers, wait.Reference.At+part)
 		}
 	}
+	if p.recorded && d.Declaration != nil && d.Declaration.Unit != nil {
+		pointers = append(pointers, p.plannedCommits(d.Declaration.Unit)...)
+	}
+	return pointers
+}
+
+// plannedCommits returns the places in a spec that hold a producer's new source commit. A merge replaces that commit by another.
+func (p *planning) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {
+	for _, template := range u.Templates() {
+		_ = expression.Walk(template.Pointer, template.Node, func(ref *expression.Reference) error { // the build has parsed it
+			below, holdsCommit := strings.CutPrefix("/applied/sourceRevision", ref.Pointer)
+			if a := (assumption{p}); holdsCommit && ref.Kind == expression.FromReceipt && a.result(ref.Unit) != nil &&
+				!document.Equal(a.planned(ref), a.last(ref)) {
+				pointers = append(pointers, ref.At+below)
+			}
+			return nil
+		})
+	}
 	return pointers
 }
 

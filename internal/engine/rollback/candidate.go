@@ -213,6 +213,9 @@ func (b *Candidate) unprovenAt(at *gitstate.Snapshot, reconciled []string, cache
 		if observed.ArtifactsOf(state).Check(u, receipt) != nil {
 			return name, nil
 		}
+		if untested := state.RerunDue(name); untested != "" {
+			return untested, nil
+		}
 	}
 	return "", nil
 }

@@ -174,20 +174,24 @@ func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 		document.NewField("spec", qualify(qualifyOutputs(unit, qualifyDependencies(unit, stack, all), stack, all), stack, all)))
 }
 
-// qualifyDependencies returns a Unit's spec with its siblings in spec.dependsOn qualified. Its own name is left for
+// qualifyDependencies returns a Unit's spec with its siblings in dependsOn and rerunAfter qualified. Its own name is left for
 // validation to refuse.
 func qualifyDependencies(unit Unit, stack string, all []Unit) *document.Node {
-	if !unit.Spec.Has("dependsOn") {
-		return unit.Spec
-	}
-	return unit.Spec.With("dependsOn", unit.Spec.Get("dependsOn").Mapped(func(name *document.Node) *document.Node {
+	qualified := func(name *document.Node) *document.Node {
 		if name.Str() == unit.Name || !slices.ContainsFunc(all, func(u Unit) bool { return u.Name == name.Str() }) {
 			return name
 		}
-		qualified := *name
-		qualified.Text = stack + "/" + name.Text
-		return &qualified
-	}))
+		sibling := *name
+		sibling.Text = stack + "/" + name.Text
+		return &sibling
+	}
+	spec := unit.Spec
+	for _, field := range resource.DependencyFields {
+		if spec.Has(field) {
+			spec = spec.With(field, spec.Get(field).Mapped(qualified))
+		}
+	}
+	return spec
 }
 
 // qualifyOutputs is qualifyDependencies for the producers of fromOutput.

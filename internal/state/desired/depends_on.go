@@ -2,25 +2,23 @@ package desired
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// dependencyWaits returns a wait for each Unit of spec.dependsOn that has no final document in the candidate: it is unknown,
+// dependencyWaits returns a wait for each Unit of dependsOn and rerunAfter that has no final document in the candidate: it is unknown,
 // is being deleted, waits itself or is part of a cycle. Once both documents are published, the schedule orders the drivers.
 // No fingerprint is recorded, so a new Receipt of the dependency does not redeploy the Unit.
 func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expression.Unavailable {
-	dependsOn := in.doc.Unit.Spec.Get("dependsOn")
 	var waits []*expression.Unavailable
-	for i, name := range dependsOn.Strs() {
-		if _, _, ready := r.producer(ctx, name); ready {
+	for _, d := range resource.Dependencies(in.doc.Unit.Spec) {
+		if _, _, ready := r.producer(ctx, d.Unit); ready {
 			continue
 		}
 		waits = append(waits, &expression.Unavailable{
-			Cause: expression.DependencyNotReady, Producer: name,
-			Reference: &expression.Reference{Kind: "dependsOn", Unit: name, At: fmt.Sprintf("/dependsOn/%d", i), Node: dependsOn.Items()[i]},
+			Cause: expression.DependencyNotReady, Producer: d.Unit,
+			Reference: &expression.Reference{Kind: expression.Kind(d.Field), Unit: d.Unit, At: d.At, Node: d.Node},
 		})
 	}
 	return append(waits, r.outputWaits(ctx, in)...)

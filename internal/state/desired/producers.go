@@ -23,10 +23,12 @@ func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind str
 		}
 		c.errs = append(c.errs, err)
 	}
-	if slices.Contains(u.Spec.Get("dependsOn").Strs(), u.Name) {
-		line, column := u.Spec.Locate("/dependsOn")
-		c.errs = append(c.errs, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/dependsOn",
-			Message: "a Unit cannot depend on itself", Fix: "remove " + u.Name})
+	for _, d := range resource.Dependencies(u.Spec) {
+		if d.Unit == u.Name {
+			line, column := u.Spec.Locate("/" + d.Field)
+			c.errs = append(c.errs, &document.Error{File: u.File, Line: line, Column: column, Pointer: "/spec/" + d.Field,
+				Message: "a Unit cannot depend on itself", Fix: "remove " + u.Name})
+		}
 	}
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
 		c.output(outputReference(use))

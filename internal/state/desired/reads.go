@@ -9,7 +9,7 @@ import (
 
 // Producers returns the Units of its own environment that a document depends on or reads outside fallbacks, sorted.
 func Producers(u *resource.AuthoredUnit) []string {
-	out := append(u.Spec.Get("dependsOn").Strs(), slices.DeleteFunc(resource.OutputProducers(u.Kind, u.Spec), resource.IsExternal)...)
+	out := append(resource.DependencyNames(u.Spec), slices.DeleteFunc(resource.OutputProducers(u.Kind, u.Spec), resource.IsExternal)...)
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // CheckReferences reports parse errors
 		if r.ReadsProducer() && !resource.IsExternal(r.Unit) {
 			out = append(out, r.Unit)
@@ -22,7 +22,7 @@ func Producers(u *resource.AuthoredUnit) []string {
 
 // readsOf is Producers including fallbacks and other environments.
 func readsOf(u *resource.AuthoredUnit) []string {
-	out := append(u.Spec.Get("dependsOn").Strs(), resource.OutputProducers(u.Kind, u.Spec)...)
+	out := append(resource.DependencyNames(u.Spec), resource.OutputProducers(u.Kind, u.Spec)...)
 	eachReference(u, func(r *expression.Reference) {
 		if r.ReadsProducer() {
 			out = append(out, r.Unit)

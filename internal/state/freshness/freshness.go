@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -100,6 +101,8 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 		change := "outputs of " + producer + " that are not recorded have changed"
 		if isSecret {
 			change = "the output " + output + " of " + producer + " may have changed"
+		} else if deployed, isRerun := strings.CutSuffix(key, resource.RerunSuffix); isRerun {
+			producer, change = deployed, deployed+" was deployed again"
 		}
 		found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: producer, Remedy: observed.Rerun, Change: change})
 	}

@@ -29,8 +29,8 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 	return d, nil
 }
 
-// InputGenerations returns the current output generations of the producers whose Receipts a Unit reads, and the versions
-// of the outputs that it reads as secrets.
+// InputGenerations returns the current output generations of the producers whose Receipts a Unit reads, the versions of the
+// outputs that it reads as secrets, and those of the deployments that it reruns after.
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
@@ -59,7 +59,44 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 			generations[use.Output.Producer()+"#"+use.Output.Name] = outputVersion(owner.Unit(producer), receipt, use.Output.Name)
 		}
 	}
+	for _, producer := range u.Spec.Get("rerunAfter").Strs() {
+		if version := s.deploymentVersion(producer); version != 0 {
+			generations[producer+resource.RerunSuffix] = version
+		}
+	}
 	return generations, nil
+}
+
+// RerunDue returns a Unit of rerunAfter that has changed since the named Unit's last successful run, or "".
+func (s *State) RerunDue(name string) string {
+	u := s.Unit(name)
+	receipt, _ := s.Receipt(name) // Status reports an invalid one
+	if u == nil || receipt == nil {
+		return ""
+	}
+	for _, producer := range u.Spec.Get("rerunAfter").Strs() {
+		if version := s.deploymentVersion(producer); version != 0 && version != receipt.Deployment.InputGenerations[producer+resource.RerunSuffix] {
+			return producer
+		}
+	}
+	return ""
+}
+
+// deploymentVersion returns a number that changes with each deployment of a Unit that changed something, or 0 before the first.
+// For a Unit that is only published, it follows the payload.
+func (s *State) deploymentVersion(name string) int64 {
+	u := s.Unit(name)
+	if u == nil {
+		return 0
+	}
+	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
+		return versionNumber(u, "payload "+u.Spec.Path("materialization", "digest").Str())
+	}
+	receipt, _ := s.Receipt(name) // its own status reports an invalid one
+	if receipt == nil {
+		return 0
+	}
+	return versionNumber(u, "change "+strconv.FormatInt(receipt.Deployment.ChangeGeneration, 10))
 }
 
 // outputVersion returns a positive number that changes when an output may have changed (docs/spec/deployments.md). It is derived
@@ -69,6 +106,11 @@ func outputVersion(producer *Unit, receipt *Receipt, name string) int64 {
 	if recorded := receipt.Result.Path("outputs", name); !recorded.IsNull() {
 		version = "value " + string(document.CanonicalJSON(recorded))
 	}
+	return versionNumber(producer, version)
+}
+
+// versionNumber hashes a version of one incarnation of a Unit to a positive number.
+func versionNumber(producer *Unit, version string) int64 {
 	sum := sha256.Sum256([]byte(producer.Metadata.UID + " " + version))
 	return int64(binary.BigEndian.Uint64(sum[:])>>16) + 1
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). first reports that the
-// Unit had no Receipt, so that no consumer has read its outputs.
-func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, first bool) ([]gitstate.Edit, error) {
+// deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). last is the Receipt that
+// next replaces. Without one, no consumer has seen the Unit.
+func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, last, next *resource.Receipt) ([]gitstate.Edit, error) {
 	if j.Operation == "" {
 		return nil, nil // the result is carried over
 	}
@@ -24,8 +24,11 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	if err != nil {
 		return nil, err
 	}
-	if !first && (j.unrecordedOutputs || attempt != nil && attempt.UnrecordedOutputs) {
+	if last != nil && (j.unrecordedOutputs || attempt != nil && attempt.UnrecordedOutputs) {
 		d.OutputGeneration++
+	}
+	if last != nil && (result.Changes.Any() || j.repairs(current) || !document.Equal(effectOf(last), effectOf(next))) {
+		d.ChangeGeneration++
 	}
 	d.UID, d.InputGenerations, d.State, d.Deferred = j.Unit.Metadata.UID, j.Generations, result.State, j.recordable(result.Deferred)
 
@@ -38,6 +41,15 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 		return []gitstate.Edit{{Path: path, Delete: true}}, nil
 	}
 	return []gitstate.Edit{{Path: path, Content: data}}, nil
+}
+
+// effectOf returns a Receipt's result without the source commit, which also moves when a run changes nothing.
+func effectOf(r *resource.Receipt) *document.Node {
+	result := r.SemanticResult()
+	if applied := result.Get("applied"); applied.Has("sourceRevision") {
+		return result.With("applied", applied.Without("sourceRevision"))
+	}
+	return result
 }
 
 // Deployed reports whether a head of the observed branch shows a complete run of the Unit with the given inputs.

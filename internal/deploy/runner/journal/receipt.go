@@ -66,7 +66,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			if err != nil {
 				return nil, err
 			}
-			deployment, err := j.deploymentEdits(current, evidence, existing == nil)
+			deployment, err := j.deploymentEdits(current, evidence, existing, receipt)
 			if err != nil {
 				return nil, err
 			}
