@@ -186,7 +186,7 @@ inputs:
     default: ""
   keep-resources:
     description: >-
-      Stop managing the Unit without destroying its resources. No driver runs.
+      Stop managing the Unit or Stack without destroying its resources. No driver runs.
     default: "false"
   cancel:
     description: >-

@@ -192,15 +192,15 @@ func aDeletion(t *testing.T, w *team) {
 	wants(t, "the cache's state", w.state("dev-cache"), "!terraform_data")
 }
 
-// aRename keeps the state: the old name lets go of it first.
+// aRename keeps the state, and needs only its pull request.
 func aRename(t *testing.T, w *team) {
 	number, plan := w.propose(t, "names", "Call dns records", func() {
 		w.git(t, "mv", unitFile("dev", "dns"), unitFile("dev", "records"))
 		w.replace(t, unitFile("dev", "records"), "name: dns", "name: records")
+		w.replace(t, unitFile("dev", "records"), "spec:", "spec:\n  movedFrom: dns")
 	})
-	plan.ends(t, 1, "failed")
-	wants(t, "the plan", w.comment(t, number, "dev"), "if dns was renamed to records, stop managing the old name", "--keep-resources")
-	w.operate(t, "delete", "environment=dev", "name=dns", "uid="+w.uid(t, "dev", "dns"), "keep-resources=true")
+	plan.ends(t, 0, "planned")
+	wants(t, "the plan", w.comment(t, number, "dev"), "moved from dns", "!gitopsctr delete")
 	before := w.state("dev-dns")
 	dev, _ := w.deliver(t, number)
 	dev.ends(t, 0, "clean")

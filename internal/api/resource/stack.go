@@ -117,8 +117,10 @@ var stackParts = []shape.Field{
 }
 
 var authoredStackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate.", authoredMetadata(identifier),
-	shape.Required("spec", shape.Object("", append([]shape.Field{shape.Required("template", shape.Text(identifier),
-		"Name of the StackTemplate.")}, stackParts...)...), "The Stack."))
+	shape.Required("spec", shape.Object("", append([]shape.Field{
+		shape.Required("template", shape.Text(identifier), "Name of the StackTemplate."),
+		shape.Added("movedFrom", shape.Text(identifier), "The earlier name of this Stack. Its Units take over what those of that one deployed."),
+	}, stackParts...)...), "The Stack."))
 
 var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate, as published.", desiredMetadata(identifier),
 	shape.Required("spec", shape.Object("", append(append([]shape.Field{

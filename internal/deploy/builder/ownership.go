@@ -47,6 +47,9 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 			continue
 		}
 		m := &ownership.Claimant{Environment: o.Scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
+		if u := view.State.Unit(m.Unit); u != nil && !o.Documents.Authors(m.Unit) { // only its template is among the documents
+			m.Desired, m.UID = true, u.Metadata.UID
+		}
 		mine = append(mine, m)
 		fresh[c.Key] = true
 	}
@@ -67,7 +70,12 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	if err != nil {
 		return err
 	}
+	moves := candidate.Moves()
 	for _, c := range desiredHere {
+		if name := moves[c.Unit]; name != "" {
+			renamed := *c
+			c, renamed.Unit = &renamed, name
+		}
 		if given[c.Unit] {
 			if slices.ContainsFunc(byKey[c.Claim.Key], c.Same) {
 				if !c.Deleting {
@@ -94,7 +102,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	for _, m := range mine {
 		if other, err := ownership.Conflict(ctx, m, byKey[m.Claim.Key]); err != nil {
 			return err
-		} else if other != nil {
+		} else if other != nil && (!m.Desired || other.Desired || other.Environment != m.Environment) { // otherwise the other one reports it
 			errs = append(errs, ownership.ConflictError(m, other))
 		}
 	}

@@ -81,17 +81,34 @@ func ConflictError(m, other *Claimant) error {
 // Remedy explains how to resolve a shared claim.
 func Remedy(m, other *Claimant) string {
 	own := "give Unit " + m.Unit + " one of its own"
-	if other.Desired && other.Authored == nil && other.UID != "" {
-		command := fmt.Sprintf("gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
-			other.Environment, other.Unit, other.UID)
-		moved := fmt.Sprintf("%s was renamed to %s, stop managing the old name", other.Unit, m.Unit)
-		if other.Environment != m.Environment {
-			moved = fmt.Sprintf("%s was moved from %s to %s, stop managing it there", other.Unit, other.Environment, m.Environment)
-		}
-		return fmt.Sprintf("if %s, which destroys nothing, and run this again: %s; otherwise %s", moved, command, own)
-	}
-	if other.Environment != m.Environment {
+	switch unauthored := other.Desired && other.UID != ""; {
+	case unauthored && other.Environment == m.Environment:
+		return fmt.Sprintf("if %s was renamed, %s; otherwise %s", other.Unit, renameRemedy(m, other), own)
+	case unauthored:
+		return fmt.Sprintf("if %s was moved from %s to %s, stop managing it there, which destroys nothing, and run this again: %s; otherwise %s",
+			other.Unit, other.Environment, m.Environment, other.releaseCommand(), own)
+	case other.Environment != m.Environment:
 		return own + ": a copied document keeps the settings of the one that it was copied from"
 	}
 	return own
+}
+
+// renameRemedy explains how a Unit takes over the claim of its earlier name.
+func renameRemedy(renamed, earlier *Claimant) string {
+	remedy := fmt.Sprintf("add movedFrom: %s to the spec of %s", earlier.Unit, renamed.Unit)
+	if from, to := resource.StackOf(earlier.Unit), resource.StackOf(renamed.Unit); from != "" && to != "" && from != to {
+		remedy = fmt.Sprintf("add movedFrom: %s to the spec of the Stack %s", from, to)
+	}
+	if earlier.Deleting {
+		return "remove its deletion mark with --cancel and " + remedy
+	}
+	return remedy
+}
+
+// releaseCommand returns the command that stops managing a desired Unit, or its Stack, and keeps the resources.
+func (c *Claimant) releaseCommand() string {
+	if stack := resource.StackOf(c.Unit); stack != "" {
+		return fmt.Sprintf("gitopsctr delete stack --environment %s --name %s --keep-resources", c.Environment, stack)
+	}
+	return fmt.Sprintf("gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources", c.Environment, c.Unit, c.UID)
 }

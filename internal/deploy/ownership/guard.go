@@ -3,6 +3,7 @@ package ownership
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -31,7 +32,9 @@ func NewGuard(analyzer *Analyzer, s *environment.Scope) *Guard {
 // Check refuses a claim that another Unit has. A teardown reads the branches again, and ignores Units that are being deleted.
 //
 // present is the source tree of the Unit in dir. Units at other paths are analyzed in it too, to avoid reading their revisions.
-func (g *Guard) Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error {
+// predecessors are the Unit's earlier names, which the branch still has during the plan of a rename.
+func (g *Guard) Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string,
+	predecessors []string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	teardown := action == report.Destroy
@@ -41,7 +44,9 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 		}
 	}
 	me := &Claimant{Environment: g.scope.Environment, Unit: unit, Claim: claim}
-	others := g.known[claim.Key]
+	others := slices.DeleteFunc(slices.Clone(g.known[claim.Key]), func(o *Claimant) bool {
+		return o.Environment == me.Environment && slices.Contains(predecessors, o.Unit)
+	})
 	if teardown {
 		var staying []*Claimant
 		for _, o := range others {
@@ -75,20 +80,15 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 func (g *Guard) refusal(me, other *Claimant, teardown bool) error {
 	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), Fix: Remedy(me, other)}
 	if teardown {
-		e.Fix = fmt.Sprintf("nothing was destroyed. To stop managing %s and leave everything to %s: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
-			me.Unit, other.Unit, me.Environment, me.Unit, uidOf(g.known[me.Claim.Key], me))
-	}
-	return e
-}
-
-// uidOf is the UID of a Unit among claimants.
-func uidOf(all []*Claimant, me *Claimant) string {
-	for _, c := range all {
-		if c.Same(me) {
-			return c.UID
+		if i := slices.IndexFunc(g.known[me.Claim.Key], me.Same); i >= 0 {
+			me = g.known[me.Claim.Key][i] // it has the UID and the deletion mark
+		}
+		e.Fix = fmt.Sprintf("nothing was destroyed. To stop managing %s and leave everything to %s: %s", me.Unit, other.Unit, me.releaseCommand())
+		if !other.Desired && other.Environment == me.Environment {
+			e.Fix = fmt.Sprintf("nothing was destroyed. If %s was renamed, %s", me.Unit, renameRemedy(other, me))
 		}
 	}
-	return "UID"
+	return e
 }
 
 // read reads the claims on the desired refs of all environments, this one's included, in one fetch.

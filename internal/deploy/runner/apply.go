@@ -80,7 +80,8 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal.Journal {
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
-		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation}
+		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation,
+		Predecessors: t.predecessors()}
 	if w.scope.Leases == nil {
 		j.Unlocked = t.view.Observed
 	}

@@ -97,7 +97,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if action != report.Verify && src != nil {
-		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t.Unit.Name, action, c, src) }
+		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }
 		if t.receipt != nil && action != report.Destroy {
 			u.MovedFrom = func(ctx context.Context) string { return w.movedFrom(ctx, t) }
 		}
@@ -165,7 +165,7 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 
 // previousUnit returns the Unit that the last Receipt is about, or nil if it is unavailable or of another kind.
 func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
-	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.Unit.Name)
+	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
 	if previous == nil || previous.Kind != t.Unit.Kind {
 		return nil
 	}
@@ -223,12 +223,13 @@ func (w *Session) sameBuild(ctx context.Context, t Task) bool {
 }
 
 // checkClaim refuses a claim that belongs to another Unit.
-func (w *Session) checkClaim(ctx context.Context, unit string, action report.Action, claim driver.Claim, src *resource.Source) error {
+func (w *Session) checkClaim(ctx context.Context, t Task, claim driver.Claim) error {
+	src := t.Unit.Source()
 	index, err := w.checkouts.Index(ctx, src.Revision)
 	if err != nil {
 		return err
 	}
-	return w.claims.Check(ctx, unit, action, claim, index.FileSystem(), path.Clean(src.Path))
+	return w.claims.Check(ctx, t.Unit.Name, t.action, claim, index.FileSystem(), path.Clean(src.Path), t.predecessors())
 }
 
 // movedFrom implements driver.Unit.MovedFrom by static analysis.

@@ -11,14 +11,21 @@ import (
 
 // EqualInputs returns the policy if a task's Unit differs from its deployed document only in the fingerprints of its producers'
 // Receipts, and otherwise RunEqual. Units with artifacts always run, because an artifact names its document.
+// A Unit that was only renamed is carried under any policy.
 func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) EqualInputs {
 	u := t.Unit
 	kind, known := resource.UnitKindOf(u.Kind)
-	if policy == "" || policy == RunEqual || t.receipt == nil || !known || len(kind.Artifacts) > 0 {
+	if t.receipt == nil || !known || len(kind.Artifacts) > 0 {
 		return RunEqual
 	}
-	if attempt, err := t.view.State.Attempt(u.Name); err != nil || attempt != nil {
+	if attempt, err := observed.LastAttempt(t.view.State.Observed.Tree, u.Name, t.predecessors()); err != nil || attempt != nil {
 		return RunEqual // the Receipt no longer describes the live infrastructure
+	}
+	if t.receipt.Subject.QualifiedName != u.Name && w.onlyRenamed(ctx, t) {
+		return CarryEqual
+	}
+	if policy == "" || policy == RunEqual {
+		return RunEqual
 	}
 	before := documentOf(ctx, w.executor.store, u.Name, t.receipt)
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
@@ -26,6 +33,21 @@ func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) E
 		return RunEqual
 	}
 	return policy
+}
+
+// onlyRenamed reports whether a Unit has the values and files that were deployed under its earlier name. A driver that proposes
+// its changes runs anyway: it finds none, and may have to record the new name on the resources.
+func (w *Session) onlyRenamed(ctx context.Context, t Task) bool {
+	before := w.previousUnit(ctx, t)
+	if before == nil || w.executor.Drivers.Capabilities(t.Unit.Kind).ProposesChanges {
+		return false
+	}
+	then, now := reviewedFields(before.Spec), reviewedFields(t.Unit.Spec)
+	for _, field := range resource.DependencyFields { // they may name other renamed Units
+		then, now = then.Without(field), now.Without(field)
+	}
+	files, err := w.changedFiles(ctx, before.Spec, t.Unit.Spec)
+	return err == nil && files == nil && document.Equal(then, now)
 }
 
 // documentOf returns the desired document of a Receipt, or nil if it is unavailable.

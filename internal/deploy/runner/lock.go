@@ -50,8 +50,10 @@ func (e *Executor) lock(ctx context.Context, t Task) (h *lock, result report.Uni
 	done, waited := false, false
 	reason := ""
 	err := e.Holds.Share(ctx, s, t.Unit.Name)
-	if err == nil {
-		reason, err = e.Holds.Reason(s, t.Unit.Name)
+	for _, name := range append(t.predecessors(), t.Unit.Name) {
+		if err == nil && reason == "" {
+			reason, err = e.Holds.Reason(s, name)
+		}
 	}
 	result.Stuck = reason != ""
 	if t.Contended && err == nil && reason == "" {

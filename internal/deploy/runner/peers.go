@@ -33,7 +33,7 @@ func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.RolledBack = t.preview().RolledBack
 	if t.receipt != nil {
 		u.PreviousSpec = func(ctx context.Context) *document.Node {
-			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.Unit.Name); previous != nil {
+			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName); previous != nil {
 				return previous.Spec
 			}
 			return nil
@@ -77,7 +77,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 	}
 	self := t.Unit
 	o.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
-	if o.Inventory, err = w.inventories.Read(records, self); err != nil {
+	if o.Inventory, err = w.inventories.Read(records, self, t.predecessors()); err != nil {
 		return o, err
 	}
 	for _, name := range state.Names() {
@@ -87,7 +87,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 		}
 		o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
 			Payload: func() (map[string][]byte, error) { return state.Payload(name) }})
-		inventory, err := w.inventories.Read(records, u)
+		inventory, err := w.inventories.Read(records, u, t.view.State.Predecessors(name))
 		if err != nil {
 			return o, err
 		}

@@ -46,7 +46,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	}
 	t.driverEnded()
 	e := w.executor
-	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result}, "")
+	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, "")
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has made the last result doubtful
 	}

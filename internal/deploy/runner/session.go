@@ -31,9 +31,11 @@ type Session struct {
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }
 
-// A ClaimChecker refuses a claim that belongs to another Unit. present is the source tree of the Unit in dir.
+// A ClaimChecker refuses a claim that belongs to another Unit. present is the source tree of the Unit in dir, and
+// predecessors are its earlier names.
 type ClaimChecker interface {
-	Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string) error
+	Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string,
+		predecessors []string) error
 }
 
 // NewSession is for the driver calls of one run on one environment.

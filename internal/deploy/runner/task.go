@@ -99,7 +99,7 @@ func (e *Executor) NewTask(ctx context.Context, view *environment.View, action r
 		return t, nil
 	}
 	e.Secrets.RedactRecorded(ctx, view.State, name)
-	if t.receipt, err = view.State.Receipt(name); err != nil {
+	if t.receipt, err = view.State.LastReceipt(name); err != nil {
 		return t, err
 	}
 	if (action == report.Apply || action == report.Plan) && t.Unit.Metadata.Deletion == nil {
@@ -132,6 +132,9 @@ func (t Task) TornDown() bool { return t.evidence != nil }
 
 func (t Task) revision() string { return t.view.Desired.Revision() }
 func (t Task) tearsDown() bool  { return t.action == report.Destroy || t.action == Finalize }
+
+// predecessors returns the earlier names of a Unit that has not run since it was renamed.
+func (t Task) predecessors() []string { return t.view.State.Predecessors(t.Unit.Name) }
 
 // preview returns the Preview, or the equivalent for a published state.
 func (t Task) preview() Preview {

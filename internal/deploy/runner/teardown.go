@@ -114,29 +114,22 @@ func (e *Executor) finishTeardown(ctx context.Context, t Task, details *document
 			DesiredRevision:    t.revision(), EffectLeaseRef: s.LeaseRef(), Details: details,
 		}
 	}
-	if err := e.RecordTeardown(ctx, s, evidence); err != nil {
+	if err := e.RecordTeardown(ctx, s, evidence, t.predecessors()); err != nil {
 		return err
 	}
 	return e.finalize(ctx, s, t.Unit, evidence.EffectLeaseRef)
 }
 
-// RecordTeardown publishes teardown evidence and removes the Receipt, artifacts and attempt record in the same commit.
-func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *resource.TeardownEvidence) error {
+// RecordTeardown publishes teardown evidence and removes the Receipt, artifacts and attempt record in the same commit, also
+// those under the Unit's earlier names.
+func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *resource.TeardownEvidence, predecessors []string) error {
 	data, err := evidence.Encode()
 	if err != nil {
 		return err
 	}
 	message := fmt.Sprintf("Record teardown of %s generation %d", evidence.QualifiedName, evidence.DeletionGeneration)
 	result, err := e.store.Publisher.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		edits := []gitstate.Edit{
-			{Path: resource.ArtifactsPath + "/" + evidence.QualifiedName, Delete: true},
-			{Path: journal.InventoryPath(evidence.QualifiedName), Delete: true},
-			{Path: resource.DeploymentPath(evidence.QualifiedName), Delete: true},
-			{Path: resource.AttemptPath(evidence.QualifiedName), Delete: true},
-		}
-		for _, path := range resource.Representations(resource.UnitsPath + "/" + evidence.QualifiedName) {
-			edits = append(edits, gitstate.Edit{Path: path, Delete: true})
-		}
+		edits := journal.RemovalEdits(current, append([]string{evidence.QualifiedName}, predecessors...)...)
 		if current.BlobID(evidence.Path()) == "" {
 			edits = append(edits, gitstate.Edit{Path: evidence.Path(), Content: data})
 		}

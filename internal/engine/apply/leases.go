@@ -33,6 +33,11 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 	if err != nil {
 		return nil, err
 	}
+	for name := range c.Moves() {
+		if all[name] != nil { // a move cannot be left out
+			return nil, a.svc.refuseLeased(ctx, view, pinned, c.Edits())
+		}
+	}
 	for name, l := range all {
 		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
 	}

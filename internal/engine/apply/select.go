@@ -41,9 +41,10 @@ func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *des
 	if a.selected == nil || c == nil || !view.Gated() {
 		return nil
 	}
+	moves := c.Moves()
 	others := slices.DeleteFunc(c.ChangedUnits(), func(name string) bool {
 		_, selected := slices.BinarySearch(a.selected, name)
-		return selected || onlyReferencesChange(view, c, name)
+		return selected || moves[name] != "" || onlyReferencesChange(view, c, name)
 	})
 	if len(others) == 0 {
 		return nil

@@ -265,7 +265,7 @@ func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Req
 	present, err := svc.Analyzer.Index(ctx, u.Source().Revision)
 	if err == nil {
 		err = ownership.NewGuard(svc.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
-			path.Clean(u.Source().Path))
+			path.Clean(u.Source().Path), nil)
 	}
 	return err
 }

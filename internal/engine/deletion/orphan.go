@@ -43,7 +43,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 		}
 		return publish.Publication{}, err
 	}
-	desiredRevision := view.Desired.Revision()
+	desiredRevision, before := view.Desired.Revision(), view.State
 	publication, err := svc.Apply.PublishChange(ctx, view, build)
 	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
 		return publication, err
@@ -54,7 +54,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 			DesiredRevision: desiredRevision, EffectLeaseRef: view.LeaseRef(),
 			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
 		}
-		if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence); err != nil {
+		if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence, before.Predecessors(u.Name)); err != nil {
 			return publication, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", u.Name,
 				view.Refs.Desired, view.Refs.Observed, err)
 		}

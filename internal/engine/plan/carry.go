@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Under equalInputs: carry, a converge does not run a consumer whose values stay the same, so its plan is skipped too. Any doubt
@@ -19,7 +20,7 @@ import (
 // carries reports whether a converge will record a Unit's last result for its new document.
 func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	name := t.Unit.Name
-	if p.equalInputs != runner.CarryEqual || p.replaces(name) || p.approximates(name) || len(t.Preview.Unknown) > 0 || p.rereadReason(name) != "" {
+	if p.replaces(name) || p.approximates(name) || len(t.Preview.Unknown) > 0 || p.rereadReason(name) != "" {
 		return false
 	}
 	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
@@ -28,7 +29,7 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 		}
 	}
 	t.Equal = p.work.EqualInputs(ctx, p.equalInputs, t)
-	return t.MayRestamp()
+	return t.Equal == runner.CarryEqual && t.MayRestamp()
 }
 
 // mayChangeUnrecordedOutputs reports whether a producer may start a new output generation, which reruns its consumers.
@@ -39,17 +40,25 @@ func (p *planning) mayChangeUnrecordedOutputs(producer string) bool {
 	} else if plan == nil {
 		return false
 	}
-	owner, unit := p.view.State.Locate(producer)
+	owner, unit := p.locate(producer)
 	if owner == nil || plan.result.Outcome != report.Planned || plan.inexact != "" {
 		return true
 	}
-	if attempt, err := owner.Attempt(unit); err != nil || attempt != nil && attempt.UnrecordedOutputs {
+	if attempt, err := observed.LastAttempt(owner.Observed.Tree, unit, owner.Predecessors(unit)); err != nil || attempt != nil && attempt.UnrecordedOutputs {
 		return true
 	}
-	receipt, _ := owner.Receipt(unit) // the producer's own status reports an invalid one
+	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
 	changes, planned := plan.result.Changes, assumption{p}.result(producer).Get("outputs")
 	return receipt == nil || changes.Outputs > len(changes.OutputNames) ||
 		slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !planned.Has(name) })
+}
+
+// locate returns the state with a producer's records, and its name there. Only the candidate knows the Units that it renames.
+func (p *planning) locate(producer string) (*observed.State, string) {
+	if p.next != nil && len(p.next.Predecessors(producer)) > 0 {
+		return p.next, producer
+	}
+	return p.view.State.Locate(producer)
 }
 
 // carry finishes a Unit without a driver run. Its consumers read its last result.

@@ -12,7 +12,7 @@ import (
 
 // leadWithOwnChange starts a Unit's reason with the fields and the file that its author changed, ahead of upstream changes.
 func (p *planning) leadWithOwnChange(r *report.UnitResult, d *desired.Decision, spec *document.Node) {
-	old := p.view.State.Unit(r.Unit)
+	old := p.current(r.Unit)
 	if old == nil || d.Declaration == nil || d.Declaration.Unit == nil || r.Teardown() {
 		return
 	}

@@ -212,9 +212,17 @@ func raw(state *observed.State, u *observed.Unit) []byte {
 	return data
 }
 
+// current returns the published document of a Unit, which has another name if the candidate renames it, or nil.
+func (p *planning) current(name string) *observed.Unit {
+	if former := p.next.Predecessors(name); len(former) > 0 && p.view.State.Unit(name) == nil {
+		return p.view.State.Unit(former[0])
+	}
+	return p.view.State.Unit(name)
+}
+
 // diff shows how a Unit's desired document would change.
 func (p *planning) diff(name string) (text string, changed bool) {
-	before, after := p.view.State.Unit(name), p.next.Unit(name)
+	before, after := p.current(name), p.next.Unit(name)
 	if before == nil && after == nil || before != nil && after != nil && before.Path == after.Path && before.Blob == after.Blob {
 		return "", false
 	}
@@ -232,11 +240,11 @@ func (p *planning) diff(name string) (text string, changed bool) {
 // hideChanged registers for redaction the recorded secrets that document diffs may show.
 func (p *planning) hideChanged(ctx context.Context) {
 	for _, name := range p.units().Covered() {
-		old, next := p.view.State.Unit(name), p.next.Unit(name)
+		old, next := p.current(name), p.next.Unit(name)
 		if next == nil || old != nil && old.Blob == next.Blob {
 			continue
 		}
-		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), name)...)
+		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
 	}
 }
 
@@ -246,7 +254,7 @@ func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *docume
 		return
 	}
 	old := document.NewMap()
-	if u := p.view.State.Unit(r.Unit); u != nil {
+	if u := p.current(r.Unit); u != nil {
 		old = u.Spec
 	}
 	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
@@ -269,7 +277,7 @@ func (p *planning) place(r *report.UnitResult, d *desired.Decision, spec *docume
 
 // changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
 func (p *planning) changedSource(name string) report.Position {
-	old, next := p.view.State.Unit(name), p.next.Unit(name)
+	old, next := p.current(name), p.next.Unit(name)
 	if old == nil || next == nil || old.Source() == nil || next.Source() == nil || p.changedLine == nil {
 		return report.Position{}
 	}

@@ -28,11 +28,11 @@ func (p *planning) fateOf(source resource.OutputSource) outputFate {
 	if plan == nil || plan.result.Outcome != report.Planned || p.request.Static {
 		return outputStays
 	}
-	owner, unit := p.view.State.Locate(producer)
+	owner, unit := p.locate(producer)
 	if owner == nil {
 		return outputChanges
 	}
-	receipt, _ := owner.Receipt(unit) // the producer's own status reports an invalid one
+	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
 	if receipt == nil {
 		return outputChanges
 	}

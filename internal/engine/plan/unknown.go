@@ -52,13 +52,13 @@ func (a assumption) planned(ref *expression.Reference) *document.Node {
 
 // last returns the last recorded value of a reference, or nil.
 func (a assumption) last(ref *expression.Reference) *document.Node {
-	owner, local := a.p.view.State.Locate(ref.Unit)
+	owner, local := a.p.locate(ref.Unit)
 	if ref.Kind == expression.FromArtifact {
 		kind := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
 		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
 		return partOf(payload, ref.Pointer)
 	}
-	if receipt, err := owner.Receipt(local); err == nil && receipt != nil {
+	if receipt, err := owner.LastReceipt(local); err == nil && receipt != nil {
 		return partOf(receipt.Result, ref.Pointer)
 	}
 	return nil

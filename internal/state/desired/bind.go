@@ -114,6 +114,7 @@ func (b *binder) bindUnits(s *projected) error {
 	if was := b.roots["Stack "+name]; was != nil {
 		previous = was.Spec.Get("activeProjection")
 	}
+	previous = b.withMovedUnits(s, previous)
 	var bindings []document.Field
 	waits := ""
 	for _, u := range s.declared {

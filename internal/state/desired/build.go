@@ -58,9 +58,18 @@ type Predictions struct {
 	Payloads ProposedPayloads
 }
 
-// Build returns the candidate, or the errors of all documents with their positions. It resolves the declarations that are due, keeps
-// or marks the resources without a document, binds the Stacks, and collects the files.
+// Build returns the candidate, or the errors of all documents with their positions. It renames the Units that have moved, resolves the
+// declarations that are due, keeps or marks the resources without a document, binds the Stacks, and collects the files.
 func Build(ctx context.Context, in Input) (*Candidate, error) {
+	current := in.State.Desired.Tree
+	moves, err := findMoves(&in)
+	if err != nil {
+		return nil, err
+	}
+	moved, err := applyMoves(&in, moves)
+	if err != nil {
+		return nil, err
+	}
 	r, err := newResolver(ctx, in)
 	if err != nil {
 		return nil, err
@@ -69,7 +78,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Candidate{Files: make(map[string]File, len(units)), Blocks: resource.TransitionBlocks{}, current: in.State.Desired.Tree,
+	c := &Candidate{Files: make(map[string]File, len(units)), Blocks: resource.TransitionBlocks{}, current: current,
 		units: make(map[string]*candidateUnit, len(units)), resolved: r}
 	if err := carryUndeclared(&in, c, units); err != nil {
 		return nil, err
@@ -78,6 +87,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 		return nil, err
 	}
 	c.collect(units)
+	c.addMoves(moves, moved)
 	blocks, err := c.Blocks.Encode() // docs/spec/b-apply-references.md, section 6
 	if err != nil {
 		return nil, err

@@ -53,6 +53,8 @@ type Decision struct {
 	Draft *document.Node
 	// Next is the spec with which a marked Unit will be recreated, or nil if it is unknown.
 	Next *document.Node
+	// MovedFrom is the name that the Unit has in the current state, if the candidate renames it.
+	MovedFrom string
 	// Gone is the reason why a Unit without a document is marked for deletion.
 	Gone string
 	// Changed reports whether the Unit's file differs from the current one.
@@ -203,6 +205,17 @@ func (c *Candidate) Waiting() []Decision {
 		}
 	}
 	return out
+}
+
+// Moves returns the new names of the Units that the candidate renames, by their current names.
+func (c *Candidate) Moves() map[string]string {
+	moves := map[string]string{}
+	for _, d := range c.Decisions {
+		if d.MovedFrom != "" {
+			moves[d.MovedFrom] = d.Unit
+		}
+	}
+	return moves
 }
 
 // ChangedUnits returns the Units whose document is added, changed or removed, sorted.

@@ -112,7 +112,7 @@ func TestCheckPromotionReferences(t *testing.T) {
 		{in: "{fromPromotion: {unit: img, pointer: /terraform/variables/v}}", sources: sources,
 			doubt: `the Unit "img" of environment dev: JSON Pointer "/terraform/variables/v": at "terraform": is not there; available keys: build, copy, dependsOn, env, inputs, prepare, publish, resolvedInputs, retry, secretEnv, source, timeout`},
 		{in: "{fromPromotion: {pointer: /metadata/name}}", sources: sources,
-			problem: `app.yaml:8:10: /spec/terraform/variables/v: fromPromotion /metadata/name can never be resolved: JSON Pointer "/metadata/name": at "metadata": is not there; available keys: dependsOn, env, inputs, prepare, resolvedInputs, retry, secretEnv, source, terraform, timeout; the pointer starts at the promoted Unit's spec`},
+			problem: `app.yaml:8:10: /spec/terraform/variables/v: fromPromotion /metadata/name can never be resolved: JSON Pointer "/metadata/name": at "metadata": is not there; available keys: dependsOn, env, inputs, prepare, rerunAfter, resolvedInputs, retry, secretEnv, source, terraform, timeout; the pointer starts at the promoted Unit's spec`},
 	} {
 		u := authoredDocument(t, "app.yaml", terraformUnit("app", "v: "+tt.in)).Unit
 		errs, warnings := CheckPromotionReferences(u, tt.sources)

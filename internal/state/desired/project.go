@@ -71,6 +71,8 @@ type projected struct {
 	declared []stack.Unit
 	file     string // for messages
 	asked    bool   // the request names it
+	// movedFrom is the field of its authored document, or nil.
+	movedFrom *document.Node
 	// before is the current spec, or nil for a new Stack. template is set if the request changes the template.
 	before   *document.Node
 	template *projectedTemplate
@@ -131,6 +133,9 @@ func Project(in ProjectionInput) (*Projection, error) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(asked)) {
+		if p.roots["Stack "+name] == nil {
+			delete(again, asked[name].Spec.Get("movedFrom").Str()) // it is renamed
+		}
 		p.expansions = append(p.expansions, p.applied(asked[name]))
 	}
 	for _, name := range slices.Sorted(maps.Keys(again)) {
@@ -295,7 +300,7 @@ func (p *projector) project(e *expansion) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	made := &projected{declared: e.units, file: file, asked: e.asked}
+	made := &projected{declared: e.units, file: file, asked: e.asked, movedFrom: spec.Get("movedFrom")}
 	if old := p.roots["StackTemplate "+t.content.Name]; t.applied && old != nil &&
 		(old.Spec.Get("contentDigest").Str() != t.digest || !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
 		made.template = t

@@ -82,13 +82,22 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 
 // projects reports whether a projection, which may be nil, includes a Stack.
 func (p *Projection) projects(owner *resource.OwnerReference) bool {
+	s := p.stack(owner.Name)
+	return s != nil && s.resource.Metadata.UID == owner.UID
+}
+
+// stack returns a Stack of a projection, which may be nil, or nil.
+func (p *Projection) stack(name string) *projected {
 	if p == nil {
-		return false
+		return nil
 	}
-	at, found := slices.BinarySearchFunc(p.stacks, owner.Name, func(s *projected, name string) int { // they are sorted
+	at, found := slices.BinarySearchFunc(p.stacks, name, func(s *projected, name string) int { // they are sorted
 		return strings.Compare(s.resource.Metadata.Name, name)
 	})
-	return found && p.stacks[at].resource.Metadata.UID == owner.UID
+	if !found {
+		return nil
+	}
+	return p.stacks[at]
 }
 
 // pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name

@@ -42,10 +42,19 @@ func (as Artifacts) Check(u *Unit, r *Receipt) error {
 	return nil
 }
 
+// lastReceipt returns a Unit's LastReceipt, and the Unit under the name that this has.
+func (as Artifacts) lastReceipt(name string) (*Unit, *Receipt, error) {
+	u := as.state.Unit(name)
+	r, err := as.state.LastReceipt(name)
+	if u != nil && r != nil {
+		u = &Unit{Unit: u.Unit, Name: r.Subject.QualifiedName}
+	}
+	return u, r, err
+}
+
 // Last returns the payloads of the artifacts of a Unit's last Receipt by name, or nil if one is invalid.
 func (as Artifacts) Last(name string) (map[string]*document.Node, error) {
-	u := as.state.Unit(name)
-	r, err := as.state.Receipt(name)
+	u, r, err := as.lastReceipt(name)
 	if err != nil || u == nil || r == nil || len(r.Artifacts) == 0 {
 		return nil, err
 	}
@@ -66,8 +75,7 @@ func (as Artifacts) Last(name string) (map[string]*document.Node, error) {
 
 // LastValue returns an artifact of a Unit's last Receipt as references see it, or nil if it is missing or invalid.
 func (as Artifacts) LastValue(name, artifact string, wanted resource.GVK) (*document.Node, error) {
-	u := as.state.Unit(name)
-	r, err := as.state.Receipt(name)
+	u, r, err := as.lastReceipt(name)
 	if err != nil || u == nil || r == nil {
 		return nil, err
 	}

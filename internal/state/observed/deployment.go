@@ -12,6 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
+// AnyUID accepts the record of a Unit's earlier name, which had another UID.
+const AnyUID = ""
+
 // ReadDeployment returns a Unit's deployment record from a tree of the observed branch, or the zero value.
 func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 	path := resource.DeploymentPath(name)
@@ -23,7 +26,7 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 		return resource.Deployment{}, err
 	}
 	d, err := resource.DecodeDeployment(path, data)
-	if err != nil || d.UID != uid {
+	if err != nil || uid != AnyUID && d.UID != uid {
 		return resource.Deployment{}, err
 	}
 	return d, nil

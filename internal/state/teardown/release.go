@@ -4,14 +4,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Release returns the edits that replace a Unit and its payload by a tombstone, without a teardown. leaseRef may be "".
+// Release returns the edits that replace a Unit, its payload and its reference record by a tombstone, without a teardown.
+// leaseRef may be "".
 func Release(state *observed.State, u *observed.Unit, leaseRef string) ([]gitstate.Edit, error) {
 	tombstone := &resource.Tombstone{GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID,
 		DeletionGeneration: Generation(u.Metadata), EffectLeaseRef: leaseRef, Partition: state.Roots.PartitionOf(u)}
 	data, err := tombstone.Encode()
-	edits := []gitstate.Edit{{Path: u.Path, Delete: true}, {Path: tombstone.Path(), Content: data}}
+	edits := []gitstate.Edit{{Path: u.Path, Delete: true}, {Path: references.Path(u.Name), Delete: true}, {Path: tombstone.Path(), Content: data}}
 	for _, f := range state.Desired.Tree.Files(resource.MaterializedPath + "/" + u.Name + "/") {
 		edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
 	}

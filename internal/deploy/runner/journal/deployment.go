@@ -13,14 +13,17 @@ import (
 // deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). last is the Receipt that
 // next replaces. Without one, no consumer has seen the Unit.
 func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, last, next *resource.Receipt) ([]gitstate.Edit, error) {
-	if j.Operation == "" {
+	name, uid := j.Unit.Name, j.Unit.Metadata.UID
+	if last != nil && last.Subject.QualifiedName != name {
+		name, uid = last.Subject.QualifiedName, observed.AnyUID
+	} else if j.Operation == "" {
 		return nil, nil // the result is carried over
 	}
-	d, err := observed.ReadDeployment(current, j.Unit.Name, j.Unit.Metadata.UID)
+	d, err := observed.ReadDeployment(current, name, uid)
 	if err != nil {
 		return nil, err
 	}
-	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
+	attempt, err := observed.LastAttempt(current, j.Unit.Name, j.Predecessors)
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ type earlyRecord struct {
 func (j *Journal) StartEarly() *gitstate.Extra {
 	refs, early := j.Scope.Refs, &earlyRecord{}
 	build := func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-		if _, moved := j.revisionHolding(heads[refs.Desired]); moved {
+		if _, moved := j.revisionHolding(heads[refs.Desired]); moved || len(j.Predecessors) > 0 {
 			return nil, nil
 		}
 		receipt, err := ReadReceipt(current, j.Unit.Name)
@@ -63,7 +63,7 @@ func (j *Journal) previous(current *gitstate.Snapshot) (*resource.Attempt, error
 	if j.startedEarly(current) {
 		return j.early.replaced, nil
 	}
-	return observed.ReadAttempt(current, j.Unit.Name)
+	return observed.LastAttempt(current, j.Unit.Name, j.Predecessors)
 }
 
 // Withdraw undoes the early record of a task that ends without a change and without a result. release may join its push.

@@ -3,7 +3,6 @@ package journal
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
@@ -38,8 +37,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	refs := j.Scope.Refs
 	_, err := j.Environments.Store.Publisher.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			if desired := heads[refs.Desired]; desired == nil || !slices.ContainsFunc(
-				resource.Representations(resource.UnitsPath+"/"+j.Unit.Name), func(path string) bool { return desired.BlobID(path) != "" }) {
+			if !isDesired(heads[refs.Desired], j.Unit.Name) {
 				return nil, nil // the Unit was finalized meanwhile, so no run would remove the record
 			}
 			previous, err := j.previous(current)

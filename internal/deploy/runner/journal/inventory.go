@@ -45,9 +45,14 @@ type Inventories struct {
 	byBlob map[string]*storedInventory
 }
 
-// Read returns a Unit's inventory, or nil.
-func (c *Inventories) Read(tree *gitstate.Snapshot, u *observed.Unit) (*driver.Inventory, error) {
-	file := InventoryPath(u.Name)
+// Read returns the inventory of a Unit or, if it has any, of its predecessors. It returns nil without one.
+func (c *Inventories) Read(tree *gitstate.Snapshot, u *observed.Unit, predecessors []string) (*driver.Inventory, error) {
+	file, uid := InventoryPath(u.Name), u.Metadata.UID
+	for _, name := range predecessors {
+		if tree.BlobID(file) == "" {
+			file, uid = InventoryPath(name), observed.AnyUID
+		}
+	}
 	blob := tree.BlobID(file)
 	if blob == "" {
 		return nil, nil
@@ -69,7 +74,7 @@ func (c *Inventories) Read(tree *gitstate.Snapshot, u *observed.Unit) (*driver.I
 		}
 		c.byBlob[blob] = stored
 	}
-	if stored.UID != u.Metadata.UID {
+	if uid != observed.AnyUID && stored.UID != uid {
 		return nil, nil
 	}
 	return &stored.Inventory, nil

@@ -31,6 +31,8 @@ type Journal struct {
 	Revision    string // of the desired branch
 	Reapply     bool
 	Generations resource.Generations
+	// Predecessors are the earlier names under which the Unit's last runs are recorded.
+	Predecessors []string
 	// Unlocked is the observed head that a task without a lease started from; nil under a lease.
 	Unlocked *gitstate.Snapshot
 	// Operation is "" for a call that must not change anything.
@@ -141,7 +143,7 @@ func (j *Journal) AttemptedInventory(ctx context.Context) ([]string, error) {
 	if err != nil || heads[ref] == nil {
 		return nil, err
 	}
-	attempt, err := observed.ReadAttempt(heads[ref], j.Unit.Name)
+	attempt, err := observed.LastAttempt(heads[ref], j.Unit.Name, j.Predecessors)
 	if err != nil || attempt == nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -66,11 +67,15 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			if err != nil {
 				return nil, err
 			}
-			deployment, err := j.deploymentEdits(current, evidence, existing, receipt)
+			inherited, vacated, err := j.takeOver(current, heads[s.Refs.Desired])
 			if err != nil {
 				return nil, err
 			}
-			change.Edits = slices.Concat(change.Edits, inventory, deployment)
+			deployment, err := j.deploymentEdits(current, evidence, cmp.Or(existing, inherited), receipt)
+			if err != nil {
+				return nil, err
+			}
+			change.Edits = slices.Concat(change.Edits, vacated, inventory, deployment)
 			intact := existing != nil && existing.UnitBlob == j.Unit.Blob
 			if intact && len(existing.Artifacts) > 0 {
 				// Modified Artifacts are written again.

@@ -33,7 +33,7 @@ func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names
 		if u == nil {
 			continue
 		}
-		receipt, err := owner.Receipt(unit)
+		receipt, err := owner.LastReceipt(unit)
 		if err != nil || receipt == nil { // an invalid Receipt has no consumers
 			continue
 		}

@@ -1,0 +1,51 @@
+package journal
+
+import (
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// RemovalEdits removes the Receipts, Artifacts, inventories, deployment records and attempt records of the named Units.
+func RemovalEdits(tree *gitstate.Snapshot, names ...string) (edits []gitstate.Edit) {
+	for _, name := range names {
+		files := append(resource.Representations(resource.UnitsPath+"/"+name),
+			InventoryPath(name), resource.DeploymentPath(name), resource.AttemptPath(name))
+		dir := resource.ArtifactsPath + "/" + name
+		for _, f := range tree.Files(dir) {
+			if path.Dir(f.Path) == dir { // the others belong to a Stack of the same name
+				files = append(files, f.Path)
+			}
+		}
+		for _, file := range files {
+			if tree.BlobID(file) != "" {
+				edits = append(edits, gitstate.Edit{Path: file, Delete: true})
+			}
+		}
+	}
+	return edits
+}
+
+// takeOver returns the last Receipt of the Unit's predecessors, or nil, and the edits that remove their records.
+func (j *Journal) takeOver(current, desired *gitstate.Snapshot) (last *resource.Receipt, edits []gitstate.Edit, err error) {
+	for _, name := range j.Predecessors {
+		if isDesired(desired, name) {
+			continue // another Unit has taken the name since the task started
+		}
+		if last == nil {
+			if last, err = ReadReceipt(current, name); err != nil {
+				return nil, nil, err
+			}
+		}
+		edits = append(edits, RemovalEdits(current, name)...)
+	}
+	return last, edits, nil
+}
+
+// isDesired reports whether a head of the desired branch, which may be nil, has a Unit.
+func isDesired(head *gitstate.Snapshot, name string) bool {
+	return head != nil &&
+		slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name), func(file string) bool { return head.BlobID(file) != "" })
+}

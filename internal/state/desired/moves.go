@@ -1,0 +1,237 @@
+package desired
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// A move gives a desired Unit the name of a declaration (docs/spec/moves.md). Moves are applied to the current state before a build,
+// which then finds each Unit under its new name and treats it like any other.
+type move struct {
+	from *observed.Unit
+	to   *Declaration
+	// errorAt returns an error at the movedFrom that asks for the move.
+	errorAt func(message, fix string) error
+}
+
+// findMoves returns the moves that are due, or all their errors.
+func findMoves(in *Input) ([]move, error) {
+	var moves []move
+	var errs []error
+	for i := range in.Declarations {
+		m, found := requestedMove(in, &in.Declarations[i])
+		if !found {
+			continue
+		}
+		due, err := m.check(in, moves)
+		if errs = append(errs, err); due {
+			moves = append(moves, m)
+		}
+	}
+	return moves, Once(errs...)
+}
+
+// requestedMove returns the move from the first desired Unit that the movedFrom of a declaration or of its Stack names.
+// A local name in a Stack means a sibling, or else a direct Unit.
+func requestedMove(in *Input, d *Declaration) (move, bool) {
+	if d.Unit == nil {
+		return move{}, false
+	}
+	name := d.Unit.Spec.Get("movedFrom").Str()
+	names, own := []string{name}, func(message, fix string) error {
+		line, column := d.position("/spec/movedFrom")
+		return d.Placed(&document.Error{File: d.File, Line: line, Column: column, Pointer: "/spec/movedFrom", Message: message, Fix: fix})
+	}
+	if d.Owner != nil {
+		s := in.Projection.stack(d.Owner.Name)
+		if s == nil || !s.asked && in.Projection.moved == nil {
+			return move{}, false // it is expanded again without documents, so its moves are done
+		}
+		if from := in.State.Unit(s.movedFrom.Str() + "/" + d.LocalName()); from != nil && from.Name != d.Name() {
+			return move{from, d, s.errorAtMovedFrom}, true
+		}
+		names = []string{s.movedFrom.Str() + "/" + name, d.Owner.Name + "/" + name, name}
+	}
+	for _, name := range names {
+		if from := in.State.Unit(name); from != nil && name != d.Name() {
+			return move{from, d, own}, true
+		}
+	}
+	return move{}, false
+}
+
+// check reports whether a move is due. It is not once the new name is desired.
+func (m move) check(in *Input, earlier []move) (due bool, err error) {
+	from, to := m.from.Name, m.to.Name()
+	declared := slices.ContainsFunc(in.Declarations, func(d Declaration) bool { return d.Name() == from })
+	rival := slices.IndexFunc(earlier, func(other move) bool { return other.from == m.from })
+	switch current := in.State.Unit(to); {
+	case current != nil && (declared || in.Partial || m.from.Metadata.Deletion != nil || len(current.Metadata.FormerNames()) > 0):
+		return false, nil // the name belongs to another Unit now
+	case current != nil:
+		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, because both Units exist already", to, from),
+			"remove movedFrom, or give this Unit a name that is not in use")
+	case declared:
+		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is still among the documents", to, from),
+			"remove the earlier name from the documents, or remove movedFrom if this is a copy")
+	case rival >= 0:
+		return false, m.errorAt(fmt.Sprintf("both %s and %s would take over %s", earlier[rival].to.Name(), to, from), "keep movedFrom in one of them")
+	case m.from.Kind != m.to.Kind():
+		return false, m.errorAt(fmt.Sprintf("%s is of kind %s and cannot take over %s of kind %s", to, m.to.Kind(), from, m.from.Kind),
+			"keep the kind, or remove movedFrom")
+	case m.from.Metadata.Deletion != nil:
+		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is marked for deletion", to, from),
+			"remove the mark first with --cancel, or remove movedFrom")
+	}
+	return true, nil
+}
+
+// unit returns the current document under the new name. It has a new UID, because that of the earlier name is finalized.
+func (m move) unit(in *Input) *resource.Unit {
+	metadata := resource.Metadata{Name: m.to.LocalName(), Owner: m.to.Owner}
+	if owner := m.to.Owner; owner != nil {
+		metadata.UID = resource.OwnedUID(metadata.Name, owner.Name, owner.UID)
+	} else {
+		metadata.UID = resource.UnitProvenance{Kind: m.from.Kind, Name: metadata.Name, Source: m.from.Source(), SourceRevision: in.Source.Revision,
+			FinalizedUIDs: in.State.Desired.FinalizedUIDs(m.from.Kind, m.to.Name())}.UID()
+		if partition := in.State.Roots.PartitionOf(m.from); partition != "" {
+			metadata = metadata.WithLabel(resource.PartitionLabel, partition)
+		}
+	}
+	former := slices.DeleteFunc(append([]string{m.from.Name}, m.from.Metadata.FormerNames()...), func(name string) bool { return name == m.to.Name() })
+	return m.from.With(metadata.WithFormerNames(former))
+}
+
+// vacatedStacks returns the Stacks that the moves leave and that the request does not declare. They must lose all their Units,
+// because a Stack could not be expanded again without one of them.
+func vacatedStacks(in *Input, moves []move) ([]*observed.Root, error) {
+	stacks, err := in.State.Roots.Stacks()
+	var vacated []*observed.Root
+	for _, root := range stacks {
+		i := slices.IndexFunc(moves, func(m move) bool { return teardown.Owns(root, m.from) })
+		if i < 0 || in.Projection.stack(root.Name) != nil {
+			continue
+		}
+		var staying []string
+		for _, u := range teardown.Members(in.State, root) {
+			if !slices.ContainsFunc(moves, func(m move) bool { return m.from == u }) {
+				staying = append(staying, u.Name)
+			}
+		}
+		if len(staying) > 0 {
+			err = cmp.Or(err, moves[i].errorAt(fmt.Sprintf("the Stack %s also has %s, which no Unit takes over", root.Name, wording.List(staying)),
+				"move all its Units, or keep its document for the rest"))
+		}
+		vacated = append(vacated, root)
+	}
+	return vacated, err
+}
+
+// applyMoves replaces the state of a build by one in which the moves have happened. It returns the files that differ.
+func applyMoves(in *Input, moves []move) (map[string]File, error) {
+	if len(moves) == 0 {
+		return nil, nil
+	}
+	vacated, err := vacatedStacks(in, moves)
+	if err != nil {
+		return nil, err
+	}
+	before := in.State
+	tree := &editedTree{Tree: before.Desired.Tree, files: map[string]File{}}
+	for _, root := range vacated {
+		edits, err := teardown.ReleaseRoot(root)
+		if err != nil {
+			return nil, err
+		}
+		tree.edit(edits)
+	}
+	for _, m := range moves {
+		edits, err := teardown.Release(before, m.from, "")
+		if err != nil {
+			return nil, err
+		}
+		tree.edit(edits)
+	}
+	for _, m := range moves { // after all removals: a direct Unit may become a Stack of its name
+		data, err := m.unit(in).Encode(in.Project.WriteFormat)
+		payload, payloadErr := before.Payload(m.from.Name)
+		if err := errors.Join(err, payloadErr); err != nil {
+			return nil, fmt.Errorf("move Unit %s to %s: %w", m.from.Name, m.to.Name(), err)
+		}
+		tree.files[resource.UnitPath(m.to.Name(), in.Project.WriteFormat)] = written(data)
+		if record, err := before.Desired.Tree.ReadFile(references.Path(m.from.Name)); err == nil {
+			tree.files[references.Path(m.to.Name())] = written(record)
+		}
+		for name, content := range payload {
+			tree.files[resource.MaterializedPath+"/"+m.to.Name()+"/"+name] = written(append([]byte{}, content...))
+		}
+	}
+	plane := before.Desired
+	plane.Tree = tree
+	if in.State, err = observed.Next(before, plane, before.Observed); err != nil {
+		return nil, err
+	}
+	in.State.Environment = before.Environment
+	for name := range before.Blocks {
+		if slices.ContainsFunc(moves, func(m move) bool { return m.from.Name == name }) ||
+			slices.ContainsFunc(vacated, func(root *observed.Root) bool { return root.Name == resource.StackOf(name) }) {
+			delete(in.State.Blocks, name)
+		}
+	}
+	return tree.files, nil
+}
+
+// addMoves completes a candidate that was built on the state of applyMoves.
+func (c *Candidate) addMoves(moves []move, files map[string]File) {
+	for path, f := range files {
+		if f.Blob != "" && c.Files[path].Blob == f.Blob {
+			c.Put(path, f) // it was carried by its ID, but is not stored yet
+		}
+	}
+	for _, m := range moves {
+		i := slices.IndexFunc(c.Decisions, func(d Decision) bool { return d.Unit == m.to.Name() })
+		d := &c.Decisions[i]
+		d.MovedFrom, d.Changed, d.Causes = m.from.Name, true, append([]string{"moved from " + m.from.Name}, d.Causes...)
+	}
+}
+
+// withMovedUnits returns a Stack's last active projection as it would be if the moves into and out of the Stack had happened
+// before. A Unit that has moved and waits is then bound like any other.
+func (b *binder) withMovedUnits(s *projected, previous *document.Node) *document.Node {
+	prefix, structural := s.resource.Metadata.Name+"/", s.resource.Spec.Get("structuralProjection")
+	var bindings []document.Field
+	renamed := map[string]string{} // local names by earlier qualified name
+	for _, declared := range s.declared {
+		if u := b.State.Unit(prefix + declared.Name); u != nil && !previous.Get("units").Has(declared.Name) {
+			bindings = append(bindings, document.NewField(declared.Name, stack.Binding(structural, declared, u.Unit)))
+			for _, former := range u.Metadata.FormerNames() {
+				renamed[former] = declared.Name
+			}
+		}
+	}
+	if len(bindings) == 0 {
+		return previous
+	}
+	for _, f := range previous.Get("units").Fields() {
+		dependsOn := f.Value.Get("dependsOn").Strs()
+		for i, name := range dependsOn {
+			dependsOn[i] = cmp.Or(renamed[prefix+name], name)
+		}
+		bindings = append(bindings, document.NewField(f.Key, f.Value.With("dependsOn", document.NewStrings(dependsOn))))
+	}
+	return stack.Active(structural, bindings)
+}
+
+func (s *projected) errorAtMovedFrom(message, fix string) error {
+	return &document.Error{File: s.file, Line: s.movedFrom.Line, Column: s.movedFrom.Column, Pointer: "/spec/movedFrom", Message: message, Fix: fix}
+}

@@ -1,0 +1,43 @@
+package observed
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// Predecessors returns the earlier names of a renamed Unit, newest first, until it has a Receipt of its own. Its last runs are
+// recorded under these names (docs/spec/moves.md). A name that another Unit has taken since is left out.
+func (s *State) Predecessors(name string) []string {
+	u := s.units[name]
+	if u == nil || s.receipts[name] != nil {
+		return nil
+	}
+	return slices.DeleteFunc(u.Metadata.FormerNames(), func(former string) bool { return s.units[former] != nil })
+}
+
+// LastReceipt is Receipt, but returns that of a predecessor for a renamed Unit. Its subject has the earlier name.
+func (s *State) LastReceipt(name string) (*Receipt, error) {
+	for _, former := range s.Predecessors(name) {
+		receipt, err := s.Receipt(former)
+		if err != nil {
+			return nil, err
+		}
+		if receipt != nil {
+			inherited := *receipt
+			inherited.Deployment, err = ReadDeployment(s.Observed.Tree, former, AnyUID)
+			return &inherited, err
+		}
+	}
+	return s.Receipt(name)
+}
+
+// LastAttempt returns the attempt record of the first name that has one: that of a Unit, then those of its predecessors.
+func LastAttempt(tree Tree, name string, predecessors []string) (*resource.Attempt, error) {
+	for _, name := range append([]string{name}, predecessors...) {
+		if attempt, err := ReadAttempt(tree, name); attempt != nil || err != nil {
+			return attempt, err
+		}
+	}
+	return nil, nil
+}
