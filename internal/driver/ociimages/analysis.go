@@ -124,7 +124,12 @@ func recipeNotes(source resource.Source, build buildFiles, tree fs.FS) (notes, b
 	}
 	committed := func(name string) bool { return isFile(tree, name) }
 	hashed, extra := covered(source.Path, source.Inputs, committed), covered(".", append([]string{}, source.ExtraInputs...), committed)
-	return r.notes(files, func(name string) bool {
-		return dir != "." && isExternal(dir, name) || hashed(name) || extra(name)
-	}), r.unpinned()
+	covers := func(name string) bool { return dir != "." && isExternal(dir, name) || hashed(name) || extra(name) }
+	uncovered := func(pattern string) []string {
+		names, _ := fs.Glob(tree, cmp.Or(pattern, anyValue)) // the build reports an invalid pattern
+		return slices.DeleteFunc(names, func(name string) bool {
+			return hashed(name) || extra(name) || slices.ContainsFunc(r.Taken, func(m mention) bool { return m.Text != "" && below(m.Text, name) })
+		})
+	}
+	return r.notes(files, covers, uncovered), r.unpinned()
 }

@@ -1,6 +1,7 @@
 package ociimages
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -106,10 +107,18 @@ func (s *spec) checkValues() error {
 }
 
 // buildFiles locates a build by clean paths from the repository root.
-type buildFiles struct{ dockerfile, context string }
+type buildFiles struct {
+	dockerfile, context string
+	// arguments are the build arguments, which may select paths.
+	arguments map[string]string
+}
 
 func (b *buildSpec) files() buildFiles {
-	return buildFiles{dockerfile: path.Clean(b.Dockerfile), context: path.Clean(b.Context)}
+	arguments := map[string]string{}
+	for _, f := range b.Args.Fields() {
+		arguments[f.Key] = cmp.Or(f.Value.Text, anyValue) // a reference has no text
+	}
+	return buildFiles{dockerfile: path.Clean(b.Dockerfile), context: path.Clean(b.Context), arguments: arguments}
 }
 
 // companions lists the optional files that a build reads with the Dockerfile.
@@ -123,9 +132,11 @@ func (f buildFiles) recipe(tree fs.FS) (recipe, error) {
 	if err != nil {
 		return recipe{}, err
 	}
-	r, err := readRecipe(text)
-	for i, m := range r.Taken {
-		r.Taken[i].Text = strings.TrimPrefix(path.Join("/", f.context, m.Text), "/")
+	r, err := readRecipe(text, f.arguments)
+	for _, mentions := range [][]mention{r.Taken, r.Computed} {
+		for i, m := range mentions {
+			mentions[i].Text = strings.TrimPrefix(path.Join("/", f.context, m.Text), "/")
+		}
 	}
 	return r, err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -11,12 +12,17 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/instructions"
 	"github.com/moby/buildkit/frontend/dockerfile/parser"
 	"github.com/moby/buildkit/frontend/dockerfile/shell"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A recipe lists the inputs of a Dockerfile.
 type recipe struct {
 	// Taken holds the paths read from the build context, and Bases the base images.
 	Taken, Bases []mention
+	// Computed holds further paths of the context: those that depend on a stage's variables or on the Unit's build arguments. A part
+	// that is not known before the build is "*". They are no external inputs, which would change existing tags.
+	Computed []mention
 }
 
 // A mention is a string in a Dockerfile and the line of its instruction.
@@ -25,8 +31,8 @@ type mention struct {
 	Line int
 }
 
-// readRecipe parses a Dockerfile with BuildKit's parser. It skips paths with a variable that has no default.
-func readRecipe(text []byte) (r recipe, err error) {
+// readRecipe parses a Dockerfile with BuildKit's parser. given holds the build arguments by name.
+func readRecipe(text []byte, given map[string]string) (r recipe, err error) {
 	parsed, err := parser.Parse(bytes.NewReader(text))
 	if err != nil {
 		return r, err
@@ -37,13 +43,28 @@ func readRecipe(text []byte) (r recipe, err error) {
 	}
 	expand := expander(parsed.EscapeToken, arguments)
 	var names []string
+	global := scope{lex: shell.NewLex(parsed.EscapeToken), values: map[string]string{}}
+	for i := range arguments {
+		global.declare(&arguments[i], given)
+	}
+	scopes := map[string]scope{}
 	for _, stage := range stages {
+		variables := scope{lex: global.lex, values: map[string]string{}, global: global.values}
+		maps.Copy(variables.values, scopes[strings.ToLower(stage.BaseName)].values)
+		scopes[strings.ToLower(stage.Name)] = variables
 		if base, err := expand(stage.BaseName); err == nil && base != "scratch" && !slices.Contains(names, strings.ToLower(base)) {
 			r.Bases = append(r.Bases, mention{base, lineOf(stage.Location)})
 		}
 		for _, c := range stage.Commands {
-			for _, from := range contextPaths(c, expand) {
+			variables.declare(c, given)
+			taken := contextPaths(c, expand)
+			for _, from := range taken {
 				r.Taken = append(r.Taken, mention{from, lineOf(c.Location())})
+			}
+			for _, from := range contextPaths(c, variables.expand) {
+				if !slices.Contains(taken, from) {
+					r.Computed = append(r.Computed, mention{from, lineOf(c.Location())})
+				}
 			}
 		}
 		if stage.Name != "" {
@@ -116,7 +137,7 @@ func lineOf(at []parser.Range) int {
 }
 
 // notes describes the inputs that the hash does not cover. files holds the Dockerfile and its companion files.
-func (r recipe) notes(files []string, covers func(string) bool) (notes []string) {
+func (r recipe) notes(files []string, covers func(string) bool, uncovered func(pattern string) []string) (notes []string) {
 	var outside []string
 	for _, file := range files {
 		if !covers(file) {
@@ -126,6 +147,11 @@ func (r recipe) notes(files []string, covers func(string) bool) (notes []string)
 	for _, m := range r.Taken {
 		if text := fmt.Sprintf("%s (line %d)", shownPath(m.Text), m.Line); !covers(m.Text) && !slices.Contains(outside, text) {
 			outside = append(outside, text)
+		}
+	}
+	for _, m := range r.Computed {
+		if names := uncovered(m.Text); len(names) > 0 {
+			outside = append(outside, fmt.Sprintf("%s (line %d)", wording.Some(names, 3), m.Line))
 		}
 	}
 	if len(outside) > 0 {

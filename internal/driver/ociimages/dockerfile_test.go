@@ -36,13 +36,19 @@ func TestWhatTheInputHashLeavesOutIsWarnedOf(t *testing.T) {
 		"inputs that do not": {`path: app, inputs: ["**/*.go"]`, pinned + "ADD app/main.go app/data.txt /x/\n", lost("app/Dockerfile itself, app/data.txt (line 2)")},
 		"a bind mount":       {"path: app", pinned + "RUN --mount=type=bind,source=tools,target=/t /t/x\n", nil},
 		"of other stages":    {"path: app", pinned + "COPY --from=build /x /y\nADD https://example.com/x /\nCOPY <<EOF /z\nhello\nEOF\n", nil},
-		"an argument":        {"path: app", "ARG VERSION=12\nFROM debian:${VERSION}-slim AS base\nFROM base\nARG DIR\nCOPY $DIR /\n", []string{"app/Dockerfile: a newer debian:12-slim (line 2) builds no new image: tags are mutable"}},
+		"an argument":        {"path: app", "ARG VERSION=12\nFROM debian:${VERSION}-slim AS base\nFROM base\nARG DIR\nCOPY app/$DIR /\n", []string{"app/Dockerfile: a newer debian:12-slim (line 2) builds no new image: tags are mutable"}},
+		"a stage's argument": {"path: app", pinned + "ARG LIB=shared\nCOPY ${LIB} /lib\n", lost("shared (line 3)")},
+		"an extra input":     {"path: app, extraInputs: [shared]", pinned + "ARG LIB=shared\nCOPY ${LIB} /lib\n", nil},
+		"a given argument":   {"path: app", "ARG GIVEN=app\n" + pinned + "ARG GIVEN\nCOPY $GIVEN /\n", lost("tools (line 4)")},
+		"an inherited one":   {"path: app", "FROM scratch AS base\nENV LIB=shared\nFROM base\nCOPY $LIB/lib /\n", lost("shared/lib (line 4)")},
+		"an unknown one":     {"path: app", pinned + "ARG TARGETARCH\nCOPY shared/$TARGETARCH /\n", lost("shared/lib (line 3)")},
+		"a mounted one":      {"path: app", pinned + "ARG LIB=shared\nRUN --mount=source=${LIB},target=/t /t/x\n", lost("shared (line 3)")},
 		"no Dockerfile":      {"path: app", "FROM scratch\nNONSENSE\n", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t, nil)
-			u := f.unit("{source: {" + test.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
+			u := f.unit("{source: {" + test.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64, args: {GIVEN: tools}}}")
 			tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte(test.dockerfile)}, "app/main.go": {}, "app/data.txt": {}, "shared/lib/x.go": {}, "tools/x": {}}}
 			var got []string
 			for _, w := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree}).Warnings {

@@ -30,7 +30,7 @@ import (
 // portable makes layers reproducible: base layers come from their registries if readable, and the others get clamped file times.
 func (s *session) portable(ctx context.Context, built v1.Image) (v1.Image, error) {
 	known := map[v1.Hash]v1.Layer{}
-	if r, err := readRecipe(s.read(s.spec.Build.Dockerfile)); err == nil { // the engine read it
+	if r, err := readRecipe(s.read(s.spec.Build.Dockerfile), nil); err == nil { // the engine read it
 		for _, base := range r.Bases {
 			s.addLayers(ctx, base.Text, known)
 		}
