@@ -65,6 +65,8 @@ type Unavailable struct {
 	Detail string
 	// Hint is an optional remedy for reports. It is not stored.
 	Hint string
+	// Invalid reports that the evidence exists but contradicts its producer. A deployment waits for the repair, and a dry run fails.
+	Invalid bool
 
 	partial bool // see Evidence.KeepPartial
 }
@@ -149,7 +151,10 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 	switch {
 	case err == nil:
 		return value, nil
-	case errors.As(err, &wait):
+	case errors.As(err, &wait) && wait.Invalid && r.dry && !r.draft:
+		return nil, errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved, because the Receipt or an Artifact of %s is invalid: %s",
+			ref, wait.Producer, wait.Detail), "restore it on the observed branch, or deploy the producer again with gitopsctr reconcile --reapply")
+	case wait != nil:
 		own := *wait
 		own.Reference = ref
 		if assumed := r.assume(&own); assumed != nil {

@@ -29,7 +29,7 @@ func (l unitLookup) external(name string, read func(*observed.Evidence, string) 
 	owner, unit := l.State.Locate(name)
 	evidence, err := read(evidenceOf(owner, owner.Unit(unit)), unit)
 	if wait, ok := errors.AsType[*expression.Unavailable](err); ok {
-		notDeployed.Detail = wait.Detail
+		notDeployed.Detail, notDeployed.Invalid = wait.Detail, wait.Invalid
 		return evidence, notDeployed
 	}
 	return evidence, err

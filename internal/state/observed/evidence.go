@@ -68,7 +68,7 @@ func (e *Evidence) current(name string) (*Receipt, *Unit, error) {
 	u := &Unit{Unit: producer, Name: name, Blob: blob}
 	var differs artifactMismatch
 	if err := ArtifactsOf(e.State).checkSet(u, receipt); errors.As(err, &differs) {
-		return nil, nil, &expression.Unavailable{Cause: expression.BadArtifact, Producer: name, Detail: differs.Error()}
+		return nil, nil, &expression.Unavailable{Cause: expression.BadArtifact, Producer: name, Detail: differs.Error(), Invalid: true}
 	} else if err != nil {
 		return nil, nil, err
 	}
@@ -102,7 +102,7 @@ func (e *Evidence) Artifact(ref *expression.Reference) (expression.Evidence, err
 	var differs artifactMismatch
 	switch {
 	case errors.As(err, &differs):
-		return expression.Evidence{}, &expression.Unavailable{Cause: expression.BadArtifact, Producer: ref.Unit, Detail: differs.Error()}
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.BadArtifact, Producer: ref.Unit, Detail: differs.Error(), Invalid: true}
 	case err != nil:
 		return expression.Evidence{}, fmt.Errorf("read %s: %w", e.State.Observed.Ref, err)
 	}
