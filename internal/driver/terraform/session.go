@@ -32,6 +32,8 @@ type session struct {
 	toolChosen bool
 	// resolution describes the outputs of Terragrunt dependencies that are not real.
 	resolution terragrunt.Resolution
+	// planDeployment creates the plan that Reconcile applies.
+	planDeployment func(context.Context) (*plan, error)
 }
 
 // directly initializes the root module in source.path, and runs work.
@@ -57,6 +59,7 @@ func (s *session) begin() error {
 	}
 	c := s.cli
 	s.warned.add(c.exposedVariables()...)
+	s.warned.add(c.overriddenVariables()...)
 	s.planner = &planner{cli: c, options: c.options, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
 		backend: s.state.backend, planFile: filepath.Join(s.unit.TempDir, planName)}
 	s.observer = &observer{cli: c, options: c.options, names: s.spec.Terraform.Observe, sourcePath: s.spec.Source.Path, warned: &s.warned}

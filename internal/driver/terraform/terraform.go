@@ -159,7 +159,7 @@ type deployment struct {
 }
 
 func (s *session) reconcile(ctx context.Context) (deployment, error) {
-	p, err := s.planner.plan(ctx, planMode{})
+	p, err := s.planDeployment(ctx)
 	if err != nil {
 		return deployment{}, err
 	}

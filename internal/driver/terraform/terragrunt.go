@@ -49,15 +49,21 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	}
 	warned := slices.Clip(s.warned)
 	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
-		Init: func(call relay.Call) error {
-			c.enter(call)
-			return s.init(ctx, call.Args...)
-		},
+		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
 		Work: func(call relay.Call) error {
 			c.enter(call)
 			s.warned = warned // without those of an attempt that Terragrunt repeats
-			planFile := c.useExtraArguments(op.command[0], call.Args)
-			c.maskVariables()
+			var planFile string
+			if command := op.command[0]; command == "plan" || command == "apply" || command == "destroy" {
+				arguments := terragrunt.ParseArguments(call.Args)
+				planFile = arguments.Out
+				c.useExtraArguments(command, arguments)
+			} else {
+				c.extra.other = call.Args
+			}
+			if op.command[0] == "apply" && rendered.HasPlanSettings() {
+				s.planDeployment = func(ctx context.Context) (*plan, error) { return s.planThroughTerragrunt(ctx, unit, call) }
+			}
 			if err := work(); err != nil {
 				return err
 			}
@@ -67,6 +73,37 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 			return s.planner.copyPlan(planFile)
 		},
 	})
+}
+
+// initAt initializes the session where Terragrunt would run init.
+func (s *session) initAt(ctx context.Context, call relay.Call) error {
+	s.cli.enter(call)
+	return s.init(ctx, call.Args...)
+}
+
+// planThroughTerragrunt creates the plan of a deployment inside terragrunt plan, so that the arguments and hooks of that command
+// apply. The outer terragrunt apply, whose call is given, waits meanwhile.
+func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plan, err error) {
+	c := s.cli
+	applyEnv, applyLockTimeout := c.env, c.extra.lockTimeout
+	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},
+		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
+		Work: func(call relay.Call) (err error) {
+			call.Env = driver.Overrides(call.Env).Apply(apply.Env)
+			c.enter(call)
+			arguments := terragrunt.ParseArguments(call.Args).Including(terragrunt.ParseArguments(apply.Args))
+			c.useExtraArguments("plan", arguments)
+			if p, err = s.planner.plan(ctx, planMode{}); err != nil {
+				return err
+			}
+			return s.planner.copyPlan(arguments.Out)
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.env, c.extra.lockTimeout = applyEnv, applyLockTimeout // the variables stay: a saved plan needs ephemeral ones again
+	return p, nil
 }
 
 func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.Unit, error) {
@@ -141,14 +178,9 @@ func (e extraArguments) varFiles() (files []string) {
 	return files
 }
 
-// useExtraArguments divides the arguments of a command between the steps that stand for it: the variables of apply belong to its
-// plan. It returns the file in which hooks expect the plan, or "".
-func (c *cli) useExtraArguments(command string, args []string) (planFile string) {
-	if !slices.Contains([]string{"plan", "apply", "destroy"}, command) {
-		c.extra.other = args
-		return ""
-	}
-	parsed := terragrunt.ParseArguments(args)
+// useExtraArguments divides the arguments of plan, apply or destroy between the steps that stand for it: the variables of apply
+// belong to its plan.
+func (c *cli) useExtraArguments(command string, parsed terragrunt.Arguments) {
 	c.extra.variables = parsed.Variables
 	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
 	add := func(step string, flags []string) {
@@ -166,7 +198,7 @@ func (c *cli) useExtraArguments(command string, args []string) (planFile string)
 		add("plan", parsed.Plan)
 		add("apply", parsed.Apply)
 	}
-	return parsed.Out
+	c.maskVariables()
 }
 
 // copyPlan writes the saved plan, if there is one, to the file that a hook reads.

@@ -101,6 +101,36 @@ func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 		parts = append(parts, driver.Part{Path: pin.From, Name: "the Terragrunt version in " + pin.From,
 			Relevant: func(tree driver.Tree) string { return terragrunt.FindPin(tree, t.dir).Version }})
 	}
+	for _, dir := range unit.Dependencies {
+		parts = append(parts, t.stateParts(dir, parts)...)
+	}
+	return parts
+}
+
+// stateParts returns the files that locate the state of a dependency, except known ones. Terragrunt reads them at the consumer's
+// revision, which must therefore advance when that state moves.
+func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts []driver.Part) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	tree := t.subject.Tree
+	dependency, err := t.reader.ReadAny(dir, t.env)
+	if err != nil {
+		return nil
+	}
+	location := func(tree driver.Tree) string {
+		u, err := static.NewReader(tree, &t.driver.modules).ReadAny(dir, t.env)
+		if err != nil || u.Backend == nil {
+			return ""
+		}
+		return state{backend: u.Backend.Type, settings: u.Backend.Settings}.claim(driver.Subject{}).Key
+	}
+	own := []string{dependency.Config, path.Join(dir, "*.hcl"), path.Join(dir, "*.tf"), path.Join(cmp.Or(dependency.Module, dir), "*.tf")}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(expand(tree, slices.Concat(own, dependency.Data, dependency.Files))))) {
+		isInput := slices.ContainsFunc(known, func(p driver.Part) bool { return p.Path == name && p.Relevant == nil })
+		if info, err := fs.Stat(tree, name); err == nil && !info.IsDir() && !isInput {
+			parts = append(parts, driver.Part{Path: name, Name: "file " + name + ", which locates the state of " + dir + ",", Relevant: location})
+		}
+	}
 	return parts
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
@@ -29,7 +31,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 	}
 	s.resolution = resolution
 	if op.purpose != inspecting {
-		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), rendered.Dependencies())...)
+		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(rendered.Dependencies()))...)
 		if rendered.Excluded() {
 			s.warned.add("An exclude block leaves this directory out of terragrunt run --all, but gitopsctr deploys it because it has a Unit.")
 		}
@@ -46,6 +48,15 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		}
 	}
 	return nil
+}
+
+// unitsAt replaces each stack among the dependencies by its units.
+func (s *session) unitsAt(dependencies []string) (dirs []string) {
+	reader := static.NewReader(checkoutTree{os.DirFS(s.unit.SourceDir)}, &config.Reader{})
+	for _, dir := range dependencies {
+		dirs = append(dirs, reader.UnitsAt(dir, variablesOf(s.cli.env))...)
+	}
+	return dirs
 }
 
 // showsSubstitutesAsUnknown reports whether the plan can treat everything that substitutes affect as unknown.

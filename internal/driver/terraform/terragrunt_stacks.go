@@ -74,6 +74,9 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 		}
 		if seen[at] = true; !terragrunt.IsUnit(tree, at) {
 			stack := reader.StackOf(at, env)
+			if _, err := fs.Stat(tree, path.Join(at, static.StackFile)); stack == "" && err == nil { // only Terragrunt can list its units
+				stack = at
+			}
 			if stack == "" || generated[stack] { // Terragrunt reports a missing dependency
 				continue
 			}

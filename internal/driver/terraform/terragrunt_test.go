@@ -140,6 +140,50 @@ terraform {
 	}
 }
 
+func TestTerragruntDeploymentUsesTheSettingsOfPlan(t *testing.T) {
+	t.Parallel()
+	block := func(kind, name, commands, settings string) string {
+		return fmt.Sprintf("%s %q {\ncommands = [%s]\n%s\n}\n", kind, name, commands, settings)
+	}
+	const plan, apply = `"plan"`, `"apply"`
+	saved := block("extra_arguments", "out", plan, `arguments = ["-out=tfplan", "-var", "v=of-plan"]`)
+	policy := func(allowed string) string {
+		return block("after_hook", "policy", plan, `execute = ["sh", "-c", "$TG_CTX_TF_PATH show -json tfplan | grep -q `+allowed+`"]`)
+	}
+	for name, c := range map[string]struct{ blocks, applied string }{
+		"arguments and a policy that passes": {saved + policy("of-plan"), "of-plan"},
+		"a policy that fails":                {saved + policy("something-else"), ""},
+		"environment variables":              {block("extra_arguments", "e", plan, `env_vars = { TF_VAR_v = "of-env" }`), "of-env"},
+		"the arguments of apply still win":   {saved + block("extra_arguments", "a", apply, `arguments = ["-var=v=of-apply"]`), "of-apply"},
+		"hooks of both commands": {block("before_hook", "a", apply, `execute = ["sh", "-c", "printf 'v = \"first' > part"]`) +
+			block("before_hook", "p", plan, `execute = ["sh", "-c", "(cat part; echo '-second\"') > built.auto.tfvars"]`), "first-second"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newTerragruntFixture(t, "terraform {\n"+c.blocks+"}")
+			_, err := newDriver(t, nil).Reconcile(t.Context(), f.with(terragruntSpec))
+			if c.applied == "" && (err == nil || f.state() != nil) || c.applied != "" && (err != nil || !strings.Contains(f.stateText(), c.applied)) {
+				t.Errorf("want %q applied, got %v and %s\n%s", c.applied, err, f.stateText(), f.Log)
+			}
+		})
+	}
+}
+
+func TestOverriddenVariablesOfTheJobAreWarnedOf(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, map[string]string{"main.tf": backendBlock +
+		"variable \"size\" {}\nvariable \"zone\" {}\nvariable \"same\" {}\nvariable \"job\" {}\nvariable \"tags\" { type = list(string) }\n"})
+	u := f.with("{backend: BACKEND, variables: {size: tiny, same: 3, tags: [a]}, observeOutputs: []}")
+	u.Env = driver.Overrides{"TF_VAR_zone=b"}
+	plan, err := newDriver(t, func(o *terraform.Options) {
+		o.Env = append(o.Env, "TF_VAR_size=large", "TF_VAR_zone=a", "TF_VAR_same=3", "TF_VAR_job=x", `TF_VAR_tags=[ "a" ]`)
+	}).Plan(t.Context(), u)
+	got := strings.Join(plan.Warnings, "\n")
+	if err != nil || len(plan.Warnings) != 2 || !strings.Contains(got, "TF_VAR_size") || !strings.Contains(got, "TF_VAR_zone") {
+		t.Errorf("want warnings about size and zone, got %v and:\n%s", err, got)
+	}
+}
+
 func TestTerragruntFailures(t *testing.T) {
 	t.Parallel()
 	const failsOnce = `resource "terraform_data" "flaky" {

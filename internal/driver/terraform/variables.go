@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -21,6 +22,29 @@ func (c *cli) writeVariables() error {
 	file := filepath.Join(c.unit.TempDir, "unit.tfvars.json")
 	c.varFiles = append(c.varFiles, file)
 	return os.WriteFile(file, document.CanonicalJSON(c.spec.Terraform.Variables), privateFile)
+}
+
+// overriddenVariables warns about each TF_VAR_ variable of the job for which the Unit has another value.
+func (c *cli) overriddenVariables() (warnings []string) {
+	for _, v := range c.module.Variables {
+		fromJob, set := driver.Lookup(c.options.Env, "TF_VAR_"+v.Name)
+		if !set {
+			continue
+		}
+		var field string
+		if value := c.spec.Terraform.Variables.Get(v.Name); value != nil {
+			if value.Str() != fromJob && !document.Equal(v.Parse(fromJob), value) && string(document.CanonicalJSON(value)) != fromJob {
+				field = "terraform.variables"
+			}
+		} else if own, set := driver.Lookup(c.unit.Env, "TF_VAR_"+v.Name); set && own != fromJob {
+			field = "env or secretEnv"
+		}
+		if field != "" {
+			warnings = append(warnings, fmt.Sprintf("The job sets TF_VAR_%s, but the Unit overrides it with another value in %s. "+
+				"Remove one of the two.", v.Name, field))
+		}
+	}
+	return warnings
 }
 
 // variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.

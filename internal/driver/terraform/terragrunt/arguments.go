@@ -57,3 +57,12 @@ func ParseArguments(args []string) (a Arguments) {
 	}
 	return a
 }
+
+// Including returns the arguments of plan, followed by those that only apply has.
+func (a Arguments) Including(apply Arguments) Arguments {
+	union := func(first, second []string) []string {
+		return slices.Concat(first, slices.DeleteFunc(slices.Clone(second), func(flag string) bool { return slices.Contains(first, flag) }))
+	}
+	a.Variables, a.Plan = union(a.Variables, apply.Variables), union(a.Plan, apply.Plan)
+	return a
+}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
@@ -70,6 +71,18 @@ func (c Config) HasAfterHook(command string) bool {
 	})
 }
 
+// HasPlanSettings reports whether a hook or an extra_arguments block applies to plan but not to apply.
+func (c Config) HasPlanSettings() bool {
+	for _, kind := range []string{"extra_arguments", "before_hook", "after_hook", "error_hook"} {
+		for _, block := range c.root.Path("terraform", kind).Fields() {
+			if commands := block.Value.Get("commands").Strs(); slices.Contains(commands, "plan") && !slices.Contains(commands, "apply") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // A dependency is an enabled dependency block.
 type dependency struct {
 	dir   string
@@ -130,6 +143,11 @@ func (d dependency) strategy() mergeStrategy {
 		return shallowMerge
 	}
 	return noMerge
+}
+
+// reads reports whether a result of Unit.owner stands for the dependency, or for one of its units if it is a stack.
+func (d dependency) reads(owner string) bool {
+	return belongsTo(owner, d.dir) || strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !IsUnit(os.DirFS(d.dir), ".")
 }
 
 func (d dependency) skipsOutputs() bool { return isTrue(d.block.Get("skip")) }

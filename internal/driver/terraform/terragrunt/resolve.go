@@ -107,7 +107,7 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 func (u *Unit) mocksWithoutState(c Config, d dependency, command string) bool {
 	mocks := d.mocks(command)
 	if !d.skipsOutputs() {
-		return len(mocks.Fields()) > 0 && !slices.ContainsFunc(u.stored.owners(), func(owner string) bool { return belongsTo(owner, d.dir) })
+		return len(mocks.Fields()) > 0 && !slices.ContainsFunc(u.stored.owners(), d.reads)
 	}
 	const distinctive = 8 // a shorter string occurs in others by chance
 	rendered := stringsIn(c.effective())

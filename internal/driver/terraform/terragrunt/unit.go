@@ -49,7 +49,7 @@ type Tool interface {
 	Init(ctx context.Context, call relay.Call) (string, error)
 }
 
-// A Unit is an opened Terragrunt unit. Its methods must not be called concurrently.
+// A Unit is an opened Terragrunt unit. Its methods must not be called concurrently, but an Operation may call Run.
 type Unit struct {
 	options Options
 	// root is the checkout and dir the unit's directory, both without symbolic links.

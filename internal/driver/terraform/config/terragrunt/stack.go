@@ -1,6 +1,7 @@
 package terragrunt
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -221,6 +222,18 @@ func (s *stack) covers(dir string) bool {
 func (r *Reader) GeneratedUnits(dir string, env map[string]string) ([]string, bool) {
 	s := r.stack(dir, env, true)
 	return keys(s.units), len(s.opaque)+len(s.broken) == 0 && !s.mayBeStale
+}
+
+// UnitsAt returns the units for which a dependency on dir stands: those of a stack, or else dir itself.
+func (r *Reader) UnitsAt(dir string, env map[string]string) []string {
+	if r.exists(r.configIn(dir)) {
+		return []string{dir}
+	}
+	units := keys(r.stack(cmp.Or(r.StackOf(dir, env), dir), env, false).units)
+	if units = slices.DeleteFunc(units, func(unit string) bool { return !within(unit, dir) }); len(units) == 0 {
+		return []string{dir}
+	}
+	return units
 }
 
 // StackFiles returns the files, directories and patterns that terragrunt stack generate reads in dir. It also generates the stacks
