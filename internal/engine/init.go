@@ -49,12 +49,14 @@ type WrittenFile struct {
 func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	co := e.Checkout
 	layout := scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
+	var unmanaged []string
 	if p, err := environment.LoadProject(co.work); err == nil {
+		unmanaged = p.Unmanaged
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: adopt.ExistingUnits(co.work, layout)})
+			Existing: adopt.ExistingUnits(co.work, layout), Unmanaged: unmanaged})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
@@ -87,7 +89,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 }
 
 func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout scaffold.Layout) (files []WrittenFile, err error) {
-	documents := []scaffold.Document{scaffold.Project{Name: r.Project}}
+	documents := []scaffold.Document{scaffold.Project{Name: r.Project, Unmanaged: r.Answers.Exclude}}
 	for _, name := range proposal.Environments {
 		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != "", Carry: true})
 	}

@@ -123,6 +123,8 @@ type Project struct {
 	Name, WriteFormat, EnvironmentsPath string
 	// The templates hold {environment}; the candidate's also {id} and {operation}.
 	Desired, Observed, Candidate string
+	// Unmanaged holds the patterns of directories that have no Unit on purpose.
+	Unmanaged []string
 }
 
 // Stem implements Document.
@@ -137,6 +139,13 @@ func (p Project) Check(file string, data []byte) error {
 // YAML implements Document.
 func (p Project) YAML() string {
 	or := func(s, fallback string) string { return scalar(cmp.Or(s, fallback)) }
+	unmanaged := ""
+	if len(p.Unmanaged) > 0 {
+		unmanaged = "  # Directories with Terraform configuration that have no Unit on purpose.\n  unmanaged:\n"
+	}
+	for _, pattern := range p.Unmanaged {
+		unmanaged += "    - " + scalar(path.Clean(pattern)) + "\n"
+	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Project"}, resource.NoProfile, p.Name) + `spec:
   # Format of the documents that are written: yaml or json.
   writeFormat: ` + or(p.WriteFormat, "yaml") + `
@@ -154,5 +163,5 @@ func (p Project) YAML() string {
     store:
       branch:
         ref: gitopsctr/leases/{environment}
-`
+` + unmanaged
 }

@@ -27,6 +27,8 @@ type Project struct {
 	LeaseTemplate string
 	// CheckoutExclude holds globs of paths that are checked out only for the Units that need them.
 	CheckoutExclude []string
+	// Unmanaged holds patterns of directories with Terraform configuration that have no Unit on purpose.
+	Unmanaged []string
 	// Document is the whole document as authored.
 	Document *document.Node
 }
@@ -122,6 +124,7 @@ func DecodeProject(file string, data []byte) (*Project, error) {
 		},
 		LeaseTemplate:   spec.Path("effectLease", "store", "branch", "ref").Str(),
 		CheckoutExclude: document.As[[]string](spec.Path("checkout", "exclude")),
+		Unmanaged:       document.As[[]string](spec.Get("unmanaged")),
 		Document:        n,
 	}, nil
 }
@@ -166,4 +169,6 @@ var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a re
 			shape.Required("exclude", shape.List(shape.Text(sourcePath)),
 				"Globs, relative to the repository root, of large paths that are checked out only for Units that have them as inputs."),
 		), "The private copies of the repository in which drivers run."),
+		shape.Added("unmanaged", shape.List(shape.Text(sourcePath)),
+			"Directories or patterns, relative to the repository root, whose Terraform roots and Terragrunt units have no Unit on purpose."),
 	), "The configuration."))

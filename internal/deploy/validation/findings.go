@@ -24,6 +24,8 @@ type Deployment struct {
 	Sources *source.Index
 	// Documents were read already. They may come from outside the environment's directories, or from standard input.
 	Documents []Document
+	// Preview adds the checks that read the whole repository, which are too slow for every deployment.
+	Preview bool
 }
 
 // A Document is a decoded document and the name of its file.
@@ -53,6 +55,9 @@ func Findings(d Deployment) []report.Problem {
 		if u, err := resource.AuthoredUnitFromNode(given.File, given.Node); err == nil {
 			v.fail(v.deployable(u))
 		}
+	}
+	if d.Preview {
+		v.coverage(names)
 	}
 	return v.result.Problems
 }

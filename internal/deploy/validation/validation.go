@@ -139,6 +139,9 @@ func (v *validation) checkout(ctx context.Context, repository *environment.Repos
 		}
 	}
 	v.fail(v.claims())
+	if len(names) > 0 {
+		v.coverage(names)
+	}
 }
 
 // wholeProject checks the files that belong to no environment, and returns the names of all environments.

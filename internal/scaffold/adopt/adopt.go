@@ -1,4 +1,5 @@
-// Package adopt proposes the documents for an existing Terraform repository. It reads files and runs nothing.
+// Package adopt proposes the documents for an existing Terraform repository, and later finds what they do not cover. It reads files
+// and runs nothing.
 //
 // A root is a directory in which Terraform or Terragrunt runs. An instance is one way to run it: an environment, a workspace,
 // var files and backend settings. Each instance becomes a Unit. If the repository does not determine an instance's state or var
@@ -28,6 +29,8 @@ type Options struct {
 	Workflow bool
 	// Existing are the Terraform Units that already have a document.
 	Existing []ExistingUnit
+	// Unmanaged holds the Project's patterns of directories that get no Unit.
+	Unmanaged []string
 }
 
 // An ExistingUnit is a Unit whose document must stay as it is. Outputs are its observed outputs.
@@ -93,6 +96,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.skipSharedStates()
 	a.linkInstances()
 	a.reportIgnoredAnswers()
+	a.reportJobVariables()
 	return a.proposal(), nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
@@ -135,7 +136,7 @@ func (a *adoption) findRoots() error {
 }
 
 func (a *adoption) included(dir string) bool {
-	return !slices.ContainsFunc(a.Answers.Exclude, func(pattern string) bool { return matches(pattern, dir) })
+	return !slices.ContainsFunc(slices.Concat(a.Answers.Exclude, a.Unmanaged), func(pattern string) bool { return matches(pattern, dir) })
 }
 
 func (a *adoption) index() error {
@@ -147,7 +148,7 @@ func (a *adoption) index() error {
 			return err
 		case err != nil:
 			a.notes.add(askUnreadable, file)
-		case entry.IsDir() && ignoredDir(name):
+		case entry.IsDir() && (ignoredDir(name) || a.isLink(file)):
 			return fs.SkipDir
 		case name == lockFile:
 			a.lockFiles = append(a.lockFiles, file)
@@ -169,6 +170,16 @@ func (a *adoption) index() error {
 		}
 		return nil
 	})
+}
+
+// isLink reports a link in the tree of a commit, which lists links as their targets.
+func (repo *repository) isLink(name string) bool {
+	tree, resolves := repo.tree.(driver.Tree)
+	if !resolves {
+		return false
+	}
+	target, _ := tree.Real(name)
+	return target != name
 }
 
 func ignoredDir(name string) bool {

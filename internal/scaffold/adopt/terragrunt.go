@@ -20,7 +20,7 @@ const (
 		"Run terragrunt stack generate, and run init again; do not commit the generated files"
 	noteAssumed = "the source of some units is remote, so their inputs and dependencies are inferred from their values and root.hcl. " +
 		"A plan names what to add. For exact Units, run terragrunt stack generate before init"
-	noteExcluded     = "left out, because skip or an exclude block disables it"
+	noteExcluded     = "left out, because skip, an exclude block, .terragrunt-excludes or .terragrunt-filters disables it"
 	noteJobVariables = "Terragrunt reads these environment variables. " +
 		"If your deployments set them, set them in the job, or in env or secretEnv of the Units"
 	noteUnresolved = "only Terragrunt can compute this path, so the Unit may lack an input or a dependency. A plan names what to add"
@@ -94,10 +94,11 @@ func (a *adoption) readTerragrunt() {
 		if in.selector != "" {
 			in.selectEnvironment()
 		}
-		if in.configuration.Excluded {
+		excluded := in.configuration.Excluded || a.terragruntReader.FilteredBy(in.home) != ""
+		if excluded {
 			a.notes.add(noteExcluded, in.place(in.environment))
 		}
-		return !in.configuration.Excluded
+		return !excluded
 	})
 }
 

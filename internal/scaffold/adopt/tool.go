@@ -17,6 +17,8 @@ const (
 	terraformProgram  program = "terraform"
 	openTofuProgram   program = "opentofu"
 	terragruntProgram program = "terragrunt"
+	// eitherProgram is the subject of TF_VERSION, which gives a version but does not choose between Terraform and OpenTofu.
+	eitherProgram program = "tf"
 )
 
 // evidence holds the programs that some files name, with their versions. A version is empty unless it is exact and unambiguous.
@@ -57,12 +59,14 @@ func (e evidence) tool() program {
 
 var (
 	exactVersion = regexp.MustCompile(`^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$`)
-	lockRegistry = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
+	// oldTerragrunt matches the versions before 0.67.
+	oldTerragrunt = regexp.MustCompile(`^0\.([1-5]?\d|6[0-6])\.`)
+	lockRegistry  = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 	// pinnedTool matches a line of .tool-versions or mise.toml.
 	pinnedTool = regexp.MustCompile(`(?m)^\s*(terraform|opentofu|terragrunt)[ \t]+(?:=\s*)?["']?v?([\w.-]*)|^\s*(terraform|opentofu|terragrunt)=["']?v?([\w.-]*)`)
 	// installedTool matches a setup action, an image or a version setting in a CI configuration.
 	installedTool = regexp.MustCompile(`(?i)setup-(terraform|opentofu)\b|(?:hashicorp|opentofu)/(terraform|opentofu):([\w.-]*)|` +
-		`\b(terraform|opentofu|tofu|terragrunt|tg)[_-]?version["']?[ \t]*[:=][ \t]*["']?v?([\w.-]*)`)
+		`\b(terraform|opentofu|tofu|terragrunt|tg|tf)[_-]?version["']?[ \t]*[:=][ \t]*["']?v?([\w.-]*)`)
 	calledTool = regexp.MustCompile(`\b(terraform|tofu) (?:-chdir|init|plan|apply)\b`)
 	comment    = regexp.MustCompile(`(?m)(^|\s)#.*$`)
 )
@@ -74,6 +78,8 @@ func programNamed(name string) program {
 		return openTofuProgram
 	case name == "terragrunt", name == "tg":
 		return terragruntProgram
+	case name == "tf":
+		return eitherProgram
 	case strings.HasPrefix(name, "terraform"):
 		return terraformProgram
 	}
@@ -103,13 +109,19 @@ func isAutomation(file string) bool {
 // toolEvidence is the evidence that applies to the whole repository.
 type toolEvidence struct{ locks, installs, calls evidence }
 
-func (repo *repository) readToolEvidence() toolEvidence {
+// jobFiles returns the CI configurations, and the scripts that they may run.
+func (repo *repository) jobFiles() []string {
 	files := slices.Clone(repo.automationFiles)
 	for _, pattern := range []string{".github/workflows/*", ".github/actions/*/*", ".gitea/workflows/*", ".forgejo/workflows/*",
 		".gitlab-ci.yml", ".circleci/*", ".buildkite/*"} {
 		matches, _ := fs.Glob(repo.tree, pattern) // the patterns are valid
 		files = append(files, matches...)
 	}
+	return files
+}
+
+func (repo *repository) readToolEvidence() toolEvidence {
+	files := repo.jobFiles()
 	return toolEvidence{locks: repo.scan(lockRegistry, repo.lockFiles...), installs: repo.scan(installedTool, files...),
 		calls: repo.scan(calledTool, files...)}
 }
@@ -166,9 +178,15 @@ func (a *adoption) chooseTool(in *instance) {
 	_, pinned := followed[in.tool]
 	if in.tool != "" && in.version == "" && !pinned {
 		in.version = cmp.Or(mise.version(in.tool), a.tools.installs.version(in.tool))
+		if in.version == "" && in.tool == a.tools.installs.tool() {
+			in.version = a.tools.installs.version(eitherProgram)
+		}
 	}
 	if _, pinned := followed[terragruntProgram]; !pinned {
 		in.terragruntPin = cmp.Or(mise.version(terragruntProgram), a.tools.installs.version(terragruntProgram))
+	}
+	if version := cmp.Or(in.terragruntPin, followed.version(terragruntProgram)); in.inPlace() && oldTerragrunt.MatchString(version) {
+		in.remarks.add(noteOldTerragrunt, "Terragrunt "+version)
 	}
 	switch {
 	case !a.Workflow:
@@ -184,5 +202,7 @@ const (
 
 	noteUnknownTool = "the repository does not show whether you use Terraform or OpenTofu, so the Action runs OpenTofu. " +
 		"For Terraform, write its version to .terraform-version"
+	noteOldTerragrunt = "the repository uses this version, but gitopsctr needs 0.67 or later. " +
+		"Upgrade it, and set terraform.terragrunt.version in the Units or in .terragrunt-version"
 	noteTerraformVersion = "the Action needs a version to install Terraform. Write it to .terraform-version"
 )

@@ -1,0 +1,39 @@
+package validation
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// coverage warns about the parts of a Terraform repository that the Units do not follow, such as a new directory. It reads all
+// environments, and reports on the Units of the selected ones. A Project without Terraform Units gets no warning.
+func (v *validation) coverage(selected []string) {
+	c := adopt.Coverage{Project: v.project.Project}
+	names, _ := environment.Names(v.tree, v.project) // reported where the environments are listed
+	for _, env := range names {
+		g := v.graphOf(env)
+		inventory := Inventory{&resource.Environment{Name: env}, g.units, g.dependsOn}
+		for _, name := range slices.Sorted(maps.Keys(g.units)) {
+			c.Units = append(c.Units, adopt.CoveredUnit{Unit: g.units[name], Environment: env, Name: name, Producers: inventory.Producers(name)})
+		}
+	}
+	if !slices.ContainsFunc(c.Units, func(u adopt.CoveredUnit) bool { return u.Unit.Kind == "Terraform" }) {
+		return
+	}
+	trees, err := v.inputs()
+	if err != nil {
+		return // reported for each Unit
+	}
+	c.Tree = trees.files.FileSystem()
+	for _, n := range v.decoded {
+		c.Specs = append(c.Specs, n.Get("spec"))
+		for _, template := range n.Path("spec", "unitTemplates").Fields() {
+			c.Specs = append(c.Specs, template.Value.Get("spec"))
+		}
+	}
+	v.warn(c.Gaps(selected)...)
+}

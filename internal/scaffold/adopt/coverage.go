@@ -1,0 +1,173 @@
+package adopt
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+)
+
+// A Coverage compares the Units of a Project with the roots of its repository, which keeps changing after init.
+type Coverage struct {
+	Tree    driver.Tree
+	Project *resource.Project
+	// Units are those of all environments.
+	Units []CoveredUnit
+	// Specs are those of further Units, such as the ones in a StackTemplate that no Stack uses yet.
+	Specs []*document.Node
+}
+
+// A CoveredUnit is a Unit with its qualified name. Producers are the Units that it waits for, each as resource.ExternalName.
+type CoveredUnit struct {
+	Unit              *resource.AuthoredUnit
+	Environment, Name string
+	Producers         []string
+}
+
+// maxRootsShown limits the directories that one warning names.
+const maxRootsShown = 10
+
+// Gaps returns warnings about the roots that have no Unit, and about the Units of the given environments that lack a Terragrunt
+// dependency or that Terragrunt excludes.
+func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
+	a := &adoption{Options: Options{Unmanaged: c.Project.Unmanaged}, repository: newRepository(c.Tree)}
+	if dirs := c.rootsWithoutUnit(a); len(dirs) > 0 {
+		line, column := c.Project.Document.Locate("/spec/unmanaged")
+		gaps = append(gaps, &document.Error{File: c.Project.File, Line: line, Column: column,
+			Message: "no Unit deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
+			Fix:     "run gitopsctr init to add the Units, or list directories that are left out on purpose in spec.unmanaged"})
+	}
+	byDir := map[string][]CoveredUnit{}
+	for _, u := range c.Units {
+		dir := c.dirOf(u.Unit.Spec)
+		byDir[dir] = append(byDir[dir], u)
+	}
+	for _, u := range c.Units {
+		if slices.Contains(environments, u.Environment) && usesTerragrunt(u.Unit.Spec) && u.Unit.Spec.Path("source", "revision").IsNull() {
+			gaps = append(gaps, u.terragruntGaps(a, c.dirOf(u.Unit.Spec), byDir)...)
+		}
+	}
+	return gaps
+}
+
+func usesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
+
+// dirOf returns the directory that a Unit deploys, with links resolved, or "" if it has no source.
+func (c Coverage) dirOf(spec *document.Node) string {
+	dir := resource.AppliedPath(spec)
+	if dir == "" {
+		return ""
+	}
+	if real, exists := c.Tree.Real(path.Clean(dir)); exists {
+		return real
+	}
+	return path.Clean(dir)
+}
+
+func (c Coverage) rootsWithoutUnit(a *adoption) (dirs []string) {
+	specs := slices.Clone(c.Specs)
+	for _, u := range c.Units {
+		specs = append(specs, u.Unit.Spec)
+	}
+	deployed, converted := map[string]bool{}, map[string]bool{}
+	for _, spec := range specs {
+		dir := c.dirOf(spec)
+		deployed[dir], converted[dir] = true, converted[dir] || dir != "" && spec.Has("terraform") && !usesTerragrunt(spec)
+	}
+	if a.findRoots() != nil {
+		return nil // the Units report an unreadable repository
+	}
+	for _, r := range a.roots {
+		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || a.terragruntReader.FilteredBy(r.home) != "")
+		if !deployed[r.home] && !converted[r.moduleDir()] && !excluded && !c.inOtherProject(a, r.home) {
+			dirs = append(dirs, r.home)
+		}
+	}
+	return dirs
+}
+
+// inOtherProject reports whether the nearest Project above dir is another one.
+func (c Coverage) inOtherProject(a *adoption, dir string) bool {
+	for ; dir != path.Dir(c.Project.File); dir = path.Dir(dir) {
+		if slices.ContainsFunc(resource.ProjectFileNames(), func(name string) bool { return a.exists(path.Join(dir, name)) }) {
+			return true
+		}
+		if dir == "." {
+			break
+		}
+	}
+	return false
+}
+
+// terragruntGaps compares a Unit with the Terragrunt configuration in dir. byDir holds all Units by their directory.
+func (u CoveredUnit) terragruntGaps(a *adoption, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
+	warn := func(message, fix string) {
+		line, column := u.Unit.Spec.Locate("/source/path")
+		gaps = append(gaps, &document.Error{File: u.Unit.File, Line: line, Column: column, Pointer: u.Unit.At + "/spec/source/path",
+			Message: message, Fix: fix})
+	}
+	configuration, err := u.readTerragrunt(a.terragruntReader, dir)
+	if err != nil {
+		return nil // Terragrunt reports why, if it agrees
+	}
+	if by := a.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
+		warn(fmt.Sprintf("%s leaves %s out of terragrunt run --all, but its Unit still deploys it", cmp.Or(by, "skip or an exclude block"), dir),
+			"remove the exclusion, or remove the Unit's document; a Unit without a document stays deployed until it is deleted")
+	}
+	for _, dependency := range configuration.Dependencies {
+		candidates := byDir[dependency]
+		if !a.included(dependency) && len(candidates) == 0 || slices.ContainsFunc(candidates, u.waitsFor) {
+			continue
+		}
+		warn(fmt.Sprintf("the Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs", dependency),
+			u.linkTo(dependency, candidates))
+	}
+	return gaps
+}
+
+// readTerragrunt evaluates the configuration with the Unit's variables. It drops an exclusion or dependency that follows only from
+// the default of a variable, which the job may set.
+func (u CoveredUnit) readTerragrunt(reader *terragrunt.Reader, dir string) (*terragrunt.Unit, error) {
+	env := map[string]string{}
+	for _, v := range resource.SettingsOf(u.Unit.Spec).Env {
+		env[v.Name] = v.Value
+	}
+	unit, err := reader.ReadAny(dir, env)
+	if err != nil || len(unit.Variables) == 0 {
+		return unit, err
+	}
+	for name := range unit.Variables {
+		env[name] = cmp.Or(env[name], config.Unknown)
+	}
+	if other, err := reader.ReadAny(dir, env); err == nil {
+		unit.Excluded = unit.Excluded && other.Excluded
+		unit.Dependencies = filter(unit.Dependencies, func(dir string) bool { return slices.Contains(other.Dependencies, dir) })
+	}
+	return unit, nil
+}
+
+func (u CoveredUnit) waitsFor(other CoveredUnit) bool {
+	return slices.Contains(u.Producers, resource.ExternalName(other.Environment, other.Name))
+}
+
+// linkTo returns the remedy for a missing dependency on dir, which the candidates deploy.
+func (u CoveredUnit) linkTo(dir string, candidates []CoveredUnit) string {
+	first, producer := "", "unit: NAME"
+	if i := slices.IndexFunc(candidates, func(other CoveredUnit) bool { return other.Environment == u.Environment }); i >= 0 {
+		producer = "unit: " + candidates[i].Name
+	} else if len(candidates) > 0 {
+		producer = "environment: " + candidates[0].Environment + ", unit: " + candidates[0].Name
+	} else {
+		first = "give that directory a Unit, and "
+	}
+	return fmt.Sprintf("%sadd to spec.inputs: %s: {fromReceipt: {%s, pointer: /applied/path, dryFallback: %s}}",
+		first, cmp.Or(strings.Trim(path.Base(dir), "."), "root"), producer, dir)
+}
