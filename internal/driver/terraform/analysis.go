@@ -66,10 +66,10 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 		return
 	}
 	if st, known := a.state(module.Backend); known {
-		if why := st.lost(); why != "" {
+		if why := st.Lost(); why != "" {
 			out.Errors = append(out.Errors, lostState(why))
 		} else {
-			out.Claim = st.claim(a.subject)
+			out.Claim = st.Claim(a.subject)
 		}
 	}
 }

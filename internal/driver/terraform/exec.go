@@ -39,9 +39,9 @@ type toolEnd struct{ err error }
 
 func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
 	command, args := in.Args[0], in.Args[1:]
-	if s.state.backend == "local" && filepath.IsLocal(s.state.workspace) {
+	if s.state.Type == "local" && filepath.IsLocal(s.state.Workspace) {
 		// State commands write their backup here whatever workspace_dir says, and fail if the directory is missing.
-		if err := os.MkdirAll(filepath.Join(s.cli.dir, "terraform.tfstate.d", s.state.workspace), privateDir); err != nil {
+		if err := os.MkdirAll(filepath.Join(s.cli.dir, "terraform.tfstate.d", s.state.Workspace), privateDir); err != nil {
 			return &driver.Error{Op: "exec", Err: err}
 		}
 	}

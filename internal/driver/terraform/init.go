@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -41,7 +42,7 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 	}
 	args = append(args, c.variableFlags("init")...)
 	var workspace []string
-	if b := c.module.Backend; c.spec.Terraform.Workspace != "" && (b == nil || !isHCP(b.Type)) {
+	if b := c.module.Backend; c.spec.Terraform.Workspace != "" && (b == nil || !backend.IsHCP(b.Type)) {
 		workspace = []string{"TF_WORKSPACE="} // init rejects a workspace that does not exist yet; later commands create it
 	}
 	var output tailBuffer

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 )
 
 var _ driver.OutputReader = (*Driver)(nil)
@@ -29,14 +30,8 @@ func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node
 // checkStateSelectors refuses to read without a secret that selects the state. The job's own variable of that name, or the default,
 // could lead to another state with the same outputs. Missing credentials only make the tool fail.
 func checkStateSelectors(u driver.Unit) error {
-	selectors := []string{"TF_WORKSPACE", "TF_CLI_ARGS", "TF_CLI_ARGS_init"}
-	for _, backend := range backendTypes {
-		for _, s := range slices.Concat(backend.keys, backend.server) {
-			selectors = append(selectors, s.env)
-		}
-	}
 	for _, v := range resource.SettingsOf(u.Spec).SecretEnv {
-		if _, resolved := u.Secrets[v.Value]; !resolved && slices.Contains(selectors, v.Name) {
+		if _, resolved := u.Secrets[v.Value]; !resolved && slices.Contains(backend.Selectors(), v.Name) {
 			return &driver.Error{Op: "find the state", Detail: "it depends on " + v.Name + ", which this job cannot read"}
 		}
 	}

@@ -9,9 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// isHCP reports whether a backend type belongs to HCP Terraform, which can execute runs remotely.
-func isHCP(backend string) bool { return backend == "cloud" || backend == "remote" }
-
 // readRemotePlan builds a plan from the output of a remote run, the module's declarations and the current state.
 func (pl *planner) readRemotePlan(ctx context.Context, output *planOutput) (*plan, error) {
 	if !output.empty() || output.showsValues {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
@@ -21,7 +22,7 @@ type session struct {
 	driver *Driver
 	unit   driver.Unit
 	spec   spec
-	state  state // known after init
+	state  backend.State // known after init
 	warned warnings
 
 	cli      *cli
@@ -61,7 +62,7 @@ func (s *session) begin() error {
 	s.warned.add(c.exposedVariables()...)
 	s.warned.add(c.overriddenVariables()...)
 	s.planner = &planner{cli: c, options: c.options, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
-		backend: s.state.backend, planFile: filepath.Join(s.unit.TempDir, planName)}
+		backend: s.state.Type, planFile: filepath.Join(s.unit.TempDir, planName)}
 	s.observer = &observer{cli: c, options: c.options, names: s.spec.Terraform.Observe, sourcePath: s.spec.Source.Path, warned: &s.warned}
 	return nil
 }

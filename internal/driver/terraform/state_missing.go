@@ -55,7 +55,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 			u.Environment, u.QualifiedName, u.UID)
 	}
 	fix := "restore the state, or check the backend settings and credentials"
-	if s.state.backend == "local" {
+	if s.state.Type == "local" {
 		fix = "restore the state file (a container loses it unless its directory is mounted)"
 	}
 	return specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix+"; "+override)

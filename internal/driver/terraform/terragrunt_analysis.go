@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
@@ -122,7 +123,7 @@ func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts 
 		if err != nil || u.Backend == nil {
 			return ""
 		}
-		return state{backend: u.Backend.Type, settings: u.Backend.Settings}.claim(driver.Subject{}).Key
+		return backend.State{Type: u.Backend.Type, Settings: u.Backend.Settings}.Claim(driver.Subject{}).Key
 	}
 	own := []string{dependency.Config, path.Join(dir, "*.hcl"), path.Join(dir, "*.tf"), path.Join(cmp.Or(dependency.Module, dir), "*.tf")}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(expand(tree, slices.Concat(own, dependency.Data, dependency.Files))))) {
@@ -184,7 +185,7 @@ func (t *terragruntAnalyzer) claimOf(b *config.Backend) *driver.Claim {
 		return nil
 	}
 	st, known := t.state(b)
-	claim := st.claim(t.subject)
+	claim := st.Claim(t.subject)
 	if !known || claim == nil || strings.Contains(claim.Key, config.Unknown) {
 		return nil
 	}

@@ -1,8 +1,6 @@
 package terraform
 
-import (
-	"strings"
-)
+import "strings"
 
 // Limits for the tool's warnings.
 const (

@@ -1,4 +1,4 @@
-package terraform
+package backend
 
 import (
 	"slices"
@@ -8,16 +8,16 @@ import (
 )
 
 func TestStateAddresses(t *testing.T) {
-	at := func(backend, workspace string, settings ...string) state {
-		st := state{backend: backend, workspace: workspace, settings: map[string]string{}}
+	at := func(backend, workspace string, settings ...string) State {
+		st := State{Type: backend, Workspace: workspace, Settings: map[string]string{}}
 		for pair := range slices.Chunk(settings, 2) {
-			st.settings[pair[0]] = pair[1]
+			st.Settings[pair[0]] = pair[1]
 		}
 		return st
 	}
 	s3, pg := at("s3", "dev", "bucket", "b", "key", "net"), at("pg", "", "conn_str", "one")
 	for name, test := range map[string]struct {
-		producer, read state
+		producer, read State
 		want           bool
 	}{
 		"the same workspace":       {s3, s3, true},
@@ -30,13 +30,13 @@ func TestStateAddresses(t *testing.T) {
 		"an Azure workspace":       {at("azurerm", "dev", "key", "net"), at("azurerm", "default", "key", "netenv:dev"), true},
 		"a cloud block":            {at("cloud", "net", "organization", "o"), at("remote", "default", "organization", "o", "workspaces.name", "net"), true},
 	} {
-		got := slices.ContainsFunc(test.producer.addresses(), func(a config.StateAddress) bool {
+		got := slices.ContainsFunc(test.producer.Addresses(), func(a config.StateAddress) bool {
 			for name, values := range a.Settings {
-				if !slices.Contains(values, test.read.settings[name]) {
+				if !slices.Contains(values, test.read.Settings[name]) {
 					return false
 				}
 			}
-			return a.Backend == test.read.backend && a.Workspace == test.read.workspace
+			return a.Backend == test.read.Type && a.Workspace == test.read.Workspace
 		})
 		if got != test.want {
 			t.Errorf("%s: want a match: %t, got %t", name, test.want, got)

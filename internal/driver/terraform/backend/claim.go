@@ -1,4 +1,4 @@
-package terraform
+package backend
 
 import (
 	"cmp"
@@ -69,12 +69,12 @@ var backendTypes = map[string]backendType{
 		server: []setting{named("hostname").from("TF_CLOUD_HOSTNAME").or("app.terraform.io").normalized(strings.ToLower)}},
 }
 
-// claim identifies the state. It returns nil for a Unit of another environment if the identity depends on a variable that is
+// Claim identifies the state. It returns nil for a Unit of another environment if the identity depends on a variable that is
 // specific to this job.
-func (st state) claim(s driver.Subject) *driver.Claim {
-	p, known := backendTypes[st.backend]
+func (st State) Claim(s driver.Subject) *driver.Claim {
+	p, known := backendTypes[st.Type]
 	if !known {
-		for _, name := range slices.Sorted(maps.Keys(st.settings)) {
+		for _, name := range slices.Sorted(maps.Keys(st.Settings)) {
 			p.keys = append(p.keys, named(name))
 		}
 	}
@@ -86,11 +86,11 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 			identity = append(identity, text...)
 		}
 	}
-	add("backend", st.backend)
+	add("backend", st.Type)
 	for _, k := range p.keys {
 		value := st.value(k)
-		if st.backend == "local" && st.workspace != "" {
-			value = filepath.Join(platform.RealPath(st.settings["workspace_dir"]), st.workspace, "terraform.tfstate")
+		if st.Type == "local" && st.Workspace != "" {
+			value = filepath.Join(platform.RealPath(st.Settings["workspace_dir"]), st.Workspace, "terraform.tfstate")
 		}
 		add(k.names[0], value)
 		if value != "" && known {
@@ -103,16 +103,16 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 		add("at "+w.names[0], value)
 		hasServer = hasServer || value != ""
 	}
-	if st.backend == "http" {
+	if st.Type == "http" {
 		hasServer = len(shown) > 0
 	}
 	// A workspace that the cloud block names is the same state whether or not it is selected as well.
-	if st.workspace != "" && st.backend != "local" && st.workspace != st.settings["workspaces.name"] {
-		add("workspace", st.workspace)
+	if st.Workspace != "" && st.Type != "local" && st.Workspace != st.Settings["workspaces.name"] {
+		add("workspace", st.Workspace)
 		if p.prefix != "" {
-			add("workspaces below", cmp.Or(st.settings[p.prefix], "env:"))
+			add("workspaces below", cmp.Or(st.Settings[p.prefix], "env:"))
 		}
-		shown = append(shown, "workspace "+st.workspace)
+		shown = append(shown, "workspace "+st.Workspace)
 	}
 	if p.jobScoped && !hasServer {
 		add("in the environment", s.Environment)
@@ -120,7 +120,7 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 	if s.Run != "" && s.Environment != s.Run && st.namesEnvironment(s.Run) {
 		return nil
 	}
-	text := "the " + st.backend + " state"
+	text := "the " + st.Type + " state"
 	if len(shown) > 0 {
 		text += " with " + strings.Join(shown, ", ")
 	}
@@ -128,10 +128,10 @@ func (st state) claim(s driver.Subject) *driver.Claim {
 }
 
 // value returns a setting's effective value.
-func (st *state) value(s setting) string {
+func (st *State) value(s setting) string {
 	var value string
 	for _, name := range s.names {
-		value = cmp.Or(value, st.settings[name])
+		value = cmp.Or(value, st.Settings[name])
 	}
 	if value == "" && s.env != "" {
 		value = st.lookup(s.env)
@@ -144,7 +144,7 @@ func (st *state) value(s setting) string {
 }
 
 // namesEnvironment reports whether a value from the job contains the environment's name, as in TF_WORKSPACE=dev.
-func (st state) namesEnvironment(environment string) bool {
+func (st State) namesEnvironment(environment string) bool {
 	return slices.ContainsFunc(st.ambient, func(value string) bool {
 		return strings.Contains(strings.ToLower(value), strings.ToLower(environment))
 	})
@@ -173,7 +173,21 @@ func publicValue(value string) string {
 		return value
 	}
 	if u, err := url.Parse(value); err == nil && u.Host != "" {
-		return publicURL(u)
+		return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
 	}
 	return value
+}
+
+// IsHCP reports whether a backend type belongs to HCP Terraform, which can execute runs remotely.
+func IsHCP(backend string) bool { return backend == "cloud" || backend == "remote" }
+
+// Selectors returns the environment variables that can select a state.
+func Selectors() []string {
+	names := []string{"TF_WORKSPACE", "TF_CLI_ARGS", "TF_CLI_ARGS_init"}
+	for _, backend := range backendTypes {
+		for _, s := range slices.Concat(backend.keys, backend.server) {
+			names = append(names, s.env)
+		}
+	}
+	return names
 }
