@@ -10,33 +10,34 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // execute carries out an inspected plan. Every Reconcile and Destroy passes through here, and nothing was changed before.
-func (s *session) execute(ctx context.Context, p *plan) error {
+func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
 	}
 	if err := s.planner.review(ctx, p); err != nil {
 		return err
 	}
-	if p.settled {
+	if p.Settled {
 		return s.checkComplete(p)
 	}
-	change := driver.Change{Step: s.cli.tool.Name + " " + p.operation(), Planned: p.changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
+	change := driver.Change{Step: s.cli.tool.Name + " " + p.Operation(), Planned: p.Changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
 	if err := s.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
 	args := []string{"-auto-approve", "-input=false", "-no-color"}
-	if p.saved {
+	if p.Saved {
 		args = slices.Concat(args, s.cli.lockFlags(), s.cli.variableFlags("apply"), []string{s.planner.planFile})
 	} else { // the backend cannot save plans, so the remote run plans again
-		args = append(args, s.planner.planFlags(planMode{destroy: p.destroy})...)
+		args = append(args, s.planner.planFlags(planMode{destroy: p.Destroy})...)
 	}
 	progress := &progress{unit: s.unit}
 	// An empty plan only stores the refreshed state. Its apply prints the outputs, whose secrets are not all known.
-	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.origin == fromState}
-	if p.destroy && (!p.saved || s.cli.module.Ephemeral) { // the apply needs the variables again
+	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.Origin == plans.FromState}
+	if p.Destroy && (!p.Saved || s.cli.module.Ephemeral) { // the apply needs the variables again
 		extra, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
@@ -44,30 +45,22 @@ func (s *session) execute(ctx context.Context, p *plan) error {
 		return err
 	}
 	if progress.incomplete {
-		p.partial = cmp.Or(p.partial, targeting)
+		p.Partial = cmp.Or(p.Partial, targeting)
 	}
 	return s.checkComplete(p)
 }
 
-// operation returns the command that the plan stands for.
-func (p *plan) operation() string {
-	if p.destroy {
-		return "destroy"
-	}
-	return "apply"
-}
-
 // changesUnrecordedOutputs reports whether applying p may change an output that is not observed. Terragrunt reads the outputs of a
 // dependency from its state, so for its consumers none is recorded.
-func (s *session) changesUnrecordedOutputs(p *plan) bool {
+func (s *session) changesUnrecordedOutputs(p *plans.Plan) bool {
 	unrecorded := func(name string) bool {
 		return s.spec.Terraform.Terragrunt != nil || !slices.Contains(s.spec.Terraform.Observe, name)
 	}
-	if slices.ContainsFunc(p.changes.OutputNames, unrecorded) {
+	if slices.ContainsFunc(p.Changes.OutputNames, unrecorded) {
 		return true
 	}
 	// Without a saved plan, the remote run plans again and may change any output.
-	return !p.saved && (!s.cli.module.Complete || slices.ContainsFunc(s.cli.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
+	return !p.Saved && (!s.cli.module.Complete || slices.ContainsFunc(s.cli.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
 }
 
 var (
@@ -92,9 +85,9 @@ func cliArgs(env []string, command string) []string {
 }
 
 // checkReplaced refuses a replacement that the plan does not contain. The tool silently ignores a misspelled address.
-func (s *session) checkReplaced(p *plan) error {
+func (s *session) checkReplaced(p *plans.Plan) error {
 	for _, address := range s.unit.Replace {
-		if !slices.ContainsFunc(slices.Concat(p.listed["replace"], p.listed["create"]),
+		if !slices.ContainsFunc(slices.Concat(p.Listed["replace"], p.Listed["create"]),
 			func(r driver.ResourceChange) bool { return r.Address == address }) {
 			return &driver.Error{Op: "replace", Detail: fmt.Sprintf("the Unit has no resource instance %s", address),
 				Fix: "list the addresses with " + s.cli.execCommand("state list") + "; nothing was applied"}

@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -157,4 +159,30 @@ func (c *cli) dataDir() string {
 		return dir
 	}
 	return filepath.Join(c.dir, dir)
+}
+
+// runJSON runs a step and decodes its output concurrently. An error from read stops the tool, and must not quote a value.
+func (c *cli) runJSON(ctx context.Context, st step, read func(*jsonstream.Reader) error) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	from, to := io.Pipe()
+	finished := make(chan error, 1)
+	go func() {
+		err := read(jsonstream.NewReader(from))
+		if err == nil {
+			_, err = io.Copy(io.Discard, from)
+		}
+		_ = from.CloseWithError(errors.Join(err, io.ErrClosedPipe))
+		if err != nil {
+			stop()
+		}
+		finished <- err
+	}()
+	st.stdout, st.quiet = io.MultiWriter(cmp.Or(st.stdout, io.Discard), to), true
+	_, err := c.run(ctx, st)
+	_ = to.CloseWithError(err) // the end of the stream when there is no error
+	if readErr := <-finished; err == nil || readErr != nil && !errors.Is(readErr, err) {
+		return readErr // if the tool failed as well, then because it was stopped
+	}
+	return err
 }

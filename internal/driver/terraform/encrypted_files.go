@@ -3,8 +3,6 @@ package terraform
 import (
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"os"
 	"path"
 	"slices"
@@ -87,15 +85,4 @@ func (p plaintexts) remove() {
 		_ = root.Remove(file)
 	}
 	_ = root.Close()
-}
-
-// checkCiphertext refuses a plan in which a variable got an encrypted value by another way, such as -var-file in TF_CLI_ARGS.
-func (p *plan) checkCiphertext() error {
-	for _, name := range slices.Sorted(maps.Keys(p.variables)) {
-		if slices.ContainsFunc(p.variables[name].values, func(value string) bool { return driver.HasBareCiphertext([]byte(value)) }) {
-			return &driver.Error{Op: "check the plan", Detail: fmt.Sprintf("the variable %q has SOPS ciphertext as its value", name),
-				Fix: "list the encrypted file in terraform.varFiles, or read the value with fromSops; nothing was applied"}
-		}
-	}
-	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // heldText withholds the output of a plan until its secrets are known. The tool can print a sensitive value where another
@@ -23,7 +24,7 @@ type heldText struct {
 // Write takes whole lines. It never fails, because logging must not stop the tool.
 func (h *heldText) Write(line []byte) (int, error) {
 	if h.file == nil && h.err == nil {
-		if !mayHoldValue(line) && !planHeading.Match(line) {
+		if !mayHoldValue(line) && !plans.IsHeading(line) {
 			return h.log.Write(line)
 		}
 		h.file, h.err = os.OpenFile(h.path, os.O_CREATE|os.O_RDWR|os.O_TRUNC, privateFile)

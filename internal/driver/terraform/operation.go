@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -38,7 +39,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	defer decrypted.remove()
 	c := &cli{options: &d.options, unit: u, spec: spec, env: spec.Terraform.withWorkspace(tools.Environment(u.Env.Apply(d.options.Env)))}
 	s := &session{driver: d, unit: u, spec: spec, cli: c}
-	s.planDeployment = func(ctx context.Context) (*plan, error) { return s.planner.plan(ctx, planMode{}) }
+	s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planner.plan(ctx, planMode{}) }
 	if err := s.prepare(ctx); err != nil {
 		return result, err
 	}

@@ -18,6 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // An observer reads the outputs that a Receipt records, and refuses those that it must not record.
@@ -62,7 +64,7 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 }
 
 // checkObservable refuses, from the plan alone, to observe an output that does not exist, will be null, or is sensitive.
-func (ob *observer) checkObservable(p *plan) error {
+func (ob *observer) checkObservable(p *plans.Plan) error {
 	allowed, err := optedIn(os.DirFS(ob.cli.sourceDir), ".")
 	if err != nil {
 		return &driver.Error{Op: "read the Terraform source", Err: err}
@@ -74,15 +76,15 @@ func (ob *observer) checkObservable(p *plan) error {
 		optInFile = static.ConfigFile
 	}
 	for i, name := range ob.names {
-		if _, ok := p.declared[name]; !ok {
+		if _, ok := p.Declared[name]; !ok {
 			return refuseOutput(i, name, "is not declared in the Terraform source",
 				"declare it, or remove it from terraform.observeOutputs; nothing was applied")
 		}
-		if p.null(name) {
+		if p.Null(name) {
 			return refuseOutput(i, name, "is null in this plan, and an output that is null has no value after the apply",
 				"give it a value other than null, or remove it from terraform.observeOutputs; nothing was applied")
 		}
-		if p.sensitive(name) && !slices.Contains(allowed, name) {
+		if p.Sensitive(name) && !slices.Contains(allowed, name) {
 			return refuseOutput(i, name, "is sensitive, and observing it would commit its value in clear text",
 				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in %s of %s; nothing was applied",
 					"# gitopsctr:observe-sensitive "+name, optInFile, ob.sourcePath))
@@ -134,24 +136,24 @@ func (ob *observer) outputsAfterEffect(ctx context.Context) (observed, error) {
 // output is never logged.
 func (ob *observer) outputs(ctx context.Context) (observed, error) {
 	found, size := observed{}, int64(0)
-	var hidden secrets
-	err := ob.cli.runJSON(ctx, ob.cli.jsonStep("output"), func(a *jsonReader) error {
-		return a.object("the outputs", func(name string) error {
+	var hidden plans.Secrets
+	err := ob.cli.runJSON(ctx, ob.cli.jsonStep("output"), func(a *jsonstream.Reader) error {
+		return a.Object("the outputs", func(name string) error {
 			x := observedOutput{sensitive: true}
 			values := hidden
-			err := a.object("the output "+name, func(key string) (err error) {
+			err := a.Object("the output "+name, func(key string) (err error) {
 				switch {
 				case key == "sensitive":
 					return a.Decode(&x.sensitive)
 				case key != "value":
-					return a.skip("the output "+name, nil)
+					return a.Skip("the output "+name, nil)
 				case !slices.Contains(ob.names, name):
-					return a.skip("the output "+name, values.add)
+					return a.Skip("the output "+name, values.Add)
 				}
 				var read int64
-				x.value, read, err = a.value(fmt.Sprintf("the output %q", name), maxObserved-size)
+				x.value, read, err = a.Value(fmt.Sprintf("the output %q", name), plans.MaxObserved-size)
 				size += read
-				values.addNode(x.value)
+				values.AddNode(x.value)
 				return err
 			})
 			if x.sensitive {
@@ -161,7 +163,7 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 			return err
 		})
 	})
-	ob.options.Mask.Add(hidden.values...)
+	ob.options.Mask.Add(hidden.Values...)
 	if err != nil {
 		return nil, ob.unreadableOutputs(err)
 	}
@@ -169,35 +171,32 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 }
 
 // currentOutputs returns the observed outputs once the infrastructure matches p.
-func (ob *observer) currentOutputs(ctx context.Context, p *plan) (observed, error) {
-	if p.knowsOutputs(ob.names) {
+func (ob *observer) currentOutputs(ctx context.Context, p *plans.Plan) (observed, error) {
+	if p.KnowsOutputs(ob.names) {
 		found := observed{}
-		for name, value := range p.values {
-			found[name] = observedOutput{value: value, sensitive: p.sensitive(name)}
+		for name, value := range p.Values {
+			found[name] = observedOutput{value: value, sensitive: p.Sensitive(name)}
 		}
 		return ob.selectObserved(found)
 	}
-	if p.settled && len(ob.names) == 0 {
+	if p.Settled && len(ob.names) == 0 {
 		return nil, nil
 	}
 	return ob.outputsAfterEffect(ctx)
 }
 
 // plannedOutputs returns the observed outputs as far as a plan knows them. A sensitive one is known only if it is recorded already.
-func (ob *observer) plannedOutputs(ctx context.Context, p *plan) *document.Node {
+func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document.Node {
 	ob.addUnchangedOutputs(ctx, p)
 	outputs := document.NewMap()
 	for _, name := range ob.names {
 		if outputs.Has(name) {
 			continue
 		}
-		var value *document.Node
-		if change := p.outputs[name]; change != nil {
-			value = withPlaceholders(p.values[name], change.AfterUnknown)
-		}
-		if value.IsNull() || p.sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name)) {
+		value := p.PlannedOutput(name)
+		if value.IsNull() || p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name)) {
 			value = document.NewString(expression.Placeholder)
-		} else if !p.sensitive(name) {
+		} else if !p.Sensitive(name) {
 			ob.warnOfSecret(name, value)
 		}
 		outputs.Add(document.NewField(name, value))
@@ -231,9 +230,9 @@ func (ob *observer) selectObserved(found observed) (observed, error) {
 
 // warnOfSecret warns about an output that is not sensitive but contains a masked value.
 func (ob *observer) warnOfSecret(name string, value *document.Node) {
-	var values secrets
-	values.addNode(value)
-	for _, text := range values.values {
+	var values plans.Secrets
+	values.AddNode(value)
+	for _, text := range values.Values {
 		if ob.options.Mask.String(text) != text {
 			ob.warned.add(fmt.Sprintf("The output %q holds a secret of this run, and observing it commits the value in clear text:\n"+
 				"Mark the output as sensitive, or remove it from terraform.observeOutputs.", name))
@@ -248,7 +247,7 @@ func (ob *observer) unreadableOutputs(err error) error {
 	if errors.As(err, &failed) {
 		return err
 	}
-	var large *tooLargeError
+	var large *jsonstream.TooLargeError
 	if errors.As(err, &large) {
 		return &driver.Error{Op: "observe outputs",
 			Detail:  err.Error() + ", the space that the earlier outputs leave in the Receipt",

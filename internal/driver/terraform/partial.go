@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // targeting is the reason of a partial plan that only the tool's warning reveals.
@@ -13,20 +14,20 @@ const targeting = "resource targeting"
 
 // checkComplete fails after a partial apply, which cannot prove that a document is deployed. A document that was deployed
 // before stays so, unless the run destroyed it.
-func (s *session) checkComplete(p *plan) error {
-	if p.partial == "" || s.unit.Redeploy && !strings.HasPrefix(p.partial, "-destroy") {
+func (s *session) checkComplete(p *plans.Plan) error {
+	if p.Partial == "" || s.unit.Redeploy && !strings.HasPrefix(p.Partial, "-destroy") {
 		return nil
 	}
-	return &driver.Error{Op: s.cli.tool.Name + " " + p.operation(), Err: driver.ErrIncomplete,
-		Detail: "succeeded, but did not cover the whole Unit because of " + p.partial, Fix: "run again without it to finish"}
+	return &driver.Error{Op: s.cli.tool.Name + " " + p.Operation(), Err: driver.ErrIncomplete,
+		Detail: "succeeded, but did not cover the whole Unit because of " + p.Partial, Fix: "run again without it to finish"}
 }
 
 // deferred returns the reason why the Unit needs a full run after p, or "". A refresh leaves a clean Unit clean.
-func (p *plan) deferred(wasClean bool) string {
-	if p.partial == "" || wasClean && strings.HasPrefix(p.partial, "-refresh-only") {
+func deferred(p *plans.Plan, wasClean bool) string {
+	if p.Partial == "" || wasClean && strings.HasPrefix(p.Partial, "-refresh-only") {
 		return ""
 	}
-	return "the last run did not cover the whole Unit because of " + p.partial
+	return "the last run did not cover the whole Unit because of " + p.Partial
 }
 
 // partialFlag names the most significant flag in TF_CLI_ARGS that keeps a command from covering the whole configuration, or returns "".

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
 var _ driver.OutputReader = (*Driver)(nil)
@@ -40,13 +41,13 @@ func checkStateSelectors(u driver.Unit) error {
 
 func (s *session) readOutputs(ctx context.Context) (*document.Node, error) {
 	outputs := document.NewMap()
-	err := s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonReader) error {
-		return a.object("the outputs", func(name string) error {
-			return a.object("the output "+name, func(key string) error {
+	err := s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonstream.Reader) error {
+		return a.Object("the outputs", func(name string) error {
+			return a.Object("the output "+name, func(key string) error {
 				if key != "value" {
-					return a.skip("the output "+name, nil)
+					return a.Skip("the output "+name, nil)
 				}
-				value, _, err := a.value(fmt.Sprintf("the output %q", name), maxValue)
+				value, _, err := a.Value(fmt.Sprintf("the output %q", name), jsonstream.MaxValue)
 				outputs.Add(document.NewField(name, value))
 				return err
 			})

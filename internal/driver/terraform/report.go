@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 const (
@@ -50,21 +51,21 @@ func writeReport(u driver.Unit, name string, write func(io.Writer) error) error 
 	return nil
 }
 
-// reportPlan releases the plan's output to the log, sets p.text and writes the report files.
-func (pl *planner) reportPlan(p *plan) error {
+// reportPlan releases the plan's output to the log, sets p.Text and writes the report files.
+func (pl *planner) reportPlan(p *plans.Plan) error {
 	text := &headBuffer{limit: maxPlanText}
 	err := writeReport(pl.unit, planTextName, func(file io.Writer) error {
-		section := &planSection{to: io.MultiWriter(text, file)}
+		section := &plans.Section{To: io.MultiWriter(text, file)}
 		to := io.MultiWriter(pl.unit.Log, section)
-		if p.origin == fromState { // not all secrets are known, and a for_each key in the refresh progress may be one
+		if p.Origin == plans.FromState { // not all secrets are known, and a for_each key in the refresh progress may be one
 			to = withoutValues{to}
 		}
-		return errors.Join(pl.held.drain(to), section.err)
+		return errors.Join(pl.held.drain(to), section.Err)
 	})
 	if trimmed := strings.TrimSpace(text.String()); trimmed != "" {
-		p.text = trimmed + "\n"
+		p.Text = trimmed + "\n"
 	}
-	if err != nil || !p.saved || pl.unit.ReportDir == "" {
+	if err != nil || !p.Saved || pl.unit.ReportDir == "" {
 		return err
 	}
 	saved, err := os.Open(pl.planFile)

@@ -7,32 +7,33 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // review passes a plan to the Unit's reviewer.
-func (pl *planner) review(ctx context.Context, p *plan) error {
+func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 	if pl.unit.Reviewer == nil {
 		return nil
 	}
-	proposal := driver.Proposal{Resources: p.resources, Changes: p.changes, Text: p.actions(),
+	proposal := driver.Proposal{Resources: p.Resources, Changes: p.Changes, Text: p.Actions(),
 		JSON: func(ctx context.Context, w io.Writer) error { return pl.writePlanJSON(ctx, p, w) }}
-	for _, name := range p.changes.OutputNames {
-		proposal.Resources = append(proposal.Resources, outputOf(name, p.outputChanges[name], slices.Contains(pl.settings.Observe, name)))
+	for _, name := range p.Changes.OutputNames {
+		proposal.Resources = append(proposal.Resources, p.OutputChange(name, slices.Contains(pl.settings.Observe, name)))
 	}
-	if p.origin == fromText && !p.settled {
+	if p.Origin == plans.FromText && !p.Settled {
 		proposal.Incomparable = "the remote run has no saved plan"
-		for _, r := range p.changes.Resources {
+		for _, r := range p.Changes.Resources {
 			proposal.Resources = append(proposal.Resources, changeset.Resource{Address: r.Address, Action: changeset.Action(r.Action)})
 		}
 	}
 	return pl.unit.Reviewer.Review(ctx, proposal)
 }
 
-func (pl *planner) writePlanJSON(ctx context.Context, p *plan, w io.Writer) error {
+func (pl *planner) writePlanJSON(ctx context.Context, p *plans.Plan, w io.Writer) error {
 	switch {
-	case p.origin == fromText && p.settled:
+	case p.Origin == plans.FromText && p.Settled:
 		return driver.PlanJSON()(ctx, w)
-	case !p.saved:
+	case !p.Saved:
 		return &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the remote run has no plan JSON",
 			Fix: "use local execution for the workspace, or HCP Terraform's own policy checks"}
 	}

@@ -15,67 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
-
-// secrets collects strings to mask. Numbers and booleans are too common to be masked.
-type secrets struct{ values []string }
-
-func (s *secrets) add(text string) {
-	if text != "" && len(s.values) < maxListed {
-		s.values = append(s.values, text)
-	}
-}
-
-// addValue adds all strings in a decoded JSON value.
-func (s *secrets) addValue(value any) { s.addSensitive(value, true) }
-
-// addSensitive adds the strings that a mask of the JSON plan marks.
-func (s *secrets) addSensitive(value, mask any) {
-	if marked, ok := mask.(bool); mask == nil || ok && !marked {
-		return
-	}
-	switch v := value.(type) {
-	case string:
-		if mask == true {
-			s.add(v)
-		}
-	case []any:
-		masks, _ := mask.([]any)
-		for i, item := range v {
-			switch {
-			case mask == true:
-				s.addSensitive(item, true)
-			case i < len(masks):
-				s.addSensitive(item, masks[i])
-			}
-		}
-	case map[string]any:
-		masks, _ := mask.(map[string]any)
-		for key, field := range v {
-			if mask == true {
-				s.addSensitive(field, true)
-			} else {
-				s.addSensitive(field, masks[key])
-			}
-		}
-	}
-}
-
-// addNode adds all strings in a document.
-func (s *secrets) addNode(n *document.Node) {
-	if n == nil {
-		return
-	}
-	if n.Kind == document.String {
-		s.add(n.Text)
-	}
-	for _, item := range n.Items() {
-		s.addNode(item)
-	}
-	for _, f := range n.Fields() {
-		s.addNode(f.Value)
-	}
-}
 
 // quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable.
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
@@ -89,7 +31,7 @@ func (c *cli) maskVariables() {
 			sensitive[v.Name] = sensitive[v.Name] || v.Secret
 		}
 	}
-	var hidden secrets
+	var hidden plans.Secrets
 	for _, file := range slices.Concat(c.extra.varFiles(), c.spec.Terraform.VarFiles) {
 		from := c.dir
 		if slices.Contains(c.spec.Terraform.VarFiles, file) {
@@ -99,30 +41,30 @@ func (c *cli) maskVariables() {
 		values, _ := config.ReadSettings(os.DirFS(dir), base) // the tool reports an unreadable file
 		for key, value := range values {
 			if name, _, _ := strings.Cut(key, "."); sensitive[name] {
-				hidden.add(value)
+				hidden.Add(value)
 			}
 		}
 	}
 	for _, flag := range c.extra.variables {
 		if name, value, _ := strings.Cut(strings.TrimPrefix(flag, "-var="), "="); sensitive[name] {
-			hidden.add(value)
+			hidden.Add(value)
 		}
 	}
 	for name, secret := range sensitive {
 		if !secret {
 			continue
 		}
-		hidden.addNode(c.spec.Terraform.Variables.Get(name))
+		hidden.AddNode(c.spec.Terraform.Variables.Get(name))
 		value, _ := driver.Lookup(c.env, "TF_VAR_"+name)
-		hidden.add(value)
+		hidden.Add(value)
 		for _, text := range quoted.FindAllString(value, -1) {
 			var plain string
 			if json.Unmarshal([]byte(text), &plain) == nil {
-				hidden.add(plain)
+				hidden.Add(plain)
 			}
 		}
 	}
-	c.options.Mask.Add(hidden.values...)
+	c.options.Mask.Add(hidden.Values...)
 }
 
 // exposedVariables warns about variables that get a secret from fromOutput or fromSops and are not sensitive. Variables of the job
@@ -148,50 +90,28 @@ func (*Driver) Secrets(source fs.FS, desired, recorded *document.Node) ([]string
 	if err != nil {
 		return nil, err
 	}
-	var hidden secrets
+	var hidden plans.Secrets
 	for _, name := range names {
-		hidden.addNode(document.As[result](recorded).Outputs.Get(name))
+		hidden.AddNode(document.As[result](recorded).Outputs.Get(name))
 	}
-	return hidden.values, nil
+	return hidden.Values, nil
 }
 
 // maskStateSecrets masks the sensitive values in the state. A read error is left to the step that needs the state.
 func (c *cli) maskStateSecrets(ctx context.Context) {
-	var known secrets
-	_ = c.runJSON(ctx, c.jsonStep("show"), func(a *jsonReader) error {
-		return a.object("the state", func(key string) error {
+	var known plans.Secrets
+	_ = c.runJSON(ctx, c.jsonStep("show"), func(a *jsonstream.Reader) error {
+		return a.Object("the state", func(key string) error {
 			if key != "values" {
-				return a.skip(key, nil)
+				return a.Skip(key, nil)
 			}
-			return a.object(key, func(key string) error {
+			return a.Object(key, func(key string) error {
 				if key != "root_module" {
-					return a.skip(key, nil)
+					return a.Skip(key, nil)
 				}
-				return known.readModule(a)
+				return known.ReadModule(a)
 			})
 		})
 	})
-	c.options.Mask.Add(known.values...)
-}
-
-// readModule collects the sensitive values of a module in the state, and of its children.
-func (s *secrets) readModule(a *jsonReader) error {
-	return a.object("a module", func(key string) error {
-		switch key {
-		case "resources":
-			return a.array(key, func() error {
-				a.allow("a resource")
-				var r struct {
-					Values    any `json:"values"`
-					Sensitive any `json:"sensitive_values"`
-				}
-				err := a.Decode(&r)
-				s.addSensitive(r.Values, r.Sensitive)
-				return err
-			})
-		case "child_modules":
-			return a.array(key, func() error { return s.readModule(a) })
-		}
-		return a.skip(key, nil)
-	})
+	c.options.Mask.Add(known.Values...)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
@@ -34,7 +35,7 @@ type session struct {
 	// resolution describes the outputs of Terragrunt dependencies that are not real.
 	resolution terragrunt.Resolution
 	// planDeployment creates the plan that Reconcile applies.
-	planDeployment func(context.Context) (*plan, error)
+	planDeployment func(context.Context) (*plans.Plan, error)
 }
 
 // directly initializes the root module in source.path, and runs work.
@@ -109,4 +110,16 @@ func realModulePath(checkout, sourcePath string) (string, error) {
 	}
 	relative, err := filepath.Rel(root, module)
 	return filepath.ToSlash(relative), err
+}
+
+// warnings are those of one session, from the tool and from the driver.
+type warnings []string
+
+// add ignores empty strings.
+func (w *warnings) add(texts ...string) {
+	for _, text := range texts {
+		if text != "" {
+			*w = append(*w, text)
+		}
+	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // The values of driver.Result.State (docs/spec/g-drivers.md, section 2.5).
@@ -17,11 +19,11 @@ const (
 )
 
 // stateAfter describes the state once the plan is applied, or returns "" if that is unknown.
-func (p *plan) stateAfter(previous string) string {
+func stateAfter(p *plans.Plan, previous string) string {
 	switch {
-	case p.remains, p.origin == fromText && (p.found || p.changes.Create > 0):
+	case p.Remains, p.Origin == plans.FromText && (p.Found || p.Changes.Create > 0):
 		return stateHasResources
-	case p.partial != "", p.origin == fromText: // the plan does not list every resource
+	case p.Partial != "", p.Origin == plans.FromText: // the plan does not list every resource
 		return previous
 	}
 	return stateEmpty
@@ -29,15 +31,15 @@ func (p *plan) stateAfter(previous string) string {
 
 // checkStateExists refuses a plan that starts from a new state although the last deployment left resources. An apply would
 // create them twice, and a teardown would leave them behind.
-func (s *session) checkStateExists(ctx context.Context, p *plan) error {
+func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	u := s.unit
-	if u.Previous == nil || u.PreviousState == stateEmpty || u.Rebuild || p.found {
+	if u.Previous == nil || u.PreviousState == stateEmpty || u.Rebuild || p.Found {
 		return nil
 	}
-	if !p.destroy && p.changes.Create == 0 && (u.PreviousState == "" && p.partial == "" || p.origin == fromText) {
+	if !p.Destroy && p.Changes.Create == 0 && (u.PreviousState == "" && p.Partial == "" || p.Origin == plans.FromText) {
 		return nil // nothing suggests that resources should exist
 	}
-	if !isEmpty(document.As[result](u.Previous).Outputs) && s.cli.stateHasOutputs(ctx) {
+	if len(document.As[result](u.Previous).Outputs.Fields()) > 0 && s.cli.stateHasOutputs(ctx) {
 		return nil
 	}
 	if used, err := s.cli.stateWasUsed(ctx); err != nil || used {
@@ -49,7 +51,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plan) error {
 	consequence := "every resource would be created again"
 	override := fmt.Sprintf("to start from an empty state, run gitopsctr reconcile --environment %s --unit %s --rebuild",
 		u.Environment, u.QualifiedName)
-	if p.destroy {
+	if p.Destroy {
 		consequence = "the teardown would leave every resource behind"
 		override = fmt.Sprintf("if nothing is left to destroy, run gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
 			u.Environment, u.QualifiedName, u.UID)
@@ -70,12 +72,12 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 	err := u.WithPrevious(ctx, func(previous driver.Unit) error {
 		previous.Log = io.Discard
 		previous.Env = append(previous.Env, "TF_DATA_DIR=.terraform") // the caller may be using a shared one
-		p, err := operate(ctx, d, previous, operation{[]string{"plan"}, deploying}, func(s *session, ctx context.Context) (*plan, error) {
+		p, err := operate(ctx, d, previous, operation{[]string{"plan"}, deploying}, func(s *session, ctx context.Context) (*plans.Plan, error) {
 			args, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_plan")
 			s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
 			return s.planner.preview(ctx, planMode{})
 		})
-		empty = err == nil && !p.found && p.changes.Create == 0 && p.partial == ""
+		empty = err == nil && !p.Found && p.Changes.Create == 0 && p.Partial == ""
 		return err
 	})
 	if err != nil {
@@ -88,7 +90,7 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 func (c *cli) stateHasOutputs(ctx context.Context) bool {
 	found := false
 	st := c.jsonStep("output")
-	err := c.runJSON(ctx, st, func(a *jsonReader) error { return a.skip("the outputs", func(string) { found = true }) })
+	err := c.runJSON(ctx, st, func(a *jsonstream.Reader) error { return a.Skip("the outputs", func(string) { found = true }) })
 	return err == nil && found
 }
 
@@ -96,15 +98,15 @@ func (c *cli) stateHasOutputs(ctx context.Context) bool {
 // takes two writes to store a resource and remove it.
 func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 	serial, hasContent := int64(0), false
-	err := c.runJSON(ctx, step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}, func(a *jsonReader) error {
-		err := a.object("the state", func(key string) error {
+	err := c.runJSON(ctx, step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}, func(a *jsonstream.Reader) error {
+		err := a.Object("the state", func(key string) error {
 			switch key {
 			case "serial":
 				return a.Decode(&serial)
 			case "outputs", "resources":
-				return a.skip(key, func(string) { hasContent = true })
+				return a.Skip(key, func(string) { hasContent = true })
 			}
-			return a.skip(key, nil)
+			return a.Skip(key, nil)
 		})
 		if errors.Is(err, io.EOF) { // without a state the tool prints nothing
 			return nil
@@ -118,8 +120,8 @@ func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 }
 
 // checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
-func (s *session) checkMoved(ctx context.Context, p *plan) error {
-	if p.found || p.changes.Create == 0 || s.unit.MovedFrom == nil {
+func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
+	if p.Found || p.Changes.Create == 0 || s.unit.MovedFrom == nil {
 		return nil
 	}
 	from := s.unit.MovedFrom(ctx)

@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -112,8 +113,8 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
 	known := s.observer.plannedOutputs(ctx, p)
-	return driver.Plan{Changes: p.changes, Text: p.text, Warnings: s.warned, Outputs: known,
-		State: p.plannedState(s.state, s.spec), Inexact: cmp.Or(p.inexactness(), s.substitutesInexactness())}, s.planner.review(ctx, p)
+	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known,
+		State: plannedStateOf(p, s.state, s.spec), Inexact: cmp.Or(p.Inexactness(), s.substitutesInexactness())}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.
@@ -132,12 +133,12 @@ func (s *session) planTeardown(ctx context.Context) (driver.Plan, error) {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		s.warned.add("The teardown will be refused: " + err.Error())
 	}
-	return driver.Plan{Changes: p.changes, Text: p.actions(), Warnings: s.warned}, s.planner.review(ctx, p)
+	return driver.Plan{Changes: p.Changes, Text: p.Actions(), Warnings: s.warned}, s.planner.review(ctx, p)
 }
 
 // checkPlan refuses a plan that contradicts the Unit or the operator's request.
-func (s *session) checkPlan(ctx context.Context, p *plan) error {
-	return errors.Join(s.observer.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p), p.checkCiphertext())
+func (s *session) checkPlan(ctx context.Context, p *plans.Plan) error {
+	return errors.Join(s.observer.checkObservable(p), s.checkMoved(ctx, p), s.checkReplaced(p), p.CheckCiphertext())
 }
 
 // Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
@@ -176,8 +177,8 @@ func (s *session) reconcile(ctx context.Context) (deployment, error) {
 	checks := &checker{options: s.cli.options, log: s.cli.note}
 	recorded := result{Applied: appliedSource{s.spec.Source.Revision, resource.AppliedPath(s.unit.Spec)}, Outputs: outputs.values(s.spec.Terraform.Observe)}
 	return deployment{
-		result: driver.Result{Result: document.From(recorded), State: p.stateAfter(s.unit.PreviousState), Deferred: p.deferred(s.unit.Clean),
-			Changes: p.changes, Text: p.actions(), Warnings: s.warned},
+		result: driver.Result{Result: document.From(recorded), State: stateAfter(p, s.unit.PreviousState), Deferred: deferred(p, s.unit.Clean),
+			Changes: p.Changes, Text: p.Actions(), Warnings: s.warned},
 		check: func() error { return checks.runChecks(ctx, s.spec.Terraform.Checks, outputs) },
 	}, nil
 }
@@ -192,11 +193,11 @@ func (s *session) verify(ctx context.Context) (driver.Drift, error) {
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	if p.drifted() {
-		return driver.Drift{Drifted: true, Changes: p.changes, Text: p.text, Warnings: s.warned}, nil
+	if p.Drifted() {
+		return driver.Drift{Drifted: true, Changes: p.Changes, Text: p.Text, Warnings: s.warned}, nil
 	}
 	var drift driver.Drift
-	if len(s.spec.Terraform.Observe) > 0 && !p.changes.Any() { // an apply outside gitopsctr may have changed the outputs
+	if len(s.spec.Terraform.Observe) > 0 && !p.Changes.Any() { // an apply outside gitopsctr may have changed the outputs
 		outputs, err := s.observer.currentOutputs(ctx, p)
 		if err != nil {
 			return driver.Drift{Warnings: s.warned}, err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -62,7 +63,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 				c.extra.other = call.Args
 			}
 			if op.command[0] == "apply" && rendered.HasPlanSettings() {
-				s.planDeployment = func(ctx context.Context) (*plan, error) { return s.planThroughTerragrunt(ctx, unit, call) }
+				s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planThroughTerragrunt(ctx, unit, call) }
 			}
 			if err := work(); err != nil {
 				return err
@@ -83,7 +84,7 @@ func (s *session) initAt(ctx context.Context, call relay.Call) error {
 
 // planThroughTerragrunt creates the plan of a deployment inside terragrunt plan, so that the arguments and hooks of that command
 // apply. The outer terragrunt apply, whose call is given, waits meanwhile.
-func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plan, err error) {
+func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plans.Plan, err error) {
 	c := s.cli
 	applyEnv, applyLockTimeout := c.env, c.extra.lockTimeout
 	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},

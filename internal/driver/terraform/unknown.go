@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -23,7 +24,7 @@ const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "l
 
 // previewUnknown plans with the inputs that the Unit will have after its producers' applies, so that the plan shows every
 // resource that they can change. If the tool cannot plan with them, it plans with last or fallback values.
-func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable) (*plan, error) {
+func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable) (*plans.Plan, error) {
 	secrets := pl.unknownSecrets()
 	in := config.PlannedInputs{Variables: slices.Concat(pl.unknownVariables(), secrets, fromTerragrunt),
 		EmptyState:  filepath.Join(pl.unit.TempDir, "empty.tfstate"),
@@ -43,7 +44,7 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 }
 
 // previewInputs returns the most exact plan that the tool can make, or the error of the first attempt.
-func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plan, error) {
+func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plans.Plan, error) {
 	configured := in
 	configured.KeepProviderSources = true
 	counted := configured
@@ -74,7 +75,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 		}
 		p, err := pl.previewRewritten(ctx, module)
 		if err == nil {
-			p.inexact = cmp.Or(attempt.inexact, module.Inexact)
+			p.Inexact = cmp.Or(attempt.inexact, module.Inexact)
 			return p, nil
 		}
 		failure, failed = cmp.Or(failure, err), module
@@ -147,7 +148,7 @@ func (c *cli) childModules() (dirs []string) {
 }
 
 // previewRewritten plans with rewritten files in the private checkout, and restores the original ones.
-func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten) (_ *plan, err error) {
+func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten) (_ *plans.Plan, err error) {
 	var undo []func() error
 	defer func() {
 		for _, restore := range undo {
@@ -172,12 +173,4 @@ func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten
 		}
 	}
 	return pl.preview(ctx, planMode{})
-}
-
-// inexactness returns the reason why the apply may do more than a preview shows, or "".
-func (p *plan) inexactness() string {
-	if p.origin == fromText && !p.settled {
-		return "its remote run has no saved plan to compare"
-	}
-	return p.inexact
 }

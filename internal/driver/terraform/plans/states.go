@@ -1,4 +1,4 @@
-package terraform
+package plans
 
 import (
 	"archive/zip"
@@ -12,54 +12,52 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// planStates are the two state snapshots inside a saved plan. For an empty plan they answer every question without
+// States are the two state snapshots inside a saved plan. For an empty plan they answer every question without
 // starting the providers again, which show and apply would do.
-type planStates struct{ stored, refreshed snapshot }
-
-// A snapshot is a state file of format version 4.
-type snapshot struct{ root *document.Node }
+type States struct{ stored, refreshed *document.Node }
 
 // maxSnapshot limits the snapshots that are decoded in memory, in bytes.
 const maxSnapshot = 16 << 20
 
-// readPlanStates returns nil if the plan is encrypted, remote, very large or of an unknown layout. The layout is not a public
+// ReadStates returns nil if the plan is encrypted, remote, very large or of an unknown layout. The layout is not a public
 // interface of the tools, so callers then fall back to show and apply.
-func readPlanStates(file string) *planStates {
+func ReadStates(file string) *States {
 	archive, err := zip.OpenReader(file)
 	if err != nil {
 		return nil
 	}
 	defer func() { _ = archive.Close() }()
-	states := &planStates{stored: readSnapshot(archive, "tfstate-prev"), refreshed: readSnapshot(archive, "tfstate")}
-	if states.stored.root == nil || states.refreshed.root == nil {
+	states := &States{stored: readSnapshot(archive, "tfstate-prev"), refreshed: readSnapshot(archive, "tfstate")}
+	if states.stored == nil || states.refreshed == nil {
 		return nil
 	}
 	return states
 }
 
-func readSnapshot(archive fs.FS, name string) snapshot {
+// readSnapshot returns a state file of format version 4, or nil.
+func readSnapshot(archive fs.FS, name string) *document.Node {
 	f, err := archive.Open(name)
 	if err != nil {
-		return snapshot{}
+		return nil
 	}
 	defer func() { _ = f.Close() }()
 	data, err := io.ReadAll(io.LimitReader(f, maxSnapshot))
 	if err != nil {
-		return snapshot{}
+		return nil
 	}
 	root, err := document.DecodeLenient("state.json", data)
 	if err != nil || !root.Has("outputs") || !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
-		return snapshot{}
+		return nil
 	}
-	return snapshot{root}
+	return root
 }
 
-// unchanged reports whether a state exists and the refresh found nothing worth storing in it. Dependencies and lifecycle
+// Unchanged reports whether a state exists and the refresh found nothing worth storing in it. Dependencies and lifecycle
 // flags count, because a later destroy relies on them. Results of data sources do not: every plan reads them again.
-func (s *planStates) unchanged() bool {
-	before, after := s.stored.root, s.refreshed.root
+func (s *States) Unchanged() bool {
+	before, after := s.stored, s.refreshed
 	return after.Get("lineage").Str() != "" && equivalent(before.Get("outputs"), after.Get("outputs")) &&
-		slices.EqualFunc(itemsOf(before, "resources"), itemsOf(after, "resources"), func(a, b *document.Node) bool {
+		slices.EqualFunc(before.Get("resources").Items(), after.Get("resources").Items(), func(a, b *document.Node) bool {
 			if a.Get("mode").Str() == "data" {
 				a, b = a.Without("instances"), b.Without("instances")
 			}
@@ -90,14 +88,6 @@ func isEmpty(n *document.Node) bool {
 	return n.IsNull() || n.Kind == document.List && len(n.Items()) == 0 || n.Kind == document.Map && len(n.Fields()) == 0
 }
 
-// itemsOf returns the items of a list field, which may be absent.
-func itemsOf(n *document.Node, field string) []*document.Node {
-	if !n.Has(field) {
-		return nil
-	}
-	return n.Get(field).Items()
-}
-
 func sortedItems(list *document.Node) []string {
 	var items []string
 	for _, item := range list.Items() {
@@ -107,31 +97,32 @@ func sortedItems(list *document.Node) []string {
 	return items
 }
 
-func (s snapshot) hasOutputs(names []string) bool {
-	return !slices.ContainsFunc(names, func(name string) bool { return s.root.Path("outputs", name, "value").IsNull() })
+// HasOutputs reports whether the refreshed state has values for all these outputs.
+func (s *States) HasOutputs(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return s.refreshed.Path("outputs", name, "value").IsNull() })
 }
 
-// emptyPlan returns the plan that leaves this state as it is.
-func (s snapshot) emptyPlan() *plan {
-	p := newPlan()
-	p.origin, p.version = fromState, s.root.Get("terraform_version").Str()
-	for _, output := range s.root.Get("outputs").Fields() {
+// EmptyPlan returns the plan that leaves the refreshed state as it is.
+func (s *States) EmptyPlan() *Plan {
+	p := New()
+	p.Origin, p.Version = FromState, s.refreshed.Get("terraform_version").Str()
+	for _, output := range s.refreshed.Get("outputs").Fields() {
 		sensitive := output.Value.Has("sensitive") // omitted when false
-		p.declared[output.Key], p.values[output.Key] = sensitive, output.Value.Get("value")
+		p.Declared[output.Key], p.Values[output.Key] = sensitive, output.Value.Get("value")
 		p.outputs[output.Key] = &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionNoop}}
 		if sensitive {
-			p.secrets.addNode(p.values[output.Key])
+			p.Secrets.AddNode(p.Values[output.Key])
 		}
 	}
-	for _, r := range itemsOf(s.root, "resources") {
-		p.found = p.found || r.Get("mode").Str() == "managed"
-		for _, instance := range itemsOf(r, "instances") {
-			for _, path := range itemsOf(instance, "sensitive_attributes") {
-				p.secrets.addNode(attributeAt(instance.Get("attributes"), path))
+	for _, r := range s.refreshed.Get("resources").Items() {
+		p.Found = p.Found || r.Get("mode").Str() == "managed"
+		for _, instance := range r.Get("instances").Items() {
+			for _, path := range instance.Get("sensitive_attributes").Items() {
+				p.Secrets.AddNode(attributeAt(instance.Get("attributes"), path))
 			}
 		}
 	}
-	p.remains = p.found
+	p.Remains = p.Found
 	return p
 }
 

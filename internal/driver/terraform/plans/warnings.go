@@ -1,4 +1,4 @@
-package terraform
+package plans
 
 import "strings"
 
@@ -7,18 +7,6 @@ const (
 	maxWarnings    = 50
 	maxWarningSize = 4 << 10
 )
-
-// warnings are those of one session, from the tool and from the driver.
-type warnings []string
-
-// add ignores empty strings.
-func (w *warnings) add(texts ...string) {
-	for _, text := range texts {
-		if text != "" {
-			*w = append(*w, text)
-		}
-	}
-}
 
 // A warningReader extracts the warnings from the tool's output, as "summary: explanation".
 type warningReader struct {
@@ -64,8 +52,8 @@ func (w *warningReader) end() {
 	w.found = append(w.found, text)
 }
 
-// list returns the warnings.
-func (w *warningReader) list() []string {
-	w.end()
-	return w.found
+// Warnings returns the tool's warnings.
+func (o *Output) Warnings() []string {
+	o.warnings.end()
+	return o.warnings.found
 }

@@ -1,90 +1,58 @@
-package terraform
+package plans
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	tfjson "github.com/hashicorp/terraform-json"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
-// readPlan decodes the saved plan's JSON, and copies it to w.
-func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plan, error) {
-	p := newPlan()
-	p.detailed = pl.unit.Reviewer != nil
-	show := pl.cli.jsonStep("show", pl.planFile)
-	show.stdout = w
-	err := pl.cli.runJSON(ctx, show, func(a *jsonReader) error { return p.read(a, pl.options.Mask) })
-	pl.options.Mask.Add(p.secrets.values...)
-	if err != nil {
-		var failed *driver.Error
-		if errors.As(err, &failed) {
-			return nil, err
-		}
-		e := &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the structured plan cannot be read: " + err.Error(), Err: err}
-		var large *tooLargeError
-		if errors.As(err, &large) {
-			e.Fix = "keep values of this size out of Terraform, in a file or an object store; nothing was applied"
-		}
-		return nil, e
-	}
-	return p, nil
-}
-
-func newPlan() *plan {
-	return &plan{
-		listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, values: map[string]*document.Node{},
-		declared: map[string]bool{}, variables: map[string]secrets{}, outputChanges: map[string]*document.Node{},
-		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
-	}
-}
-
-// read decodes the plan field by field.
-func (p *plan) read(a *jsonReader, mask *driver.Masker) error {
-	return a.object("the plan", func(key string) error {
+// Read decodes the plan field by field.
+func (p *Plan) Read(a *jsonstream.Reader, mask *driver.Masker) error {
+	return a.Object("the plan", func(key string) error {
 		switch key {
 		case "terraform_version": // OpenTofu has kept the name
-			return a.Decode(&p.version)
+			return a.Decode(&p.Version)
 		case "variables":
-			return a.object(key, func(name string) error {
-				var values secrets
-				err := a.skip("variables."+name, values.add)
+			return a.Object(key, func(name string) error {
+				var values Secrets
+				err := a.Skip("variables."+name, values.Add)
 				p.variables[name] = values
 				return err
 			})
 		case "resource_changes":
-			return a.array(key, func() error {
-				a.allow("the change of a resource")
+			return a.Array(key, func() error {
+				a.Allow("the change of a resource")
 				return p.readChange(a, mask)
 			})
 		case "action_invocations":
-			return a.array(key, func() error { return p.readAction(a) })
+			return a.Array(key, func() error { return p.readAction(a) })
 		case "resource_drift":
-			return a.array(key, func() error { return p.readDrift(a) })
+			return a.Array(key, func() error { return p.readDrift(a) })
 		case "planned_values":
 			return p.readOutputTypes(a)
 		case "output_changes":
-			return a.object(key, func(name string) error { return p.readOutput(a, name, mask) })
+			return a.Object(key, func(name string) error { return p.readOutput(a, name, mask) })
 		case "configuration":
-			return a.object(key, func(key string) error {
+			return a.Object(key, func(key string) error {
 				if key != "root_module" {
-					return a.skip(key, nil)
+					return a.Skip(key, nil)
 				}
-				return p.readModule(a, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.declared[name] = sensitive })
+				return p.readModule(a, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.Declared[name] = sensitive })
 			})
 		}
-		return a.skip(key, nil)
+		return a.Skip(key, nil)
 	})
 }
 
 // readChange reads one planned change. Its errors are not wrapped, because they may quote a value.
-func (p *plan) readChange(a *jsonReader, mask *driver.Masker) error {
+func (p *Plan) readChange(a *jsonstream.Reader, mask *driver.Masker) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -94,25 +62,25 @@ func (p *plan) readChange(a *jsonReader, mask *driver.Masker) error {
 		return errors.New("resource_changes has an invalid entry")
 	}
 	p.add(&r)
-	if r.Change == nil || !p.detailed && (r.Change.Actions.NoOp() || r.Change.Before == nil) {
+	if r.Change == nil || !p.Detailed && (r.Change.Actions.NoOp() || r.Change.Before == nil) {
 		return nil
 	}
 	doc, err := document.DecodeLenient("plan.json", raw)
 	if !r.Change.Actions.NoOp() {
 		maskRotated(mask, doc.Path("change", "before"), doc.Path("change", "after"))
 	}
-	if !p.detailed {
+	if !p.Detailed {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("the change of %s is too large or too deeply nested to review", r.Address)
 	}
-	p.resources = append(p.resources, resourcesOf(&r, doc)...)
+	p.Resources = append(p.Resources, resourcesOf(&r, doc)...)
 	return nil
 }
 
 // readAction reads one invocation of an action block.
-func (p *plan) readAction(a *jsonReader) error {
+func (p *Plan) readAction(a *jsonstream.Reader) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -125,13 +93,13 @@ func (p *plan) readAction(a *jsonReader) error {
 	if err != nil || json.Unmarshal(raw, &config) != nil {
 		return errors.New("action_invocations has an invalid entry") // not wrapped: it may quote a value
 	}
-	p.secrets.addSensitive(config.Values, config.Sensitive)
-	p.resources = append(p.resources, invocationOf(doc))
+	p.Secrets.addSensitive(config.Values, config.Sensitive)
+	p.Resources = append(p.Resources, invocationOf(doc))
 	return nil
 }
 
 // readDrift reads one change that the refresh detected.
-func (p *plan) readDrift(a *jsonReader) error {
+func (p *Plan) readDrift(a *jsonstream.Reader) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -140,9 +108,9 @@ func (p *plan) readDrift(a *jsonReader) error {
 	if err := json.Unmarshal(raw, &r); err != nil || r.Change == nil {
 		return errors.New("resource_drift has an invalid entry") // not wrapped: it may quote a value
 	}
-	p.found = true
-	p.secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
-	p.secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	p.Found = true
+	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
+	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
 	doc, err := document.DecodeLenient("plan.json", raw)
 	if action := actionOf(r.Change); action != "" && (err != nil || !equivalent(doc.Path("change", "before"), doc.Path("change", "after"))) {
 		p.addExternal(r.Address, action)
@@ -150,7 +118,7 @@ func (p *plan) readDrift(a *jsonReader) error {
 	return nil
 }
 
-func (p *plan) readOutput(a *jsonReader, name string, mask *driver.Masker) error {
+func (p *Plan) readOutput(a *jsonstream.Reader, name string, mask *driver.Masker) error {
 	var raw json.RawMessage
 	if err := a.Decode(&raw); err != nil {
 		return err
@@ -160,8 +128,8 @@ func (p *plan) readOutput(a *jsonReader, name string, mask *driver.Masker) error
 		return fmt.Errorf("the change of the output %q has an unexpected type", name)
 	}
 	if anyTrue(change.AfterSensitive) || anyTrue(change.BeforeSensitive) {
-		p.secrets.addValue(change.After)
-		p.secrets.addValue(change.Before)
+		p.Secrets.addValue(change.After)
+		p.Secrets.addValue(change.Before)
 	}
 	if !change.Actions.NoOp() {
 		p.addOutput(name)
@@ -170,11 +138,11 @@ func (p *plan) readOutput(a *jsonReader, name string, mask *driver.Masker) error
 	if err != nil {
 		return fmt.Errorf("the change of the output %q is not a JSON object", name) // not wrapped, it may repeat a value
 	}
-	p.previous[name], p.values[name] = doc.Get("before"), doc.Get("after")
-	maskRotated(mask, p.previous[name], p.values[name])
+	p.previous[name], p.Values[name] = doc.Get("before"), doc.Get("after")
+	maskRotated(mask, p.previous[name], p.Values[name])
 	change.Before, change.After = nil, nil
 	p.outputs[name] = change
-	if p.detailed {
+	if p.Detailed {
 		p.outputChanges[name] = doc
 	}
 	return nil
@@ -182,47 +150,47 @@ func (p *plan) readOutput(a *jsonReader, name string, mask *driver.Masker) error
 
 // readModule reads a module's configuration and collects the values of its sensitive variables from given. It calls output for
 // each declared output.
-func (p *plan) readModule(a *jsonReader, label string, given map[string]secrets, output func(name string, sensitive bool)) error {
-	sensitive := func(a *jsonReader, label string) (bool, error) {
+func (p *Plan) readModule(a *jsonstream.Reader, label string, given map[string]Secrets, output func(name string, sensitive bool)) error {
+	sensitive := func(a *jsonstream.Reader, label string) (bool, error) {
 		found := false
-		err := a.object(label, func(key string) error {
+		err := a.Object(label, func(key string) error {
 			if key == "sensitive" {
 				return a.Decode(&found)
 			}
-			return a.skip(label, nil)
+			return a.Skip(label, nil)
 		})
 		return found, err
 	}
-	return a.object(label, func(key string) error {
+	return a.Object(label, func(key string) error {
 		switch key {
 		case "outputs":
-			return a.object(key, func(name string) error {
+			return a.Object(key, func(name string) error {
 				hidden, err := sensitive(a, "outputs."+name)
 				output(name, hidden)
 				return err
 			})
 		case "variables":
-			return a.object(key, func(name string) error {
+			return a.Object(key, func(name string) error {
 				hidden, err := sensitive(a, "variables."+name)
 				if hidden {
-					p.secrets.values = append(p.secrets.values, given[name].values...)
+					p.Secrets.Values = append(p.Secrets.Values, given[name].Values...)
 				}
 				return err
 			})
 		case "module_calls":
-			return a.object(key, func(name string) error { return p.readCall(a, "module "+name, given) })
+			return a.Object(key, func(name string) error { return p.readCall(a, "module "+name, given) })
 		}
-		return a.skip(key, nil)
+		return a.Skip(key, nil)
 	})
 }
 
 // readCall reads a module call. Its arguments precede its declarations.
-func (p *plan) readCall(a *jsonReader, label string, from map[string]secrets) error {
-	given := map[string]secrets{}
-	return a.object(label, func(key string) error {
+func (p *Plan) readCall(a *jsonstream.Reader, label string, from map[string]Secrets) error {
+	given := map[string]Secrets{}
+	return a.Object(label, func(key string) error {
 		switch key {
 		case "expressions":
-			return a.object(key, func(variable string) error {
+			return a.Object(key, func(variable string) error {
 				values, err := readExpression(a, from)
 				given[variable] = values
 				return err
@@ -230,13 +198,13 @@ func (p *plan) readCall(a *jsonReader, label string, from map[string]secrets) er
 		case "module":
 			return p.readModule(a, label, given, func(string, bool) {})
 		}
-		return a.skip(key, nil)
+		return a.Skip(key, nil)
 	})
 }
 
 // readExpression returns the strings in a constant and in the variables that an expression reads.
-func readExpression(a *jsonReader, from map[string]secrets) (secrets, error) {
-	var values secrets
+func readExpression(a *jsonstream.Reader, from map[string]Secrets) (Secrets, error) {
+	var values Secrets
 	var raw any
 	if err := a.Decode(&raw); err != nil {
 		return values, err
@@ -251,8 +219,28 @@ func readExpression(a *jsonReader, from map[string]secrets) (secrets, error) {
 			name = name[:end]
 		}
 		if isVariable {
-			values.values = append(values.values, from[name].values...)
+			values.Values = append(values.Values, from[name].Values...)
 		}
 	}
 	return values, nil
+}
+
+// readOutputTypes reads the types in planned_values.
+func (p *Plan) readOutputTypes(a *jsonstream.Reader) error {
+	return a.Object("planned_values", func(key string) error {
+		if key != "outputs" {
+			return a.Skip(key, nil)
+		}
+		return a.Object(key, func(name string) error {
+			return a.Object("outputs."+name, func(key string) error {
+				if key != "type" {
+					return a.Skip("outputs."+name, nil)
+				}
+				raw := p.types[name]
+				err := a.Decode(&raw)
+				p.types[name] = raw
+				return err
+			})
+		})
+	})
 }

@@ -1,4 +1,4 @@
-package terraform
+package plans
 
 import (
 	"slices"
@@ -10,16 +10,16 @@ import (
 )
 
 // add counts and lists a resource change.
-func (p *plan) add(r *tfjson.ResourceChange) {
+func (p *Plan) add(r *tfjson.ResourceChange) {
 	if r.Change == nil {
 		return
 	}
-	p.secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
-	p.secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
-	p.found = p.found || r.Mode != tfjson.DataResourceMode && (r.Change.Before != nil || r.Change.Importing != nil)
-	p.remains = p.remains || r.Mode != tfjson.DataResourceMode && r.Change.After != nil
+	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
+	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	p.Found = p.Found || r.Mode != tfjson.DataResourceMode && (r.Change.Before != nil || r.Change.Importing != nil)
+	p.Remains = p.Remains || r.Mode != tfjson.DataResourceMode && r.Change.After != nil
 	action := actionOf(r.Change)
-	c := &p.changes
+	c := &p.Changes
 	switch action {
 	case "create":
 		c.Create++
@@ -45,14 +45,14 @@ func (p *plan) add(r *tfjson.ResourceChange) {
 			action = "import"
 		}
 	}
-	if action == "" || len(p.listed[action]) == maxListed {
+	if action == "" || len(p.Listed[action]) == maxListed {
 		return
 	}
 	address := r.Address
 	if r.DeposedKey != "" {
 		address += " (deposed " + r.DeposedKey + ")"
 	}
-	p.listed[action] = append(p.listed[action], driver.ResourceChange{Address: address, Action: action, ForcedBy: forcedBy(r.Change)})
+	p.Listed[action] = append(p.Listed[action], driver.ResourceChange{Address: address, Action: action, ForcedBy: forcedBy(r.Change)})
 }
 
 // forcedBy names the top-level attributes that force a replacement. Deeper steps of a path may be keys of a sensitive map.
@@ -69,17 +69,17 @@ func forcedBy(c *tfjson.Change) string {
 	return strings.Join(slices.Compact(names), ", ")
 }
 
-func (p *plan) addOutput(name string) {
-	p.changes.Outputs++
-	if len(p.changes.OutputNames) < maxListed {
-		p.changes.OutputNames = append(p.changes.OutputNames, name)
+func (p *Plan) addOutput(name string) {
+	p.Changes.Outputs++
+	if len(p.Changes.OutputNames) < maxListed {
+		p.Changes.OutputNames = append(p.Changes.OutputNames, name)
 	}
 }
 
 // addExternal lists a resource that was changed outside Git.
-func (p *plan) addExternal(address, action string) {
-	if len(p.changes.External) < maxListed {
-		p.changes.External = append(p.changes.External, driver.ResourceChange{Address: address, Action: action})
+func (p *Plan) addExternal(address, action string) {
+	if len(p.Changes.External) < maxListed {
+		p.Changes.External = append(p.Changes.External, driver.ResourceChange{Address: address, Action: action})
 	}
 }
 
@@ -100,9 +100,9 @@ func actionOf(c *tfjson.Change) string {
 	return ""
 }
 
-// drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
-func (p *plan) drifted() bool {
-	if p.changes.Resourceful() || p.origin == fromText && p.changes.Any() {
+// Drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
+func (p *Plan) Drifted() bool {
+	if p.Changes.Resourceful() || p.Origin == FromText && p.Changes.Any() {
 		return true
 	}
 	for _, o := range p.outputs {
@@ -113,16 +113,16 @@ func (p *plan) drifted() bool {
 	return false
 }
 
-// sensitive reports whether the tool treats an output as sensitive, by the configuration or by its planned value.
-func (p *plan) sensitive(output string) bool {
+// Sensitive reports whether the tool treats an output as sensitive, by the configuration or by its planned value.
+func (p *Plan) Sensitive(output string) bool {
 	o := p.outputs[output]
-	return p.declared[output] || o != nil && anyTrue(o.AfterSensitive)
+	return p.Declared[output] || o != nil && anyTrue(o.AfterSensitive)
 }
 
-// null reports whether an output is known to be null after the apply, which leaves no value of it in the state.
-func (p *plan) null(output string) bool {
+// Null reports whether an output is known to be null after the apply, which leaves no value of it in the state.
+func (p *Plan) Null(output string) bool {
 	o := p.outputs[output]
-	return o != nil && !anyTrue(o.AfterUnknown) && p.values[output].IsNull()
+	return o != nil && !anyTrue(o.AfterUnknown) && p.Values[output].IsNull()
 }
 
 // anyTrue reports whether a mask of the structured plan (true, or nested lists and objects of it) marks anything.

@@ -1,4 +1,4 @@
-package terraform
+package plans
 
 import (
 	"io"
@@ -21,79 +21,82 @@ var (
 	colorCode      = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 )
 
-// A planSection copies the plan itself out of the tool's output, without refresh progress and warnings. It takes whole lines.
-type planSection struct {
-	to     io.Writer
+// IsHeading reports whether a line of the tool's output starts a part of the plan.
+func IsHeading(line []byte) bool { return planHeading.Match(line) }
+
+// A Section copies the plan itself out of the tool's output, without refresh progress and warnings. It takes whole lines.
+type Section struct {
+	To     io.Writer
 	inside bool
-	err    error
+	Err    error
 }
 
-func (s *planSection) Write(line []byte) (int, error) {
+func (s *Section) Write(line []byte) (int, error) {
 	plain := colorCode.ReplaceAll(line, nil)
 	s.inside = s.inside && !planFooter.Match(plain) || planHeading.Match(plain)
-	if s.inside && s.err == nil {
-		_, s.err = s.to.Write(plain)
+	if s.inside && s.Err == nil {
+		_, s.Err = s.To.Write(plain)
 	}
 	return len(line), nil
 }
 
-// actions returns the part of the plan text that lists the changes, or "" if there are none.
-func (p *plan) actions() string {
-	if at := actionsHeading.FindStringIndex(p.text); at != nil {
-		return p.text[at[0]:]
+// Actions returns the part of the plan text that lists the changes, or "" if there are none.
+func (p *Plan) Actions() string {
+	if at := actionsHeading.FindStringIndex(p.Text); at != nil {
+		return p.Text[at[0]:]
 	}
 	return ""
 }
 
-// planOutput collects facts from the output of one plan command. It takes whole lines.
-type planOutput struct {
+// An Output collects facts from the output of one plan command. It takes whole lines.
+type Output struct {
 	warnings warningReader
-	exitCode int
+	ExitCode int
 
-	remote      bool // the plan ran on HCP Terraform
-	cannotSave  bool // the backend rejected -out
-	refreshed   bool // the tool began to refresh a resource
-	targeted    bool // the plan covers only some resources
+	Remote      bool // the plan ran on HCP Terraform
+	CannotSave  bool // the backend rejected -out
+	Refreshed   bool // the tool began to refresh a resource
+	Targeted    bool // the plan covers only some resources
 	noChanges   bool // the tool printed "No changes."
-	hasChanges  bool // the tool printed changes
-	showsValues bool // the tool printed a warning or changes made outside
+	HasChanges  bool // the tool printed changes
+	ShowsValues bool // the tool printed a warning or changes made outside
 
-	// parsed holds the changes as printed. It is used for remote runs that have no JSON plan.
-	parsed    *plan
+	// Parsed holds the changes as printed. It is used for remote runs that have no JSON plan.
+	Parsed    *Plan
 	inOutputs bool
 }
 
-// empty requires the exit code and the text to agree, because wrappers turn exit code 2 into 0.
-func (o *planOutput) empty() bool { return o.exitCode == 0 && o.noChanges && !o.hasChanges }
+// Empty requires the exit code and the text to agree, because wrappers turn exit code 2 into 0.
+func (o *Output) Empty() bool { return o.ExitCode == 0 && o.noChanges && !o.HasChanges }
 
-func (o *planOutput) Write(p []byte) (int, error) {
+func (o *Output) Write(p []byte) (int, error) {
 	line := strings.TrimRight(colorCode.ReplaceAllString(string(p), ""), "\r\n")
 	o.warnings.line(line)
 	switch {
 	case strings.HasPrefix(line, "Running plan in "):
-		o.remote = true
+		o.Remote = true
 	case strings.HasPrefix(line, "Error: Saving a generated plan is currently not supported"):
-		o.cannotSave = true
+		o.CannotSave = true
 	case strings.HasPrefix(line, "No changes."):
 		o.noChanges = true
 	case strings.HasPrefix(line, "Warning: "), strings.HasPrefix(line, "Note: Objects have changed"):
-		o.showsValues, o.inOutputs = true, false
-		o.targeted = o.targeted || strings.HasPrefix(line, "Warning: Resource targeting is in effect")
+		o.ShowsValues, o.inOutputs = true, false
+		o.Targeted = o.Targeted || strings.HasPrefix(line, "Warning: Resource targeting is in effect")
 	case planHeading.MatchString(line):
-		o.hasChanges, o.inOutputs = true, line == "Changes to Outputs:"
+		o.HasChanges, o.inOutputs = true, line == "Changes to Outputs:"
 	case strings.Contains(line, ": Refreshing state..."):
-		o.refreshed = true
+		o.Refreshed = true
 	}
-	if o.remote {
+	if o.Remote {
 		o.parse(line)
 	}
 	return len(p), nil
 }
 
-func (o *planOutput) parse(line string) {
-	changes := &o.parsed.changes
+func (o *Output) parse(line string) {
+	changes := &o.Parsed.Changes
 	if m := outputLine.FindStringSubmatch(line); m != nil && o.inOutputs {
-		o.parsed.addOutput(m[1])
+		o.Parsed.addOutput(m[1])
 	} else if m := resourceLine.FindStringSubmatch(line); m != nil {
 		o.parseResource(&tfjson.ResourceChange{Address: m[1], DeposedKey: m[2], Change: &tfjson.Change{}}, m[3])
 	} else if m := totalsLine.FindStringSubmatch(line); m != nil {
@@ -107,14 +110,14 @@ func (o *planOutput) parse(line string) {
 	}
 }
 
-func (o *planOutput) parseResource(r *tfjson.ResourceChange, phrase string) {
+func (o *Output) parseResource(r *tfjson.ResourceChange, phrase string) {
 	switch target, moved := strings.CutPrefix(phrase, "has moved to "); {
 	case moved:
 		r.PreviousAddress, r.Address = r.Address, target
 	case phrase == "has changed":
-		o.parsed.addExternal(r.Address, "update")
+		o.Parsed.addExternal(r.Address, "update")
 	case phrase == "has been deleted":
-		o.parsed.addExternal(r.Address, "destroy")
+		o.Parsed.addExternal(r.Address, "destroy")
 	case phrase == "will be created":
 		r.Change.Actions = tfjson.Actions{tfjson.ActionCreate}
 	case phrase == "will be updated in-place":
@@ -128,5 +131,5 @@ func (o *planOutput) parseResource(r *tfjson.ResourceChange, phrase string) {
 	case strings.HasPrefix(phrase, "will no longer be managed"), strings.HasPrefix(phrase, "will be removed from"):
 		r.Change.Actions = tfjson.Actions{tfjson.ActionForget}
 	}
-	o.parsed.add(r)
+	o.Parsed.add(r)
 }

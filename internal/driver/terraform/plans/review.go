@@ -1,4 +1,4 @@
-package terraform
+package plans
 
 import (
 	"slices"
@@ -65,9 +65,10 @@ func invocationOf(entry *document.Node) changeset.Resource {
 	})}
 }
 
-// outputOf normalizes one entry of output_changes, which is nil for a remote run. Only the values of observed outputs bind: others
+// OutputChange normalizes one entry of output_changes, which is nil for a remote run. Only the values of observed outputs bind: others
 // may differ in every plan, such as the caller's identity, and are compared where a consumer uses them.
-func outputOf(name string, change *document.Node, observed bool) changeset.Resource {
+func (p *Plan) OutputChange(name string, observed bool) changeset.Resource {
+	change := p.outputChanges[name]
 	r := changeset.Resource{Address: changeset.OutputPrefix + name, Action: changeset.Update}
 	if document.Equal(change.Get("actions"), document.NewStrings([]string{"delete"})) {
 		r.After = r.After.With("(action)", changeset.String("remove"))

@@ -1,0 +1,137 @@
+// Package jsonstream reads JSON of any total size field by field, in bounded memory. Its own errors never quote a value.
+package jsonstream
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// MaxValue limits one value, such as a resource change or an output, in bytes.
+const MaxValue = 64 << 20
+
+// A TooLargeError reports a value that exceeds its limit.
+type TooLargeError struct {
+	Label string
+	Limit int64
+}
+
+func (e *TooLargeError) Error() string {
+	return fmt.Sprintf("%s is larger than %d MiB", e.Label, e.Limit>>20)
+}
+
+// A Reader decodes a JSON stream field by field.
+type Reader struct {
+	*json.Decoder
+	budget *budget
+}
+
+// A budget limits the bytes that the decoder reads, and therefore buffers, for one value.
+type budget struct {
+	from io.Reader
+	left int64
+	err  error // returned when the budget is used up
+}
+
+func (b *budget) Read(p []byte) (int, error) {
+	if b.left <= 0 {
+		return 0, b.err
+	}
+	n, err := b.from.Read(p[:min(int64(len(p)), b.left)])
+	b.left -= int64(n)
+	return n, err
+}
+
+// NewReader returns a Reader of a stream.
+func NewReader(from io.Reader) *Reader {
+	b := &budget{from: from, left: MaxValue}
+	return &Reader{Decoder: json.NewDecoder(b), budget: b}
+}
+
+// Allow resets the budget. label names the next value in errors.
+func (a *Reader) Allow(label string) {
+	a.budget.left, a.budget.err = MaxValue, &TooLargeError{label, MaxValue}
+}
+
+// Object reads an object or null. field must consume the value of each key.
+func (a *Reader) Object(label string, field func(key string) error) error {
+	return a.container(label, '{', func() error {
+		token, err := a.Token()
+		if err != nil {
+			return err
+		}
+		key, _ := token.(string)
+		a.Allow(label + "." + key)
+		return field(key)
+	})
+}
+
+// Array reads an array or null. element must consume each element.
+func (a *Reader) Array(label string, element func() error) error {
+	return a.container(label, '[', element)
+}
+
+func (a *Reader) container(label string, open json.Delim, next func() error) error {
+	a.Allow(label)
+	token, err := a.Token()
+	if err != nil || token == nil {
+		return err
+	}
+	if token != open {
+		return fmt.Errorf("%s has an unexpected type", label)
+	}
+	for a.More() {
+		a.Allow(label)
+		if err := next(); err != nil {
+			return err
+		}
+	}
+	_, err = a.Token()
+	return err
+}
+
+// Skip consumes a value of any size in bounded memory, and passes its strings to text, which may be nil.
+func (a *Reader) Skip(label string, text func(string)) error {
+	for depth := 0; ; {
+		a.Allow("a string in " + label)
+		token, err := a.Token()
+		if err != nil {
+			return err
+		}
+		switch t := token.(type) {
+		case json.Delim:
+			if t == '{' || t == '[' {
+				depth++
+			} else {
+				depth--
+			}
+		case string:
+			if text != nil {
+				text(t)
+			}
+		}
+		if depth == 0 {
+			return nil
+		}
+	}
+}
+
+// Value reads a value as a document, with exact numbers. It may have at most limit bytes.
+func (a *Reader) Value(label string, limit int64) (*document.Node, int64, error) {
+	a.Allow(label)
+	var raw json.RawMessage
+	if err := a.Decode(&raw); err != nil {
+		return nil, 0, err
+	}
+	if int64(len(raw)) > limit {
+		return nil, 0, &TooLargeError{label, limit}
+	}
+	wrapped, err := document.DecodeLenient("output.json", append(append([]byte(`{"value":`), raw...), '}'))
+	if err != nil {
+		// Not wrapped: the reader's message may repeat a part of the value.
+		return nil, 0, fmt.Errorf("%s is not a JSON value", label)
+	}
+	return wrapped.Get("value"), int64(len(raw)), nil
+}

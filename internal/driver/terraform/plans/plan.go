@@ -1,0 +1,109 @@
+// Package plans reads Terraform plans from their JSON, from the states inside an empty saved plan, or from the text of a remote run.
+// It collects the sensitive values that it meets, and runs no tool.
+package plans
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	tfjson "github.com/hashicorp/terraform-json"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// Limits for a plan.
+const (
+	// MaxObserved limits the sum of a Unit's observed outputs, in bytes.
+	MaxObserved = 16 << 20
+	// maxListed limits the listed resources per action, and the masked values.
+	maxListed = 10_000
+)
+
+// A Plan is an inspected plan. Only Changes and Text may be shown: the rest holds sensitive values.
+type Plan struct {
+	Changes driver.Changes
+	Text    string
+	Origin  Origin
+	// Saved reports that the session's plan file holds this plan.
+	Saved bool
+	// Destroy reports a plan for a teardown.
+	Destroy bool
+	// Partial names the reason why the plan does not cover the whole configuration, or is "".
+	Partial string
+	// Settled reports that an apply would change neither the infrastructure nor the state.
+	Settled bool
+	// Found reports that resources exist already, in the state or as imports, and Remains that some exist after the apply.
+	Found, Remains bool
+
+	// Resources and outputChanges hold every change with its values, if Detailed is set.
+	Resources     []changeset.Resource
+	outputChanges map[string]*document.Node
+	Detailed      bool
+	// Listed holds the changed resources by action.
+	Listed map[string][]driver.ResourceChange
+	// outputs holds the output changes without their values, and Values the planned values with exact numbers.
+	outputs map[string]*tfjson.Change
+	Values  map[string]*document.Node
+	// previous holds the outputs' stored values, and types their planned types.
+	previous map[string]*document.Node
+	types    map[string]json.RawMessage
+	// Inexact says why a preview used last values, or is "".
+	Inexact string
+	// Declared maps the root module's outputs to whether they are sensitive.
+	Declared map[string]bool
+	Secrets  Secrets
+	// variables holds the values of the root module's variables until it is known which are sensitive.
+	variables map[string]Secrets
+	// Version is the tool's version.
+	Version string
+}
+
+// An Origin says where the details of a plan were read.
+type Origin int
+
+// The origins of a plan.
+const (
+	FromJSON  Origin = iota // show -json
+	FromState               // the state inside an empty saved plan
+	FromText                // the output of a remote run
+)
+
+// New returns an empty plan.
+func New() *Plan {
+	return &Plan{
+		Listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, Values: map[string]*document.Node{},
+		Declared: map[string]bool{}, variables: map[string]Secrets{}, outputChanges: map[string]*document.Node{},
+		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
+	}
+}
+
+// Operation returns the command that the plan stands for.
+func (p *Plan) Operation() string {
+	if p.Destroy {
+		return "destroy"
+	}
+	return "apply"
+}
+
+// Inexactness returns the reason why the apply may do more than a preview shows, or "".
+func (p *Plan) Inexactness() string {
+	if p.Origin == FromText && !p.Settled {
+		return "its remote run has no saved plan to compare"
+	}
+	return p.Inexact
+}
+
+// CheckCiphertext refuses a plan in which a variable got an encrypted value by another way, such as -var-file in TF_CLI_ARGS.
+func (p *Plan) CheckCiphertext() error {
+	for _, name := range slices.Sorted(maps.Keys(p.variables)) {
+		if slices.ContainsFunc(p.variables[name].Values, func(value string) bool { return driver.HasBareCiphertext([]byte(value)) }) {
+			return &driver.Error{Op: "check the plan", Detail: fmt.Sprintf("the variable %q has SOPS ciphertext as its value", name),
+				Fix: "list the encrypted file in terraform.varFiles, or read the value with fromSops; nothing was applied"}
+		}
+	}
+	return nil
+}

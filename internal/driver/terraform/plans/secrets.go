@@ -1,0 +1,89 @@
+package plans
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+)
+
+// Secrets collects strings to mask. Numbers and booleans are too common to be masked.
+type Secrets struct{ Values []string }
+
+// Add adds a string.
+func (s *Secrets) Add(text string) {
+	if text != "" && len(s.Values) < maxListed {
+		s.Values = append(s.Values, text)
+	}
+}
+
+// addValue adds all strings in a decoded JSON value.
+func (s *Secrets) addValue(value any) { s.addSensitive(value, true) }
+
+// addSensitive adds the strings that a mask of the JSON plan marks.
+func (s *Secrets) addSensitive(value, mask any) {
+	if marked, ok := mask.(bool); mask == nil || ok && !marked {
+		return
+	}
+	switch v := value.(type) {
+	case string:
+		if mask == true {
+			s.Add(v)
+		}
+	case []any:
+		masks, _ := mask.([]any)
+		for i, item := range v {
+			switch {
+			case mask == true:
+				s.addSensitive(item, true)
+			case i < len(masks):
+				s.addSensitive(item, masks[i])
+			}
+		}
+	case map[string]any:
+		masks, _ := mask.(map[string]any)
+		for key, field := range v {
+			if mask == true {
+				s.addSensitive(field, true)
+			} else {
+				s.addSensitive(field, masks[key])
+			}
+		}
+	}
+}
+
+// AddNode adds all strings in a document.
+func (s *Secrets) AddNode(n *document.Node) {
+	if n == nil {
+		return
+	}
+	if n.Kind == document.String {
+		s.Add(n.Text)
+	}
+	for _, item := range n.Items() {
+		s.AddNode(item)
+	}
+	for _, f := range n.Fields() {
+		s.AddNode(f.Value)
+	}
+}
+
+// ReadModule collects the sensitive values of a module in the state, and of its children.
+func (s *Secrets) ReadModule(a *jsonstream.Reader) error {
+	return a.Object("a module", func(key string) error {
+		switch key {
+		case "resources":
+			return a.Array(key, func() error {
+				a.Allow("a resource")
+				var r struct {
+					Values    any `json:"values"`
+					Sensitive any `json:"sensitive_values"`
+				}
+				err := a.Decode(&r)
+				s.addSensitive(r.Values, r.Sensitive)
+				return err
+			})
+		case "child_modules":
+			return a.Array(key, func() error { return s.ReadModule(a) })
+		}
+		return a.Skip(key, nil)
+	})
+}
