@@ -51,11 +51,11 @@ func TestHotfixInsideAStack(t *testing.T) {
 	s.converge(report.RunClean)
 	s.gate()
 	s.stack(".", "unreleased", "hotfix")
-	s.push()
-	out, err := s.engine().Converge(t.Context(), ConvergeRequest{ApplyRequest: s.request("HEAD"), Units: []string{"shop/api"}})
-	if err == nil || !strings.Contains(err.Error(), "also changes shop/db") || out.Publication.Revision != "" {
-		t.Errorf("want a refusal that names shop/db, got %v and %+v", err, out.Publication)
-	}
+	hotfix := func(r *ConvergeRequest) { r.Units = []string{"shop/api"} }
+	s.merge(s.converge(report.RunWaiting, hotfix))
+	s.converge(report.RunClean, func(r *ConvergeRequest) { r.Authored = false })
+	s.wantLive("hotfix", "shop/api")
+	s.wantLive("one", "shop/db")
 }
 
 func TestGatedPlanOfOneUnitOfASharedTemplate(t *testing.T) {
@@ -75,8 +75,8 @@ func TestGatedPlanOfOneUnitOfASharedTemplate(t *testing.T) {
 		if diff := cmp.Diff([]string{"shop/api"}, report.Named(out.Run, report.Planned)); diff != "" {
 			t.Errorf("planned (-want +got):\n%s", diff)
 		}
-		if !strings.Contains(fmt.Sprint(out.Run.Problems), "also changes other/api") {
-			t.Errorf("want a warning that names other/api, got %v", out.Run.Problems)
+		if strings.Contains(fmt.Sprint(out.Run.Problems), "other/api") {
+			t.Errorf("want the other Stack to be left out, got %v", out.Run.Problems)
 		}
 	}
 	s.stack(".", "one", "one")

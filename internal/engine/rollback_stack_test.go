@@ -44,14 +44,17 @@ func TestRollbackOfAnEnvironmentWithAStack(t *testing.T) {
 		t.Errorf("the rollback's parents are %v, want the old head %s", got, bad)
 	}
 
-	if _, err := f.rollback(bad, "app/svc"); err == nil || !strings.Contains(err.Error(), "belongs to the Stack app and cannot be rolled back without app/web") {
-		t.Errorf("rollback of a Stack's Unit: got %v, want a refusal", err)
-	}
 	if _, err := f.rollback(bad, "lone"); err != nil {
 		t.Fatal(err)
 	}
 	if got := []string{f.variable("app/svc"), f.variable("lone")}; !slices.Equal(got, []string{"one", "two"}) {
 		t.Errorf("after the rollback of lone svc and lone have %v, want one and two", got)
+	}
+	if _, err := f.rollback(bad, "app/svc"); err != nil {
+		t.Fatal(err)
+	}
+	if got := f.variable("app/svc"); got != "two" {
+		t.Errorf("after the rollback of one Unit of the Stack svc has %s, want two", got)
 	}
 }
 

@@ -84,12 +84,13 @@ func (b *Builder) renderer() *runner.Renderer {
 	return b.cache.renderer
 }
 
-// changedExternalInputs returns the external inputs of a Unit that differ between a revision and that of this run.
+// changedExternalInputs returns the external inputs of a Unit that differ between a revision and that of its declaration.
 func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declaration, revision string) ([]string, error) {
-	if err := in.Documents.openTree(); err != nil {
+	tree, err := in.sourceOf(ctx, d)
+	if err != nil {
 		return nil, err
 	}
-	return in.Analyzer.ChangedParts(ctx, in.externalInputs(d, in.Documents.tree), in.Documents.tree, revision)
+	return in.Analyzer.ChangedParts(ctx, in.externalInputs(d, tree), tree, revision)
 }
 
 // externalInputs returns the files outside source.path that a Unit depends on.

@@ -119,7 +119,10 @@ type Inputs struct {
 	// Documents then holds at most the consumers of the last promotion.
 	StacksOnly bool
 	stacksOf   string
-	partial    bool // see Restrict
+	// MoveUnits is desired.ProjectionInput.MoveUnits, for replaying the candidate of an earlier release.
+	MoveUnits bool
+	partial   bool // see Restrict
+	selected  map[string]bool
 }
 
 // Predictions stand in for Receipts in a plan.
@@ -139,7 +142,7 @@ type Builder struct {
 type cache struct {
 	last     *desired.Candidate
 	hasher   *source.Hasher
-	usable   map[string]bool // by source revision
+	usable   map[[2]string]bool // by the arguments of revisionUsable
 	renderer *runner.Renderer
 
 	analyses    map[string]driver.Analysis // by Unit; nil until the documents are analyzed
@@ -157,7 +160,7 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 	in := &Inputs{Reader: r, Scope: s, Request: request, Documents: documents, Promoting: promoting}
 	return &Builder{Inputs: in, ownership: ownershipCheck{Inputs: in}, cache: cache{
 		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},
-		hasher: &source.Hasher{}, usable: map[string]bool{},
+		hasher: &source.Hasher{}, usable: map[[2]string]bool{},
 	}}
 }
 
@@ -178,9 +181,6 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	projection, err := b.project(ctx, view)
 	if err != nil {
 		return nil, err
-	}
-	if projection != nil {
-		b.reportTemplates(projection)
 	}
 	if err := view.ReadProducers(ctx, b.Documents.external); err != nil {
 		return nil, err
@@ -223,6 +223,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err != nil {
 		return nil, err
 	}
+	if projection != nil {
+		b.reportTemplates(projection, candidate)
+	}
 	return candidate, nil
 }
 
@@ -241,12 +244,11 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	return b.openRecorded(ctx, recorded.Node())
 }
 
-// revisionUsable reports whether a Unit may stay pinned to revision (docs/spec/b-apply-references.md, section 3.4 step 6).
-func (b *Builder) revisionUsable(ctx context.Context, revision string) (bool, error) {
-	if revision == b.Documents.Revision {
-		return true, nil
-	}
-	if usable, known := b.cache.usable[revision]; known {
+// revisionUsable reports whether a Unit may stay pinned to revision instead of moving to other (docs/spec/b-apply-references.md,
+// section 3.4 step 6).
+func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (bool, error) {
+	key := [2]string{revision, other}
+	if usable, known := b.cache.usable[key]; known {
 		return usable, nil
 	}
 	var usable bool
@@ -255,11 +257,11 @@ func (b *Builder) revisionUsable(ctx context.Context, revision string) (bool, er
 		_, resolveErr := b.Store.SourceSnapshot(ctx, revision)
 		usable = resolveErr == nil
 	} else {
-		usable, err = b.Store.History.IsAncestor(ctx, revision, b.Documents.Revision)
+		usable, err = b.Store.History.IsAncestor(ctx, revision, other)
 	}
 	if err != nil {
 		return false, err
 	}
-	b.cache.usable[revision] = usable
+	b.cache.usable[key] = usable
 	return usable, nil
 }

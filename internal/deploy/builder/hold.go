@@ -54,8 +54,9 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 	in.Frozen = stalled(view)
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
-		if u.Metadata.Owner == nil && !b.Documents.Given[name] && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0 {
-			in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit})
+		undeclared := u.Metadata.Owner == nil && !b.Documents.Given[name] || in.Projection.Retains(name)
+		if undeclared && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0 {
+			in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit, Owner: u.Metadata.Owner})
 			in.Frozen = append(in.Frozen, name)
 		}
 	}

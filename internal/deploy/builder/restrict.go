@@ -15,8 +15,8 @@ func (b *Builder) Expand(ctx context.Context, view *environment.View) error {
 	return err
 }
 
-// Restrict drops all documents but those of the named Units, their Stacks and the templates of those. Input hashes stay those of
-// the full set. Call it before the first Build.
+// Restrict drops all documents but those of the named Units, their Stacks and the templates of those. The other Units of
+// Stacks keep their desired documents. Input hashes stay those of the full set. Call it before the first Build.
 func (b *Builder) Restrict(units []string) {
 	names, stacks, templates := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, name := range units {
@@ -30,5 +30,5 @@ func (b *Builder) Restrict(units []string) {
 	}
 	docs.Templates = slices.DeleteFunc(slices.Clone(docs.Templates), func(t desired.TemplateInput) bool { return !templates[t.Name] })
 	docs.Set(docs.Units)
-	b.partial, b.cache.projection = true, nil
+	b.partial, b.selected, b.cache.projection = true, names, nil
 }

@@ -10,12 +10,12 @@ import (
 )
 
 // reportTemplates logs, once and before confirmation, how many Units each changed template affects.
-func (b *Builder) reportTemplates(projection *desired.Projection) {
+func (b *Builder) reportTemplates(projection *desired.Projection, candidate *desired.Candidate) {
 	if b.templateNotices != nil {
 		return
 	}
 	b.templateNotices = []report.Problem{}
-	for _, c := range projection.TemplateChanges() {
+	for _, c := range projection.TemplateChanges(candidate) {
 		note := templateNote(c)
 		b.Emit(note)
 		notice := note.Problem(report.Notice)

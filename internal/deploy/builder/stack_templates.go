@@ -62,17 +62,7 @@ func (in *Documents) addOwnTemplates(tree *authored.Tree, s *environment.Scope) 
 
 // sourceMoved reports whether a Unit pinned to one commit has different inputs at another, or may not keep its pin.
 func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
-	src := d.Unit.Source()
-	if src == nil || src.Revision != from || from == to {
-		return false, nil
-	}
-	var usable bool
-	var err error
-	if to == b.Documents.Revision {
-		usable, err = b.revisionUsable(ctx, from)
-	} else {
-		usable, err = b.Store.History.IsAncestor(ctx, from, to)
-	}
+	usable, err := b.revisionUsable(ctx, from, to)
 	if err != nil || !usable {
 		return true, err
 	}

@@ -98,13 +98,21 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	if err != nil {
 		return nil, err
 	}
-	projection, err := desired.Project(desired.ProjectionInput{
+	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: in.Templates, Stacks: in.Stacks,
 		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: b.StacksOnly, Only: b.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
 		Within:    func(revision, of string) (bool, error) { return b.Store.History.IsAncestor(ctx, revision, of) },
-	})
+		MoveUnits: b.MoveUnits,
+	}
+	if !b.StacksOnly { // such a build freezes the held Units instead
+		input.Selected = b.selected
+		if view.Hold != nil {
+			input.Held = view.Hold.Units
+		}
+	}
+	projection, err := desired.Project(input)
 	if err != nil {
 		return nil, err
 	}
@@ -184,6 +192,9 @@ func (in *Inputs) projectionKey(view *environment.View) (string, error) {
 		return "", err
 	}
 	all := document.NewMap(document.NewField("promotion", document.NewString(promotion)))
+	if view.Hold != nil { // a rollback may have changed only bindings
+		all.Add(document.NewField("hold", document.NewString(view.Hold.From)))
+	}
 	for name, root := range roots {
 		spec := document.NewMap(document.NewField("identity", root.Spec.Path("structuralProjection", "identity")),
 			document.NewField("contentDigest", root.Spec.Get("contentDigest")),

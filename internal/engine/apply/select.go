@@ -13,9 +13,10 @@ import (
 )
 
 // Select limits the documents to those of the selected Units, so that a hotfix releases nothing else. It applies behind a change
-// gate, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
+// gate, under a hold, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	if len(selection.Units) == 0 || a.StacksOnly || !view.Gated() && !selection.WithoutDependencies {
+	held := view.Hold != nil && !a.Request.LiftHold
+	if len(selection.Units) == 0 || a.StacksOnly || !view.Gated() && !held && !selection.WithoutDependencies {
 		return nil
 	}
 	if err := a.Expand(ctx, view); err != nil {
@@ -36,7 +37,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	return nil
 }
 
-// onlySelected refuses a proposal that edits unselected Units. That happens if they share a Stack or template with a selected one.
+// onlySelected refuses a proposal that edits unselected Units. That happens if a Stack or its template gains or loses one.
 func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *desired.Candidate) error {
 	if a.selected == nil || c == nil || !view.Gated() {
 		return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -246,18 +247,28 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 	if r.approval != nil {
 		return false, nil
 	}
-	return r.applies(ctx, func() *apply.Applier { // converge --unit
-		a := svc.Apply.New(s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, all, p)
-		a.Restrict(r.selection())
-		return a
-	})
+	for _, units := range r.selections() { // converge --unit
+		ok, err := r.applies(ctx, func() *apply.Applier {
+			a := svc.Apply.New(s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, all, p)
+			a.Restrict(units)
+			return a
+		})
+		if err != nil || ok {
+			return ok, err
+		}
+	}
+	return false, nil
 }
 
 // applies reports whether an applier builds the candidate, as apply or as converge. They differ only if Units are being deleted.
+// Releases up to a7ca6196 also moved all Units of a template together.
 func (r *replay) applies(ctx context.Context, newApplier func() *apply.Applier) (bool, error) {
-	for _, finishes := range []bool{false, true} {
+	for _, variant := range []struct{ finishes, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
+		if variant.finishes && len(r.view.State.Deleting()) == 0 || variant.moveUnits && len(r.acquired()) == 0 {
+			continue
+		}
 		a := newApplier()
-		a.FinishesDeletions, a.Proposed = finishes, r.acquired()
+		a.FinishesDeletions, a.MoveUnits, a.Proposed = variant.finishes, variant.moveUnits, r.acquired()
 		candidate, err := a.Candidate(ctx, r.view)
 		if err != nil {
 			if err := r.missed(ctx, "", err); err != nil {
@@ -273,28 +284,36 @@ func (r *replay) applies(ctx context.Context, newApplier func() *apply.Applier) 
 				return false, err
 			}
 		}
-		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok || len(r.view.State.Deleting()) == 0 {
+		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
 			return ok, err
 		}
 	}
 	return false, nil
 }
 
-// selection returns the Units whose document, Stack or transition block the candidate changes.
-func (r *replay) selection() []string {
-	before, units := r.view.State, slices.Clone(r.changed)
-	after, err := r.svc.Environments.LoadDesired(r.scope, r.head)
+// selections returns the Units that a run may have selected: all those of the changed Stacks, and then only those that show a sign
+// of it. The second is a subset, because Restrict edits the documents.
+func (r *replay) selections() [][]string {
+	before, wide, narrow := r.view.State, slices.Clone(r.changed), slices.Clone(r.changed)
+	after, err := r.proposedState()
 	if err != nil {
-		return units
+		return [][]string{wide}
 	}
-	differs := func(path string) bool { return r.head.BlobID(path) != r.view.Desired.BlobID(path) }
+	was, _ := before.Roots.All() // the replay reports unreadable roots
+	is, _ := after.Roots.All()
 	for _, name := range slices.Concat(after.Names(), after.Blocks.Units()) {
-		if before.Blocks[name] != after.Blocks[name] ||
-			slices.ContainsFunc(resource.Representations(resource.StacksPath+"/"+resource.StackOf(name)), differs) {
-			units = append(units, name)
+		old, next := was["Stack "+resource.StackOf(name)], is["Stack "+resource.StackOf(name)]
+		switch {
+		case before.Blocks[name] != after.Blocks[name]:
+			wide, narrow = append(wide, name), append(narrow, name)
+		case old == nil || next == nil || old.Blob == next.Blob:
+		case stack.IsBound(next.Spec, path.Base(name)) && !stack.SameInputs(old.Spec, next.Spec):
+			wide, narrow = append(wide, name), append(narrow, name)
+		default:
+			wide = append(wide, name)
 		}
 	}
-	return units
+	return slices.CompactFunc([][]string{wide, narrow}, slices.Equal)
 }
 
 // changedRoots returns the files of the Stacks and StackTemplates that the candidate changes, where the source has them.

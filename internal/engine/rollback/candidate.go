@@ -19,7 +19,7 @@ type Selection struct {
 	ToDesiredRevision string
 	// Reason is recorded in the commit.
 	Reason string
-	// Units and Stacks limit the rollback; both empty selects everything. Naming all Units of a Stack selects the Stack.
+	// Units and Stacks limit the rollback; both empty selects everything. A Stack stands for all of its Units.
 	Units, Stacks []string
 }
 
@@ -40,13 +40,17 @@ type Candidate struct {
 	current, historic *observed.State
 	// stacks and templates are restored with their Units, sorted. They are empty in a full rollback.
 	stacks, templates []string
-	owned             map[string][]string // the present Units by Stack, see members
+	// rebound are the other Stacks of restored Units, which only get new bindings.
+	rebound []string
+	owned   map[string][]string // the present Units by Stack, see members
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
 	// proof is the observed commit at which the whole target was clean, "" if none of its Units has a driver run.
 	proof string
 	// keepWaiting leaves waiting Units and their blocks unchanged, as releases up to 3f76089 did.
 	keepWaiting bool
+	// wholeStacks adds all Units of a Stack and of its changed template to the selection, as releases up to a7ca6196 did.
+	wholeStacks bool
 }
 
 func (m Builder) begin(view *environment.View, r Selection) *Candidate {
@@ -94,8 +98,19 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 }
 
 // Replay returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
-func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection) (variants [][]gitstate.Edit, err error) {
-	b := m.begin(view, r)
+func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection) ([][]gitstate.Edit, error) {
+	variants, err := m.begin(view, r).replay(ctx, view)
+	if err != nil || len(r.Units) == 0 {
+		return variants, err
+	}
+	earlier := m.begin(view, r)
+	earlier.wholeStacks = true
+	more, _ := earlier.replay(ctx, view) // if it fails, an earlier release has refused the rollback
+	return append(variants, more...), ctx.Err()
+}
+
+func (b *Candidate) replay(ctx context.Context, view *environment.View) (variants [][]gitstate.Edit, err error) {
+	r := b.request
 	for _, name := range r.Units {
 		if view.State.Unit(name) == nil {
 			return nil, fmt.Errorf("the accepted state has no Unit %s", name)

@@ -7,13 +7,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Stack is rolled back as a whole, because its document defines its Units. Commits list those Units, as in the Python implementation.
+// A Stack is selected through its Units, which commits list as in the Python implementation. An environment stores one text and one
+// source commit per template, so a Stack's own document is restored only where that affects no other Unit. Otherwise only its bindings are.
 
 // expandStacks puts the Units of the requested Stacks into the request.
 func (b *Candidate) expandStacks() error {
@@ -50,19 +50,11 @@ func (b *Candidate) members(stack string) []string {
 	return b.owned[stack]
 }
 
-// closure returns the requested Units and those that must be restored with them, each with its reason: consumers, the rest of a Stack,
-// and the other Stacks of a changed template (docs/spec/e-stacks.md, section 7.2).
+// closure returns the requested Units and their transitive consumers, each with the reason to restore it.
 func (b *Candidate) closure() (selected map[string]string, err error) {
 	selected = map[string]string{}
 	for _, name := range b.requested() {
 		selected[name] = ""
-	}
-	for name := range selected {
-		of := resource.StackOf(name)
-		if missing := slices.DeleteFunc(slices.Clone(b.members(of)),
-			func(m string) bool { _, in := selected[m]; return in }); len(missing) > 0 {
-			return nil, fmt.Errorf("the Unit %s belongs to the Stack %s and cannot be rolled back without %s; roll back the Stack with --stack %s", name, of, wording.List(missing), of)
-		}
 	}
 	edges, err := teardown.Edges(b.current)
 	if err != nil {
@@ -80,32 +72,57 @@ func (b *Candidate) closure() (selected map[string]string, err error) {
 				add(name, "reads from "+edges[name][i])
 			}
 		}
-		for _, name := range slices.Sorted(maps.Keys(selected)) {
-			if of := resource.StackOf(name); of != "" {
-				for _, member := range b.members(of) {
-					add(member, "belongs to the Stack "+of)
+		if b.wholeStacks {
+			for _, name := range slices.Sorted(maps.Keys(selected)) {
+				for _, other := range b.companions(resource.StackOf(name)) {
+					add(other, "shares a Stack or template with "+name)
 				}
 			}
 		}
-		if err := b.addTemplates(selected, add); err != nil {
-			return nil, err
-		}
 	}
-	return selected, nil
+	return selected, b.selectRoots(selected)
 }
 
-// addTemplates adds the Stacks of the selected Units, their changed templates, and all Stacks of those.
-func (b *Candidate) addTemplates(selected map[string]string, add func(name, why string)) error {
+// changedTemplate returns the name of the template that a Stack had at the target, if it has changed since.
+func (b *Candidate) changedTemplate(stackName string) string {
+	now, then, err := b.roots()
+	if err != nil || then["Stack "+stackName] == nil {
+		return "" // selectRoots reports both
+	}
+	name := then["Stack "+stackName].Spec.Path("templateRef", "name").Str()
+	if is, was := now["StackTemplate "+name], then["StackTemplate "+name]; is != nil && was != nil &&
+		document.Equal(is.Spec.Get("contentDigest"), was.Spec.Get("contentDigest")) &&
+		document.Equal(is.Spec.Get("sourceContext"), was.Spec.Get("sourceContext")) {
+		return ""
+	}
+	return name
+}
+
+// companions returns the Units that restoring a Stack's document affects: its own, and those of the other Stacks of a changed template.
+func (b *Candidate) companions(stackName string) []string {
+	units := slices.Clone(b.members(stackName))
+	if template := b.changedTemplate(stackName); template != "" {
+		stacks, _ := b.current.Roots.Stacks() // changedTemplate has read them
+		for _, other := range stacks {
+			if other.Spec.Path("templateRef", "name").Str() == template {
+				units = append(units, b.members(other.Name)...)
+			}
+		}
+	}
+	return units
+}
+
+// selectRoots decides for each Stack of the selected Units whether its document and its template are restored, or only bindings.
+func (b *Candidate) selectRoots(selected map[string]string) error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(selected)) {
 		of := resource.StackOf(name)
-		if of == "" || slices.Contains(b.stacks, of) {
+		if of == "" || slices.Contains(b.stacks, of) || slices.Contains(b.rebound, of) {
 			continue
 		}
-		b.stacks = append(b.stacks, of)
 		is, was := now["Stack "+of], then["Stack "+of]
 		switch {
 		case is == nil || is.Metadata.Deletion != nil:
@@ -113,31 +130,46 @@ func (b *Candidate) addTemplates(selected map[string]string, add func(name, why 
 		case was == nil || was.Metadata.UID != is.Metadata.UID || was.Metadata.Deletion != nil:
 			return fmt.Errorf("the Stack %s did not exist then, or has been recreated since; choose a later revision", of)
 		}
-		if err := b.checkMembers("Stack "+of, of); err != nil {
-			return err
-		}
-		template := was.Spec.Path("templateRef", "name").Str()
-		a, c := now["StackTemplate "+template], then["StackTemplate "+template]
-		switch {
-		case slices.Contains(b.templates, template):
-			continue
-		case a == nil || c == nil || a.Metadata.UID != c.Metadata.UID || a.Metadata.Deletion != nil:
-			return fmt.Errorf("the StackTemplate %s that the Stack %s used then was deleted or recreated; apply the Stack with the current template", template, of)
-		case document.Equal(a.Spec.Get("contentDigest"), c.Spec.Get("contentDigest")) &&
-			document.Equal(a.Spec.Get("sourceContext"), c.Spec.Get("sourceContext")):
+		ref := was.Spec.Get("templateRef")
+		template := now["StackTemplate "+ref.Get("name").Str()]
+		if template == nil || template.Metadata.UID != ref.Get("uid").Str() || template.Metadata.Deletion != nil ||
+			slices.ContainsFunc(b.companions(of), func(other string) bool { return !b.restoresWithStack(other, selected) }) {
+			b.rebound = append(b.rebound, of)
 			continue
 		}
-		b.templates = append(b.templates, template)
-		for _, other := range now {
-			if other.Kind == "Stack" && other.Spec.Path("templateRef", "name").Str() == template {
-				for _, member := range b.members(other.Name) {
-					add(member, fmt.Sprintf("is made from the template %s, which is rolled back", template))
-				}
-			}
+		b.stacks = append(b.stacks, of)
+		if b.changedTemplate(of) != "" && !slices.Contains(b.templates, template.Name) {
+			b.templates = append(b.templates, template.Name)
 		}
 	}
 	slices.Sort(b.stacks)
 	return nil
+}
+
+// restoresWithStack reports whether a Unit is selected, and its Stack has the same Units as at the target.
+func (b *Candidate) restoresWithStack(unit string, selected map[string]string) bool {
+	_, in := selected[unit]
+	return in && b.checkMembers("", resource.StackOf(unit)) == nil
+}
+
+// rebind returns a current Stack's spec with bindings for its restored Units. They name the historic projection, so that a run without
+// documents leaves the Units as they are (docs/spec/e-stacks.md, section 7.7).
+func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
+	bindings, imports := is.Spec.Path("activeProjection", "units"), is.Spec.Get("resolvedArtifactImports")
+	for _, f := range bindings.Fields() {
+		name, old := is.Name+"/"+f.Key, was.Spec.Path("activeProjection", "units", f.Key)
+		unchanged := b.current.Blocks[name] == "" && document.Equal(old.Get("desiredDigest"), f.Value.Get("desiredDigest"))
+		if unchanged || !slices.Contains(b.materialized, name) {
+			continue
+		}
+		bindings = bindings.With(f.Key, stack.WithProvenance(f.Value, old).With("desiredDigest", old.Get("desiredDigest")))
+		for _, evidence := range b.historic.Unit(name).Spec.Path("resolvedInputs", "importedArtifactEvidence").Fields() {
+			if imports.Has(evidence.Key) {
+				imports = imports.With(evidence.Key, evidence.Value)
+			}
+		}
+	}
+	return stack.WithBindings(is.Spec, bindings).With("resolvedArtifactImports", imports)
 }
 
 // replaceRoots restores the selected Stacks and templates, keeping their current metadata.
@@ -154,9 +186,13 @@ func (b *Candidate) replaceRoots(t tree) error {
 		t[was.Path] = treeFile{blob: document.BlobID(data), content: data}
 		return nil
 	}
-	for _, name := range b.stacks {
+	for _, name := range slices.Concat(b.stacks, b.rebound) {
 		is, was := now["Stack "+name], then["Stack "+name]
-		data, err := (&resource.Stack{Metadata: is.Metadata, Spec: was.Spec}).Encode(document.FormatOf(was.Path))
+		spec := was.Spec
+		if slices.Contains(b.rebound, name) {
+			spec = b.rebind(is, was)
+		}
+		data, err := (&resource.Stack{Metadata: is.Metadata, Spec: spec}).Encode(document.FormatOf(was.Path))
 		if err := put(is, was, data, err); err != nil {
 			return err
 		}

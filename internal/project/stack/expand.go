@@ -118,6 +118,7 @@ func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 		return
 	}
 	own := source.Get("revision")
+	u.OwnRevision = !own.IsNull()
 	switch {
 	case own.IsNull():
 		u.Spec = u.Spec.With("source", source.With("revision", document.NewString(e.Revision)))

@@ -89,3 +89,36 @@ func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []st
 		}
 	}
 }
+
+// IsActive reports whether a desired Stack's active projection was made for its structural projection.
+func IsActive(spec *document.Node) bool { return madeFor(spec, spec.Get("activeProjection")) }
+
+// IsBound reports whether a Unit of a desired Stack was resolved from the current structural projection. Otherwise the Unit waits, was
+// rolled back, or was left out of a request.
+func IsBound(spec *document.Node, unit string) bool {
+	return madeFor(spec, spec.Path("activeProjection", "units", unit))
+}
+
+func madeFor(spec, n *document.Node) bool {
+	return n != nil && document.Equal(n.Get("sourceProjectionDigest"), spec.Path("structuralProjection", "identity", "projectionDigest"))
+}
+
+// SameInputs reports whether two specs of a desired Stack come from the same authored Stack and projection context.
+func SameInputs(a, b *document.Node) bool {
+	own := func(spec *document.Node) *document.Node {
+		return document.NewList(spec.Path("templateRef", "name"), spec.Get("parameters"), spec.Get("units"), spec.Get("artifactImports"),
+			spec.Get("overrides"), spec.Path("structuralProjection", "identity", "projectionContextDigest"))
+	}
+	return document.Equal(own(a), own(b))
+}
+
+// WithProvenance returns a binding that names the projection and context of another binding, or of an active projection.
+func WithProvenance(binding, of *document.Node) *document.Node {
+	return binding.With("sourceProjectionDigest", of.Get("sourceProjectionDigest")).With("projectionContextDigest", of.Get("projectionContextDigest"))
+}
+
+// WithBindings returns the spec of a desired Stack with other bindings.
+func WithBindings(spec, bindings *document.Node) *document.Node {
+	active := spec.Get("activeProjection").With("units", bindings)
+	return spec.With("activeProjection", active.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(active))))
+}

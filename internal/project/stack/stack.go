@@ -35,6 +35,8 @@ type Unit struct {
 	Spec *document.Node
 	// DependsOn are local names in authored order.
 	DependsOn []string
+	// OwnRevision is set if the source names its revision, instead of taking the template's.
+	OwnRevision bool
 
 	origins []resource.Origin
 }

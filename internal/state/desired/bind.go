@@ -119,6 +119,12 @@ func (b *binder) bindUnits(s *projected) error {
 	waits := ""
 	for _, u := range s.declared {
 		qualified := name + "/" + u.Name
+		if old := previous.Get("units").Get(u.Name); b.Projection.Retains(qualified) {
+			if old != nil { // a restored Unit may have taken new values
+				bindings = append(bindings, document.NewField(u.Name, old.With("desiredDigest", document.NewString(b.boundUnit(qualified).BindingDigest()))))
+			}
+			continue
+		}
 		if b.units[qualified].block != "" {
 			if waits == "" {
 				waits = qualified
@@ -127,7 +133,7 @@ func (b *binder) bindUnits(s *projected) error {
 			if old == nil {
 				continue
 			}
-			bindings = append(bindings, document.NewField(u.Name, old)) // staged: document and binding stay as they are
+			bindings = append(bindings, document.NewField(u.Name, b.stagedBinding(qualified, structural, u, old)))
 			if !sameDependencies(old, u) {
 				return b.incompatible(s, u.Name, waits, previous)
 			}
@@ -147,6 +153,26 @@ func (b *binder) bindUnits(s *projected) error {
 		b.omit(name+"/"+unit, waits)
 	}
 	return b.writeStack(s, stack.Active(structural, rest))
+}
+
+// boundUnit returns the document of a resolved or retained Unit, and nil for one that waits.
+func (b *binder) boundUnit(name string) *resource.Unit {
+	if unit := b.units[name].unit; unit != nil {
+		return unit.Unit
+	}
+	if b.Projection.Retains(name) {
+		return b.State.Unit(name).Unit
+	}
+	return nil
+}
+
+// stagedBinding returns the binding of a Unit that waits, which stays as it is. If the Unit keeps its source revision, the binding
+// names the new projection instead, so that a run without documents keeps that revision too.
+func (b *binder) stagedBinding(name string, structural *document.Node, u stack.Unit, old *document.Node) *document.Node {
+	if source := b.units[name].Source; source == nil || source.Revision == u.Spec.Path("source", "revision").Str() {
+		return old
+	}
+	return stack.WithProvenance(old, stack.Active(structural, nil))
 }
 
 func sameDependencies(binding *document.Node, u stack.Unit) bool {

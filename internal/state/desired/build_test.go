@@ -57,7 +57,7 @@ func TestDispositions(t *testing.T) {
 		{"the consumer's source while its producer changes", func(s *setting, _ *Input) { s.source["net/main.tf"], s.source["app/main.tf"] = "2", "2" },
 			[]verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Resolved, "", true}}},
 		{"a history without the old commit", func(_ *setting, in *Input) {
-			in.Source.Revision, in.Source.Usable = other, func(context.Context, string) (bool, error) { return false, nil }
+			in.Source.Revision, in.Source.Usable = other, func(context.Context, string, string) (bool, error) { return false, nil }
 		}, []verdict{{"app", CarriedForward, "receipt is stale: net", true}, {"net", Resolved, "", true}}},
 		{"a new Unit that waits", func(s *setting, _ *Input) {
 			s.source["web/main.tf"], s.authored["web.yaml"] = "1", terraformUnit("web", "a: {fromReceipt: {unit: app}}")
@@ -98,7 +98,7 @@ func TestCarriedForward(t *testing.T) {
 	t.Parallel()
 	s := pair(t)
 	in := s.input(t)
-	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
+	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string, string) (bool, error) { return false, nil }
 	c, err := Build(t.Context(), in)
 	check(t, err)
 	want := strings.Replace(s.desired["units/app.yaml"], "revision: "+revision, "revision: "+strings.Repeat("b", 40), 1)
@@ -240,7 +240,7 @@ func TestSourceUnavailable(t *testing.T) {
 	s := pair(t)
 	s.project = replaceAll(projectText, "{effectLease: null}", "{effectLease: null, sourceRevisionPolicy: {whenUnavailableDuringApply: error}}")
 	in := s.input(t)
-	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string) (bool, error) { return false, nil }
+	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string, string) (bool, error) { return false, nil }
 	_, err := Build(t.Context(), in)
 	var refused *SourceUnavailableError
 	if !errors.As(err, &refused) {

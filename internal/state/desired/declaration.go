@@ -25,6 +25,8 @@ type Declaration struct {
 	Promotion *Promotion
 	// Imports are the artifacts that the Unit's Stack takes from that promotion, nil for none.
 	Imports *Imports
+	// Pinning applies to a Unit of a Stack.
+	Pinning Pinning
 }
 
 // Name returns the qualified name, such as "db" or "shop/db".

@@ -18,6 +18,7 @@ type expansion struct {
 	spec     *document.Node
 	context  string // the digest of its projection context
 	bound    *boundContext
+	before   *document.Node // the current spec, nil for a new Stack
 
 	units      []stack.Unit
 	made       []expandedUnit // in the order of units

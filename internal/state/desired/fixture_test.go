@@ -107,7 +107,7 @@ func (s setting) input(t testing.TB) Input {
 		Project: project, Environment: environment,
 		State: state(t, s.desired, s.observed), Promotion: s.promotion, Partition: s.partition, Dry: s.dry,
 		Source: Source{Tree: index, Revision: orElse(s.revision, revision), Hasher: &source.Hasher{},
-			Usable: func(context.Context, string) (bool, error) { return true, nil }},
+			Usable: func(context.Context, string, string) (bool, error) { return true, nil }},
 	}
 	for _, file := range slices.Sorted(maps.Keys(s.authored)) {
 		in.Declarations = append(in.Declarations, authoredDocument(t, file, s.authored[file]))

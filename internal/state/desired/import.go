@@ -129,7 +129,7 @@ func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Re
 func (b *binder) resolvedImports(s *projected) *document.Node {
 	all := document.NewMap()
 	for _, u := range s.declared {
-		unit := b.units[s.resource.Metadata.Name+"/"+u.Name].unit
+		unit := b.boundUnit(s.resource.Metadata.Name + "/" + u.Name)
 		if unit == nil || s.resource.Spec.Get("artifactImports").IsNull() {
 			continue
 		}

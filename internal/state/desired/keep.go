@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -64,12 +65,10 @@ func (c *Candidate) keepBinding(name string) {
 		bindings := active.Get("units").Without(local)
 		if was != nil { // a new Stack has no earlier binding
 			if old := was.Spec.Path("activeProjection", "units", local); old != nil {
-				bindings = active.Get("units").With(local, old)
+				bindings = active.Get("units").With(local, stack.WithProvenance(old, active)) // so that a run without documents updates it
 			}
 		}
-		active = active.With("units", bindings)
-		next.Spec = next.Spec.With("activeProjection",
-			active.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(active))))
+		next.Spec = stack.WithBindings(next.Spec, bindings)
 		if data, err := next.Encode(document.FormatOf(path)); err == nil {
 			c.Put(path, written(data))
 		}

@@ -37,6 +37,11 @@ type ProjectionInput struct {
 	// partition.
 	StacksOnly bool
 	Only       string
+	// Selected, if not nil, is the set of Units that the request may change. Held are the Units that a rollback protects from it.
+	Selected map[string]bool
+	Held     []string
+	// MoveUnits makes every template of the request move the sources of its Units, as in releases up to a7ca6196.
+	MoveUnits bool
 	// Promotion opens the promotion that a context records. Within a run it must return the same value for the same document.
 	Promotion func(document *document.Node) (*Promotion, error)
 	// Moved reports whether a declaration's source differs between two commits.
@@ -52,6 +57,7 @@ type Projection struct {
 	stacks       []*projected
 	files        map[string]File
 	given        map[string]bool // the roots that the request names, by kind and name
+	retained     map[string]bool // the Units of the projected Stacks that have no declaration
 	// moved are the Stacks that are expanded only because the request includes their template.
 	moved []string
 }
@@ -92,7 +98,7 @@ type projector struct {
 
 // Project expands the Stacks of a request, and all other live Stacks of its templates. It returns all errors, joined.
 func Project(in ProjectionInput) (*Projection, error) {
-	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}},
+	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}, retained: map[string]bool{}},
 		templates: map[string]*projectedTemplate{}, contexts: map[string]*boundContext{}}
 	var err error
 	if p.roots, err = in.State.Roots.All(); err != nil {
@@ -276,8 +282,19 @@ func (p *projector) project(e *expansion) error {
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
 		imports = &Imports{Entries: entries, StackUID: e.metadata.UID}
 	}
+	if current := p.roots["Stack "+name]; current != nil {
+		e.before = current.Spec
+	}
+	retained, err := p.retained(e)
+	if err != nil {
+		return err
+	}
 	var errs []error
 	for i, u := range e.units {
+		if retained[u.Name] {
+			p.out.retained[name+"/"+u.Name] = true
+			continue
+		}
 		made := e.made[i]
 		if made.err != nil {
 			errs = append(errs, made.err)
@@ -288,9 +305,8 @@ func (p *projector) project(e *expansion) error {
 			continue
 		}
 		d := Declaration{File: t.content.File, Unit: made.unit, Owner: owner, Node: made.node,
-			Environment: e.bound.environment, Imports: imports}
+			Environment: e.bound.environment, Imports: imports, Pinning: p.pinning(e, u)}
 		if imports != nil || made.readsPromotion {
-			var err error
 			if d.Promotion, err = p.promotion(e.bound); err != nil {
 				return err
 			}
@@ -300,13 +316,10 @@ func (p *projector) project(e *expansion) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	made := &projected{declared: e.units, file: file, asked: e.asked, movedFrom: spec.Get("movedFrom")}
+	made := &projected{declared: e.units, file: file, asked: e.asked, before: e.before, movedFrom: spec.Get("movedFrom")}
 	if old := p.roots["StackTemplate "+t.content.Name]; t.applied && old != nil &&
-		(old.Spec.Get("contentDigest").Str() != t.digest || !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
+		(old.Spec.Get("contentDigest").Str() != t.digest || t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
 		made.template = t
-	}
-	if current := p.roots["Stack "+name]; current != nil {
-		made.before = current.Spec
 	}
 	p.out.stacks = append(p.out.stacks, made)
 	stored := document.NewMap(

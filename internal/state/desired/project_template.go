@@ -41,6 +41,8 @@ type projectedTemplate struct {
 	metadata resource.Metadata
 	context  *document.Node // sourceContext, null without
 	applied  bool
+	// movesUnits is set if the Units take the source commit even when their inputs are unchanged.
+	movesUnits bool
 	// acquisition is spec.acquisition of an applied template.
 	acquisition *document.Node
 }
@@ -75,11 +77,11 @@ func (p *projector) template(in *TemplateInput) error {
 		return err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: metadata,
-		context: document.NewNull(), applied: true}
+		context: document.NewNull(), applied: true, movesUnits: !in.Implied || p.MoveUnits}
 	switch {
 	case in.Acquired != nil:
 		t.context = in.Acquired.Context
-	case !content.HasRepositorySource() && !slices.ContainsFunc(p.stacksOf(in.Name), func(s StackInput) bool { return stack.OverridesSource(s.Spec) }):
+	case !content.HasRepositorySource() && !p.overridesSource(in.Name):
 	case p.SourceRevision != "":
 		t.context = document.NewMap(document.NewField("repository", document.NewString(".")),
 			document.NewField("revision", document.NewString(p.SourceRevision)))
@@ -126,7 +128,7 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 	return nil
 }
 
-// keepContext keeps a template's source context if the new commit changes none of its Stacks' sources.
+// keepContext keeps a template's source context if the new commit changes no source of the request's Units.
 func (p *projector) keepContext(t *projectedTemplate) error {
 	current := p.roots["StackTemplate "+t.content.Name]
 	if current == nil || current.Spec.Get("contentDigest").Str() != t.digest ||
@@ -144,7 +146,10 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 		return err
 	}
 	seen := map[string]bool{}
-	for _, s := range p.stacksOf(t.content.Name) {
+	for _, s := range p.Stacks {
+		if s.Spec.Get("template").Str() != t.content.Name {
+			continue
+		}
 		x := t.content.For(bound.configuration, s.File, s.Name, s.Spec)
 		x.Revision = from
 		units, err := x.Expand()
@@ -153,7 +158,7 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 		}
 		for _, u := range units {
 			key := u.Kind + " " + document.Digest(u.Spec)
-			if seen[key] {
+			if seen[key] || u.OwnRevision || u.Spec.Get("source").IsNull() || !p.selects(s.Name+"/"+u.Name) {
 				continue
 			}
 			seen[key] = true
@@ -173,20 +178,16 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 	return nil
 }
 
-// stacksOf returns the Stacks of a template: those of the request, and the other desired ones.
-func (p *projector) stacksOf(template string) (stacks []StackInput) {
-	asked := map[string]bool{}
-	for _, s := range p.Stacks {
-		if asked[s.Name] = true; s.Spec.Get("template").Str() == template {
-			stacks = append(stacks, s)
-		}
-	}
+// overridesSource reports whether a Stack of a template, in the request or desired, sets a source in an override.
+func (p *projector) overridesSource(template string) bool {
 	for _, root := range p.roots {
-		if root.Kind == "Stack" && !asked[root.Name] && root.Metadata.Deletion == nil && root.Spec.Path("templateRef", "name").Str() == template {
-			stacks = append(stacks, StackInput{File: root.Path, Name: root.Name, Spec: root.Spec})
+		if root.Spec.Path("templateRef", "name").Str() == template && stack.OverridesSource(root.Spec) {
+			return true
 		}
 	}
-	return stacks
+	return slices.ContainsFunc(p.Stacks, func(s StackInput) bool {
+		return s.Spec.Get("template").Str() == template && stack.OverridesSource(s.Spec)
+	})
 }
 
 // templateOf returns a template from the request, or else from the desired state.

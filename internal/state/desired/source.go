@@ -22,9 +22,10 @@ type Source struct {
 	At func(ctx context.Context, revision string) (*source.Index, error)
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
-	// Usable reports whether a Unit may keep its source revision (docs/spec/b-apply-references.md, section 3.4).
-	Usable func(ctx context.Context, revision string) (bool, error)
-	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and Revision.
+	// Usable reports whether a Unit may keep its source revision when it would otherwise move to another
+	// (docs/spec/b-apply-references.md, section 3.4).
+	Usable func(ctx context.Context, revision, other string) (bool, error)
+	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and the one it would move to.
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
 }
 
@@ -73,20 +74,24 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 		in.causes = append(in.causes, "source inputs changed")
 		return nil
 	}
-	if authored.Revision != "" { // the Units of a Stack follow their template's revision
-		if prior.Revision != revision {
-			in.causes = append(in.causes, "source revision refreshed")
-		}
+	switch pinned := authored.Revision != ""; {
+	case prior.Revision == revision:
+		return nil
+	case pinned && in.doc.Pinning == MoveAlways:
+		in.causes = append(in.causes, "source revision refreshed")
+		return nil
+	case pinned && in.doc.Pinning == MoveIfRehashed:
+		in.source.Revision = prior.Revision
 		return nil
 	}
-	usable, err := s.Usable(ctx, prior.Revision)
+	usable, err := s.Usable(ctx, prior.Revision, revision)
 	if err != nil {
 		return fmt.Errorf("Unit %s: is its source revision %s still in the history: %w", in.name, prior.Revision, err)
 	}
 	if usable {
 		return s.keepRevision(ctx, in, prior.Revision)
 	}
-	in.moved = true
+	in.moved = authored.Revision == "" // the policy for lost revisions does not cover Stacks, whose sources have pins
 	in.causes = append(in.causes, "source revision refreshed")
 	return nil
 }
@@ -95,7 +100,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 // does not cover them, so only a new revision redeploys the Unit.
 func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision string) error {
 	var changed []string
-	if s.ExternalInputs != nil && revision != s.Revision {
+	if s.ExternalInputs != nil {
 		var err error
 		if changed, err = s.ExternalInputs(ctx, in.doc, revision); err != nil {
 			return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)

@@ -68,7 +68,7 @@ func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, e
 func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string {
 	owner := u.Metadata.Owner
 	switch {
-	case u.Metadata.Deletion != nil:
+	case u.Metadata.Deletion != nil || in.Projection.Retains(u.Name):
 		return ""
 	case owner != nil && in.Projection.projects(owner):
 		return "the Stack " + owner.Name + " no longer has it"

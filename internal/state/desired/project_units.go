@@ -1,0 +1,81 @@
+package desired
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+)
+
+// All Stacks of a template are projected with its one text and source commit. This file keeps their Units independent all the same
+// (docs/spec/e-stacks.md, section 7.7).
+
+// A Pinning says when a Stack's Unit moves to the source revision of its declaration. A changed input hash always moves it.
+type Pinning uint8
+
+// The pinnings.
+const (
+	// MoveAlways is for an authored revision, and for a template that the request names.
+	MoveAlways Pinning = iota
+	// MoveIfChanged treats the Unit as a direct one: it moves if its external inputs changed or its revision is lost.
+	MoveIfChanged
+	// MoveIfRehashed is for a Unit whose source an earlier request has compared already.
+	MoveIfRehashed
+)
+
+// selects reports whether the request's selection, if it has one, includes a Unit.
+func (p *projector) selects(unit string) bool { return p.Selected == nil || p.Selected[unit] }
+
+// pinning returns the Pinning of an expanded Unit.
+func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
+	selected := p.selects(e.metadata.Name + "/" + u.Name)
+	switch {
+	case u.OwnRevision || selected && e.template.movesUnits:
+		return MoveAlways
+	case selected && e.asked:
+		return MoveIfChanged
+	case stack.IsBound(e.before, u.Name):
+		return MoveIfRehashed
+	}
+	return MoveAlways // it completes a change for which it waited
+}
+
+// retained returns the local names of the Units that get no declaration. They keep their documents, as direct Units outside the
+// request do, until a request includes them.
+func (p *projector) retained(e *expansion) (map[string]bool, error) {
+	retained := map[string]bool{}
+	var changed []string
+	filesChanged := false
+	for i, u := range e.units {
+		name := e.metadata.Name + "/" + u.Name
+		if p.State.Unit(name) == nil || e.made[i].err != nil || p.selects(name) && (e.asked || e.template.movesUnits) {
+			continue
+		}
+		outdated := !stack.IsBound(e.before, u.Name)
+		if outdated && (p.Selected != nil || p.State.Blocks[name] == "" && stack.IsActive(e.before)) || slices.Contains(p.Held, name) {
+			retained[u.Name] = true
+			continue
+		}
+		was, moved := e.before.Path("structuralProjection", "units", u.Name, "spec"), false
+		from, to := was.Path("source", "revision").Str(), u.Spec.Path("source", "revision").Str()
+		if from != to && from != "" && to != "" && !u.OwnRevision {
+			var err error
+			if moved, err = p.Moved(&Declaration{File: e.template.content.File, Unit: e.made[i].unit}, from, to); err != nil {
+				return nil, err
+			}
+			was = was.WithAt("/source/revision", document.NewString(to))
+		}
+		if moved || !document.Equal(was, u.Spec) {
+			changed, filesChanged = append(changed, u.Name), filesChanged || moved
+		}
+	}
+	if p.Selected != nil || filesChanged { // otherwise the Stack follows the new text of its template
+		for _, name := range changed {
+			retained[name] = true
+		}
+	}
+	return retained, nil
+}
+
+// Retains reports whether a projection, which may be nil, includes a Unit's Stack but leaves the Unit without a declaration.
+func (p *Projection) Retains(unit string) bool { return p != nil && p.retained[unit] }
