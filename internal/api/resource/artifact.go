@@ -138,12 +138,12 @@ func (a *Artifact) Encode(f document.Format) ([]byte, error) { return document.E
 type ArtifactDescriptor struct {
 	// Name is the key in status.artifacts.
 	Name string
-	GVK  GVK
+	GVK  GVK `json:",inline"`
 	// Path is relative to the root of the observed tree.
-	Path string
+	Path string `json:"path"`
 	// Digest is "sha256:" and the hash of the file's bytes.
-	Digest    string
-	MediaType string
+	Digest    string `json:"digest"`
+	MediaType string `json:"mediaType"`
 }
 
 // Describe returns the descriptor of an artifact and the bytes of its file.
@@ -174,11 +174,9 @@ func descriptorsOf(n *document.Node) []ArtifactDescriptor {
 	}
 	var all []ArtifactDescriptor
 	for _, f := range n.Fields() {
-		v := f.Value
-		all = append(all, ArtifactDescriptor{
-			f.Key, GVK{v.Get("apiVersion").Str(), v.Get("kind").Str()}, v.Get("path").Str(),
-			v.Get("digest").Str(), v.Get("mediaType").Str(),
-		})
+		d := document.As[ArtifactDescriptor](f.Value)
+		d.Name = f.Key
+		all = append(all, d)
 	}
 	return all
 }
@@ -186,12 +184,7 @@ func descriptorsOf(n *document.Node) []ArtifactDescriptor {
 func descriptorsNode(all []ArtifactDescriptor) *document.Node {
 	n := document.NewMap()
 	for _, a := range all {
-		n.Add(document.NewField(a.Name, document.NewMap(
-			document.NewField("apiVersion", document.NewString(a.GVK.APIVersion)),
-			document.NewField("kind", document.NewString(a.GVK.Kind)),
-			document.NewField("path", document.NewString(a.Path)),
-			document.NewField("digest", document.NewString(a.Digest)),
-			document.NewField("mediaType", document.NewString(a.MediaType)))))
+		n.Add(document.NewField(a.Name, document.From(a)))
 	}
 	return n
 }
