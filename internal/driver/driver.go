@@ -34,6 +34,9 @@ type Capabilities struct {
 	ProposesChanges bool
 	// RunsFiles reports that the input files decide what the driver does. A review of the whole Unit then covers them too.
 	RunsFiles bool
+	// ListsLosses promises to call Unit.ReviewLosses, if set, in Plan and before the first side effect of Reconcile. The review of
+	// the whole Unit waits for that call.
+	ListsLosses bool
 	// Replaces reports that Plan and Reconcile honor Unit.Replace.
 	Replaces bool
 	// Claims reports that an Analysis may have a Claim.

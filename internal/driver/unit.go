@@ -98,6 +98,8 @@ type Unit struct {
 	Journal Journal
 	// Reviewer is described at Capabilities.ProposesChanges; nil if nothing records or checks plans.
 	Reviewer Reviewer
+	// ReviewLosses reviews the Unit as a whole, with the addresses of the resources that a plan destroys. Its error is like a Reviewer's.
+	ReviewLosses func(ctx context.Context, addresses []string, plan Plan) error
 	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
 	// should show everything that the real values could change.
 	Unknown []string

@@ -9,11 +9,14 @@ import (
 // firstGeneration is that of a resource's first deletion mark, the only one that a controller writes.
 const firstGeneration = 1
 
-// TeardownSpec returns the spec for a teardown with a newer source. It keeps the Unit's state location, and takes the variables from next,
-// the spec of its successor.
-func TeardownSpec(u *Unit, next *document.Node) *document.Node {
+// TeardownSpec returns the spec for the retry of a failed teardown. It keeps the fields that locate the Unit's resources. It takes the
+// destroy command from the Unit's authored spec, and Terraform's variables from next, the resolved spec of its successor, which may be nil.
+func TeardownSpec(u *Unit, authored, next *document.Node) *document.Node {
 	if variables := next.Path("terraform", "variables"); variables != nil && !u.Spec.Get("terraform").IsNull() {
 		return u.Spec.With("terraform", u.Spec.Get("terraform").With("variables", variables))
+	}
+	if destroy := authored.Path("commands", "destroy"); destroy.Str() != "" && destroy.Str() != u.Spec.Path("commands", "destroy").Str() {
+		return u.Spec.With("commands", u.Spec.Get("commands").With("destroy", destroy))
 	}
 	return u.Spec
 }

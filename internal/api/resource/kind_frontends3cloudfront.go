@@ -14,6 +14,7 @@ var frontendS3Cloudfront = UnitKind{
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
 			frontendHeaders,
 			frontendKeepAssets,
+			frontendKeepPaths,
 		),
 		desired: unitSpec("A frontend on S3 and CloudFront.",
 			specSchemaField,
@@ -23,6 +24,7 @@ var frontendS3Cloudfront = UnitKind{
 			deletionPolicyField("GITOPSCTR_EMPTY_BUCKETS"),
 			frontendHeaders,
 			frontendKeepAssets,
+			frontendKeepPaths,
 			resolvedInputsField(),
 		),
 		result: shape.Object("The published site.",
@@ -74,6 +76,8 @@ var (
 	)), "Rules that override the default headers. For each header, the first matching rule that sets it wins.")
 	frontendKeepAssets = shape.Added("keepAssets", shape.Text(durationRule),
 		"How long the assets of earlier releases stay in the bucket, at least. 0s removes them at once. Default: 168h.")
+	frontendKeepPaths = shape.Added("keepPaths", shape.List(shape.Text(nonEmpty)),
+		"Globs of objects and directories that a release never deletes, such as uploads/**. They do not count as drift.")
 )
 
 // The Python implementation requires all inputs, and has one form of runtime configuration.

@@ -34,10 +34,15 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 			u.Unknown = t.preview().Unknown
 		}
 		r := &unitReview{session: w, task: t, unit: u, preview: t.action == report.Plan}
-		if d.Capabilities().ProposesChanges {
+		switch can := d.Capabilities(); {
+		case can.ProposesChanges:
 			u.Reviewer = r
-		} else {
-			err = r.reviewWhole(ctx, d.Capabilities().RunsFiles)
+		case can.ListsLosses && u.DeletionGeneration == 0:
+			u.ReviewLosses = func(ctx context.Context, addresses []string, plan driver.Plan) error {
+				return r.reviewWhole(ctx, can.RunsFiles, addresses, plan)
+			}
+		default:
+			err = r.reviewWhole(ctx, can.RunsFiles, nil, driver.Plan{})
 		}
 		if err == nil {
 			outcome, err = call(ctx, d, u)

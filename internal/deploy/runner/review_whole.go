@@ -19,8 +19,8 @@ const maxListedFiles = 100
 
 // reviewWhole reviews a Unit whose driver proposes no changes as one resource. Its attributes are the fields of the spec and,
 // if withFiles is set, the input files. Only those that differ from the deployed Unit are compared, so that pull requests that
-// change different ones can be deployed in any order.
-func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool) error {
+// change different ones can be deployed in any order. losses are further resources, which plan destroys.
+func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []string, plan driver.Plan) error {
 	u := r.unit
 	shown := driver.JSONChange{Address: u.Kind + " " + u.QualifiedName, Type: u.Kind, Action: changeset.Destroy}
 	change := changeset.Resource{Address: shown.Address, Action: changeset.Destroy}
@@ -43,11 +43,17 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool) error {
 		}
 		change.After = change.After.With(changeset.FilesAttribute, changeset.ValueOf(files))
 	}
-	proposal := driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}}
+	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text}
 	if !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != "" &&
 		document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
 		proposal.Resources = nil // the reviewed document asks for this run, whatever allowed the other Unit's change
 	}
+	listed := []driver.JSONChange{shown}
+	for _, address := range losses {
+		proposal.Resources = append(proposal.Resources, changeset.Resource{Address: address, Action: changeset.Destroy})
+		listed = append(listed, driver.JSONChange{Address: address, Type: u.Kind, Action: changeset.Destroy})
+	}
+	proposal.JSON = driver.PlanJSON(listed...)
 	return r.Review(ctx, proposal)
 }
 

@@ -30,6 +30,12 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	if t.Fallback == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
 		return t, false
 	}
+	again := t
+	again.Unit, again.Reason = t.Fallback, "marked for deletion; with the fallback source"
+	if !document.Equal(t.Unit.Spec.Get("commands"), t.Fallback.Spec.Get("commands")) {
+		w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed and is retried with the destroy command of its document", t.Unit.Name))
+		return again, true
+	}
 	newer, err := w.checkouts.ID(ctx, t.Fallback.Unit)
 	if err != nil {
 		return t, false // there is no fallback source
@@ -43,8 +49,6 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	}
 	w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed with the source of %s and is retried with the source of %s",
 		t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Fallback.Source().Revision)))
-	again := t
-	again.Unit, again.Reason = t.Fallback, "marked for deletion; with the fallback source"
 	return again, true
 }
 
@@ -83,6 +87,9 @@ func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
 	if src := t.Unit.Source(); src != nil && s.Configuration.ChangeGate != resource.PullRequestGate {
 		lines = append(lines, fmt.Sprintf(
 			"To destroy it, fix %s and run: gitopsctr converge --environment %s", src.Path, s.Environment))
+	}
+	if t.Unit.Spec.Has("commands") && s.Configuration.ChangeGate != resource.PullRequestGate {
+		lines = append(lines, "To use another destroy command, write it in the Unit's document and run: gitopsctr converge --environment "+s.Environment)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -15,16 +15,31 @@ func (v *validation) undeclaredOutputs(environment string, u *resource.AuthoredU
 	var errs []error
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
 		producer := v.graphOf(cmp.Or(use.Output.Environment, environment)).units[use.Output.Unit]
-		if producer == nil || !producer.Spec.Path("source", "revision").IsNull() {
+		if producer == nil {
+			continue
+		}
+		line, column := use.Node.Locate("/fromOutput/name")
+		finding := &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + use.At + "/fromOutput/name",
+			Message: fmt.Sprintf("Unit %s declares no output %q", use.Output.Producer(), use.Output.Name),
+			Fix:     "correct the name, or declare the output"}
+		if _, hasState := v.drivers[producer.Kind].(driver.OutputReader); !hasState && lacksInReceipt(producer, use.Output.Name) {
+			finding.Fix = "correct the name, or add it to that Unit's observeOutputs, which are committed to Git"
+			v.warn(finding)
+			continue
+		}
+		if !producer.Spec.Path("source", "revision").IsNull() {
 			continue
 		}
 		declares := v.drivers.Analyze(producer.Kind, driver.Subject{Spec: producer.Spec, Tree: v.modules}).DeclaresOutput
 		if declares != nil && !declares(use.Output.Name) {
-			line, column := use.Node.Locate("/fromOutput/name")
-			errs = append(errs, &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + use.At + "/fromOutput/name",
-				Message: fmt.Sprintf("Unit %s declares no output %q", use.Output.Producer(), use.Output.Name),
-				Fix:     "correct the name, or declare the output"})
+			errs = append(errs, finding)
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// lacksInReceipt reports whether a Unit's Receipt has outputs, but never this one.
+func lacksInReceipt(u *resource.AuthoredUnit, output string) bool {
+	return resource.CheckResultPointer(u.Kind, u.Spec, "/outputs") == nil &&
+		resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output)) != nil
 }

@@ -39,6 +39,7 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 		v.unhashed(u, analysis, trees.files)
 		if v.analyzeFiles {
 			v.fileUsage(u, analysis, trees.files)
+			v.scriptFiles(u, trees.files)
 		}
 	}
 	if !errors.As(err, &problem) {

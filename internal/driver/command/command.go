@@ -6,6 +6,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -45,7 +46,15 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Analyze implements driver.Driver.
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
-	return driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true}
+	analysis := driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true}
+	if len(analysis.Errors) > 0 {
+		return analysis
+	}
+	_, err := s.variables() // a reference is shorter than the limit, and is checked when the Unit runs
+	if unusable, ok := errors.AsType[*driver.Error](err); ok {
+		analysis.Warnings = append(analysis.Warnings, unusable)
+	}
+	return analysis
 }
 
 const skippedByRollback = "rollbackPolicy is skip, so no command runs while the rollback's hold lasts, and the last outputs stay."

@@ -25,11 +25,15 @@ func invocation(script, dir string) ([]string, error) {
 // bashOnly matches the commonest syntax that Debian's and Ubuntu's sh lacks, at the start of a command.
 var bashOnly = regexp.MustCompile(`(?m)(?:^|[;&|]|\b(?:if|while|until|then|do)\b)\s*(\[\[ |source |set -\w*o pipefail)`)
 
-// shellWarnings finds Bash syntax in scripts for sh. There it fails with the exit code for changes, or makes a condition false.
+// shellWarnings finds CRLF, and Bash syntax in scripts for sh. There that fails with the exit code for changes, or makes a condition false.
 func (c commands) shellWarnings() (warnings []*driver.Error) {
 	for _, command := range []struct{ name, script string }{{"apply", c.Apply}, {"plan", c.Plan}, {"verify", c.Verify}, {"destroy", c.Destroy}} {
+		pointer := "/commands/" + command.name
+		if strings.Contains(command.script, "\r\n") {
+			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
+				Detail: "has CRLF line endings, which a shell takes as part of each line's last word", Fix: "end its lines with LF"})
+		}
 		if match := bashOnly.FindStringSubmatch(command.script); match != nil && !strings.HasPrefix(command.script, "#!") {
-			pointer := "/commands/" + command.name
 			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
 				Detail: "runs with sh, which may not have " + strings.TrimSpace(match[1]), Fix: "start it with the line #!/bin/bash -e"})
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +20,8 @@ import (
 type difference struct {
 	added, changed, same []file
 	removed              []object
+	// foreign is the part of removed that the Unit did not publish. Only compareRelease sets it.
+	foreign []object
 	// kept are the assets of earlier releases that stay. listed is the bucket's list of them, nil if it has none.
 	kept, listed retained
 }
@@ -46,6 +47,7 @@ func (s *session) differ(ctx context.Context, site []file, objects []listed) (d 
 		f, ok := wanted[o.Key]
 		delete(wanted, o.Key)
 		switch {
+		case !ok && s.spec.keeps(o.Key):
 		case !ok:
 			d.removed = append(d.removed, o.object)
 		case o.Size != f.Size:
@@ -67,7 +69,7 @@ func (s *session) differ(ctx context.Context, site []file, objects []listed) (d 
 	for _, list := range [][]file{d.added, d.changed, d.same} {
 		slices.SortFunc(list, func(a, b file) int { return cmp.Compare(a.Key, b.Key) })
 	}
-	slices.SortFunc(d.removed, func(a, b object) int { return cmp.Compare(a.Key, b.Key) })
+	slices.SortFunc(d.removed, byKey)
 	err = s.retain(ctx, &d)
 	return d, err
 }
@@ -142,9 +144,9 @@ const shown = 100
 func (d difference) changes(bucket string) driver.Changes {
 	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed)}
 	add := func(action, key string) {
-		c.Resources = append(c.Resources, driver.ResourceChange{Address: "s3://" + path.Join(bucket, key), Action: action})
+		c.Resources = append(c.Resources, driver.ResourceChange{Address: address(bucket, key), Action: action})
 	}
-	for _, o := range first(d.removed) {
+	for _, o := range slices.Concat(first(d.foreign), first(d.superseded())) {
 		add("destroy", o.Key)
 	}
 	for _, f := range first(d.changed) {
@@ -155,6 +157,18 @@ func (d difference) changes(bucket string) driver.Changes {
 	}
 	return c
 }
+
+func address(bucket, key string) string { return "s3://" + bucket + "/" + key }
+
+// superseded returns the removed objects that are not foreign.
+func (d difference) superseded() []object {
+	return slices.DeleteFunc(slices.Clone(d.removed), func(o object) bool {
+		_, foreign := slices.BinarySearchFunc(d.foreign, o, byKey)
+		return foreign
+	})
+}
+
+func byKey(a, b object) int { return cmp.Compare(a.Key, b.Key) }
 
 func first[T any](list []T) []T { return list[:min(len(list), shown)] }
 
@@ -180,10 +194,12 @@ func (d difference) text(spec spec) string {
 		}
 		more(len(part.files))
 	}
-	for _, o := range first(d.removed) {
+	superseded := d.superseded()
+	for _, o := range first(superseded) {
 		line("-", o.Key, o.Size)
 	}
-	more(len(d.removed))
+	more(len(superseded))
+	b.WriteString(foreignText(d.foreign))
 	if len(d.kept) > 0 {
 		fmt.Fprintf(&b, "  keeps %s\n", d.keptText())
 	}
@@ -192,6 +208,18 @@ func (d difference) text(spec spec) string {
 		fmt.Fprintf(&b, "; the paths /* of CloudFront distribution %s are invalidated", id)
 	}
 	b.WriteString("\n")
+	return b.String()
+}
+
+// foreignText lists the removed objects that the Unit did not publish.
+func foreignText(foreign []object) string {
+	var b strings.Builder
+	for _, o := range first(foreign) {
+		fmt.Fprintf(&b, "  - %q (%s), not published by this Unit\n", o.Key, bytesText(o.Size))
+	}
+	if len(foreign) > shown {
+		fmt.Fprintf(&b, "    and %d more\n", len(foreign)-shown)
+	}
 	return b.String()
 }
 

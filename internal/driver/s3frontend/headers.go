@@ -47,11 +47,15 @@ func (rules headerRules) fingerprint() string {
 	return document.SHA256Hex(document.CanonicalJSON(document.From(rules)))
 }
 
+func isPattern(glob string) bool {
+	return doublestar.ValidatePattern(glob) && !path.IsAbs(glob) && path.Clean(glob) == glob
+}
+
 func (rules headerRules) check() error {
 	for i, rule := range rules {
 		at := fmt.Sprintf("/headers/%d", i)
 		switch {
-		case !doublestar.ValidatePattern(rule.Path) || path.IsAbs(rule.Path) || path.Clean(rule.Path) != rule.Path:
+		case !isPattern(rule.Path):
 			return driver.Invalid(at+"/path", fmt.Sprintf("%q is not a pattern of files in the bundle", rule.Path),
 				"write a glob without a leading or trailing slash, such as fonts/** or **/*.json")
 		case rule.CacheControl == nil && rule.ContentType == nil:

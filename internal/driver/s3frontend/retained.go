@@ -37,7 +37,7 @@ func (s *session) retain(ctx context.Context, d *difference) (err error) {
 			return err
 		}
 	}
-	newRelease := document.As[result](s.unit.Previous).Published.ArtifactDigest != s.spec.Digest
+	newRelease := s.spec.Digest == "" || document.As[result](s.unit.Previous).Published.ArtifactDigest != s.spec.Digest
 	now, period := time.Now().UTC().Truncate(time.Second), s.spec.keepAssets()
 	d.kept = retained{}
 	d.removed = slices.DeleteFunc(d.removed, func(o object) bool {

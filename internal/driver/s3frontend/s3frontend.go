@@ -64,7 +64,7 @@ func (*Driver) Kind() string { return "FrontendS3Cloudfront" }
 
 // Capabilities implements driver.Driver.
 func (*Driver) Capabilities() driver.Capabilities {
-	return driver.Capabilities{AnnouncesChanges: true, Claims: true}
+	return driver.Capabilities{AnnouncesChanges: true, Claims: true, ListsLosses: true}
 }
 
 // Plan previews uploads and removals. Plan jobs often cannot read the bundle or the bucket, which then counts as changed.
@@ -75,21 +75,19 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	if len(unknown) > 0 {
-		return d.planUnknown(u, spec, "known after apply: "+strings.Join(unknown, ", ")), nil
+		return d.planUnknown(ctx, u, spec, d.endangered(ctx, u, spec), "known after apply: "+strings.Join(unknown, ", "))
 	}
-	s, diff, err := d.compare(ctx, u, spec)
+	s, diff, err := d.compareRelease(ctx, u, spec)
 	defer s.close()
 	if ctx.Err() != nil {
 		return driver.Plan{}, &driver.Error{Op: "plan the publication", Err: context.Cause(ctx)}
 	}
 	if err != nil {
-		return d.planUnknown(u, spec, s.access.Redact(err.Error())), nil
+		return d.planUnknown(ctx, u, spec, nil, s.access.Redact(err.Error()))
 	}
 	changes := diff.changes(spec.Inputs.Bucket)
-	if document.As[result](u.Previous).Published.URL == spec.published().URL { // a first release removes files that were not its own
-		changes.Superseded = changes.Destroy
-	}
-	return driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))}, nil
+	changes.Superseded = changes.Destroy - len(diff.foreign)
+	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))})
 }
 
 // Verify compares the bucket with the bundle.
@@ -122,18 +120,22 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 			return driver.Result{}, err
 		}
 	}
-	s, diff, err := d.compare(ctx, u, spec)
+	s, diff, err := d.compareRelease(ctx, u, spec)
 	defer s.close()
 	if err != nil {
 		return driver.Result{}, err
 	}
-	if err := u.BeginChange(ctx, driver.Change{Step: "publish the site", Planned: diff.changes(spec.Inputs.Bucket)}); err != nil {
+	plan, err := review(ctx, u, spec, diff.foreign, driver.Plan{Changes: diff.changes(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
+	if err != nil {
+		return driver.Result{}, err
+	}
+	if err := u.BeginChange(ctx, driver.Change{Step: "publish the site", Planned: plan.Changes}); err != nil {
 		return driver.Result{}, err
 	}
 	if err := s.upload(ctx, diff); err != nil {
 		return driver.Result{}, err
 	}
-	for _, c := range diff.changes(spec.Inputs.Bucket).Resources {
+	for _, c := range plan.Changes.Resources {
 		if c.Action != "destroy" { // files are removed last
 			u.Changed(c)
 		}
@@ -150,7 +152,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.writeRetained(ctx, diff); err != nil {
 		return driver.Result{}, err
 	}
-	return driver.Result{Result: document.From(result{spec.published()}), Changes: diff.changes(spec.Inputs.Bucket)}, nil
+	return driver.Result{Result: document.From(result{spec.published()}), Changes: plan.Changes, Warnings: plan.Warnings}, nil
 }
 
 // Destroy removes the files of the published bundle, its runtime configuration and the retained assets from the bucket, and nothing else.

@@ -29,7 +29,17 @@ type session struct {
 	files  *os.Root
 }
 
-// compare pulls the bundle, lists the bucket and returns their difference. Close the session even after an error.
+// compareRelease is compare for a release, which also finds the foreign objects.
+func (d *Driver) compareRelease(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
+	s, diff, err := d.compare(ctx, u, spec)
+	if err != nil {
+		return s, diff, err
+	}
+	diff.foreign, err = s.foreign(ctx, diff.removed)
+	return s, diff, err
+}
+
+// compare pulls the bundle if it is known, lists the bucket and returns their difference. Close the session even after an error.
 func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
 	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
 	if err := s.openAWS(ctx); err != nil {
@@ -38,7 +48,9 @@ func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*sessio
 	var site []file
 	var objects []listed
 	group, both := errgroup.WithContext(ctx)
-	group.Go(func() (err error) { site, err = s.pull(both); return err })
+	if spec.Inputs.Bundle != "" {
+		group.Go(func() (err error) { site, err = s.pull(both); return err })
+	}
 	group.Go(func() (err error) { objects, err = s.list(both); return err })
 	if err := group.Wait(); err != nil {
 		return s, difference{}, err

@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -30,6 +33,7 @@ type spec struct {
 	DeletionPolicy resource.DeletionPolicy `json:"deletionPolicy"`
 	Headers        headerRules             `json:"headers"`
 	KeepAssets     *time.Duration          `json:"keepAssets"`
+	KeepPaths      []string                `json:"keepPaths"`
 
 	// Repository and Digest are the parts of Inputs.Bundle. setBundle sets them.
 	Repository registry.Repository
@@ -37,6 +41,13 @@ type spec struct {
 }
 
 func (s spec) keepAssets() time.Duration { return *cmp.Or(s.KeepAssets, new(defaultKeepAssets)) }
+
+// keeps reports whether keepPaths protects an object.
+func (s spec) keeps(key string) bool {
+	return key != retainedName && slices.ContainsFunc(s.KeepPaths, func(glob string) bool {
+		return doublestar.MatchUnvalidated(glob, key) || doublestar.MatchUnvalidated(glob+"/**", key)
+	})
+}
 
 // published describes the site for its Receipt.
 func (s spec) published() published {
@@ -71,6 +82,12 @@ func parseSpec(n *document.Node) (spec, error) {
 	}
 	if err := s.Headers.check(); err != nil {
 		return s, err
+	}
+	for i, glob := range s.KeepPaths {
+		if !isPattern(glob) {
+			return s, driver.Invalid(fmt.Sprintf("/keepPaths/%d", i), fmt.Sprintf("%q is not a pattern of objects in the bucket", glob),
+				"write a glob without a leading or trailing slash, such as uploads/**")
+		}
 	}
 	if strings.ContainsAny(s.Inputs.Bucket, "/ ") && !strings.HasPrefix(s.Inputs.Bucket, "arn:") {
 		return s, driver.Invalid("/inputs/bucket", fmt.Sprintf("%q is not a bucket name", s.Inputs.Bucket), "write the name without s3:// or a path")

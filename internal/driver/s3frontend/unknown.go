@@ -2,6 +2,7 @@ package s3frontend
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -25,12 +26,17 @@ func withoutUnknown(u driver.Unit) (spec *document.Node, unknown []string) {
 	return u.Spec.With("inputs", inputs), unknown
 }
 
-// planUnknown is the plan of a site whose files cannot be compared.
-func (d *Driver) planUnknown(u driver.Unit, spec spec, reason string) driver.Plan {
+// planUnknown is the plan of a site whose files cannot be compared. foreign are the objects that it may remove.
+func (d *Driver) planUnknown(ctx context.Context, u driver.Unit, spec spec, foreign []object, reason string) (driver.Plan, error) {
 	const unknown = "(known after apply)"
-	address := "s3://" + cmp.Or(spec.Inputs.Bucket, unknown)
-	text := d.options.Mask.String(fmt.Sprintf("Would publish %s to %s. The changes are unknown: %s\n",
-		cmp.Or(spec.Inputs.Bundle, unknown), address, reason))
+	site := "s3://" + cmp.Or(spec.Inputs.Bucket, unknown)
+	text := fmt.Sprintf("Would publish %s to %s. The changes are unknown: %s\n", cmp.Or(spec.Inputs.Bundle, unknown), site, reason)
+	if len(foreign) > 0 {
+		text += "These objects are deleted unless the bundle has them:\n" + foreignText(foreign)
+	}
+	text = d.options.Mask.String(text)
 	_, _ = io.WriteString(u.Log, text) // a full log must not stop the plan
-	return driver.Plan{Text: text, Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: address, Action: "update"}}}}
+	changes := difference{removed: foreign, foreign: foreign}.changes(spec.Inputs.Bucket)
+	changes.Update, changes.Resources = 1, append(changes.Resources, driver.ResourceChange{Address: site, Action: "update"})
+	return review(ctx, u, spec, foreign, driver.Plan{Text: text, Changes: changes})
 }

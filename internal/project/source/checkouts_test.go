@@ -175,3 +175,21 @@ func BenchmarkCheckout(b *testing.B) {
 		}
 	})
 }
+
+func TestMovedCheckoutIsResetWithoutAScan(t *testing.T) {
+	t.Parallel()
+	c, x, elsewhere := NewCheckouts(t.TempDir()), index(t, repository()), filepath.Join(t.TempDir(), "shop")
+	for range watchAfter + 2 {
+		files := acquire(t, c, Request{Index: x, Fresh: []string{"u"}})
+		err := errors.Join(files.MoveTo(elsewhere), holds(t, wholeTree)(elsewhere), os.WriteFile(filepath.Join(elsewhere, "top"), nil, 0o600))
+		if files.Release(); err != nil || files.files.touched["."] {
+			t.Fatalf("want no scan, got %v and %v", files.files.touched, err)
+		}
+	}
+	use(t, c, x, func(dir string) error {
+		if info, err := os.Stat(filepath.Join(dir, "u/main.tf")); err != nil || info.ModTime().Unix() != FileTime {
+			return errors.Join(errors.New("the next user got a fresh date"), err)
+		}
+		return holds(t, wholeTree)(dir)
+	})
+}

@@ -1,30 +1,33 @@
 package desired
 
 import (
+	"cmp"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// TeardownFallback returns a marked Unit with its source at another revision, for a teardown whose pinned source is broken,
-// or nil if there is no other source. The first candidate that declares the Unit again supplies its path and variables.
+// TeardownFallback returns a marked Unit with its source at another revision, for a teardown that fails as it is pinned, or nil if
+// nothing would differ. The first candidate that declares the Unit again supplies its path, variables and destroy command.
 func TeardownFallback(state *observed.State, u *observed.Unit, revision string, candidates ...*Candidate) *observed.Unit {
-	pinned := u.Source()
-	if pinned == nil || revision == "" || revision == pinned.Revision || state.Roots.SourceRepository(u) != "." {
-		return nil
-	}
-	current, spec := *pinned, u.Spec
-	current.Revision = revision
+	var declared *resource.Source
+	spec := u.Spec
 	for _, candidate := range candidates {
 		d, _ := candidate.Decision(u.Name)
-		if next := d.Declaration; next != nil && next.Unit != nil && next.Kind() == u.Kind && next.Unit.Source() != nil {
-			current.Path = next.Unit.Source().Path
-			if d.Next != nil {
-				spec = resource.TeardownSpec(u.Unit, d.Next)
-			}
+		if next := d.Declaration; next != nil && next.Unit != nil && next.Kind() == u.Kind {
+			declared, spec = next.Unit.Source(), resource.TeardownSpec(u.Unit, next.Unit.Spec, d.Next)
 			break
 		}
 	}
+	if pinned := u.Source(); pinned != nil && revision != "" && revision != pinned.Revision && state.Roots.SourceRepository(u) == "." {
+		current := *pinned
+		current.Revision, current.Path = revision, cmp.Or(declared, pinned).Path
+		spec = spec.With("source", current.Node())
+	}
+	if spec == u.Spec {
+		return nil
+	}
 	copied, unit := *u, *u.Unit
-	unit.Spec, copied.Unit = spec.With("source", current.Node()), &unit
+	unit.Spec, copied.Unit = spec, &unit
 	return &copied
 }
