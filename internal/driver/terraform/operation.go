@@ -52,7 +52,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		return err
 	}
 	if s.spec.Terraform.Terragrunt != nil {
-		err = s.throughTerragrunt(ctx, op, run)
+		err = s.unit.WithGit(ctx, func() error { return s.throughTerragrunt(ctx, op, run) })
 	} else {
 		err = s.directly(ctx, run)
 	}

@@ -123,8 +123,7 @@ func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.U
 	if err != nil {
 		return nil, err
 	}
-	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: own,
-		Revision: s.spec.Source.Revision, Repository: s.unit.Repository, TempDir: s.unit.TempDir,
+	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: own, TempDir: s.unit.TempDir,
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
 }
 

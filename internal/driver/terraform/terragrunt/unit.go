@@ -29,8 +29,6 @@ type Options struct {
 	Program Program
 	// Checkout is the private copy of the repository, and Path the unit's directory in it, which GenerateStack may create.
 	Checkout, Path string
-	// Revision is the commit of the checkout, and Repository its web address or "".
-	Revision, Repository string
 	// TempDir is a private directory.
 	TempDir string
 	Env     []string
@@ -59,8 +57,7 @@ type Unit struct {
 	stored    storedOutputs
 	versions  versionCache
 	// answers replace the stored outputs of dependencies in Run.
-	answers     answers
-	ownsGitRoot bool
+	answers answers
 }
 
 // Open prepares the checkout for Terragrunt. The caller closes the Unit.
@@ -70,9 +67,6 @@ func Open(o Options) (_ *Unit, err error) {
 	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err == nil {
 		u.relay, err = relay.New(u.scratch)
 	}
-	if err == nil {
-		u.ownsGitRoot, err = markGitRoot(u.root, o.Revision, o.Repository)
-	}
 	if err != nil {
 		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
@@ -80,12 +74,7 @@ func Open(o Options) (_ *Unit, err error) {
 }
 
 // Close removes the files that Open created.
-func (u *Unit) Close() error {
-	if u.ownsGitRoot {
-		return errors.Join(os.RemoveAll(filepath.Join(u.root, ".git")), os.RemoveAll(u.scratch))
-	}
-	return os.RemoveAll(u.scratch)
-}
+func (u *Unit) Close() error { return os.RemoveAll(u.scratch) }
 
 // GenerateStack runs terragrunt stack generate in a directory of the repository.
 func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
