@@ -89,7 +89,7 @@ func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
 			"To destroy it, fix %s and run: gitopsctr converge --environment %s", src.Path, s.Environment))
 	}
 	if t.Unit.Spec.Has("commands") && s.Configuration.ChangeGate != resource.PullRequestGate {
-		lines = append(lines, "To use another destroy command, write it in the Unit's document and run: gitopsctr converge --environment "+s.Environment)
+		lines = append(lines, "To use another destroy command, write it in the document and run: gitopsctr converge --environment "+s.Environment)
 	}
 	return strings.Join(lines, "\n")
 }

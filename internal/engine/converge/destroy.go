@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -101,5 +100,5 @@ func (s *source) fallback(u *observed.Unit) *observed.Unit {
 	if s.proposes() {
 		return nil
 	}
-	return desired.TeardownFallback(s.view.State, u, s.units(s.view.State).Documents.Revision, s.candidate, s.initial)
+	return s.units(s.view.State).Documents.TeardownFallback(s.view.Scope, s.view.State, u, s.candidate, s.initial)
 }

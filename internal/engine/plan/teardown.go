@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -79,7 +78,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 		}
 		t.Unit, t.Reason = asMarked(t.Unit), reason
 		if !p.view.Gated() {
-			t.Fallback = desired.TeardownFallback(p.next, t.Unit, p.applier.Documents.Revision, p.candidate)
+			t.Fallback = p.applier.Documents.TeardownFallback(p.view.Scope, p.next, t.Unit, p.candidate)
 		}
 		tasks = append(tasks, t)
 	}

@@ -3,15 +3,17 @@ package desired
 import (
 	"cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // TeardownFallback returns a marked Unit with its source at another revision, for a teardown that fails as it is pinned, or nil if
-// nothing would differ. The first candidate that declares the Unit again supplies its path, variables and destroy command.
-func TeardownFallback(state *observed.State, u *observed.Unit, revision string, candidates ...*Candidate) *observed.Unit {
+// nothing would differ. The first candidate that declares the Unit again supplies its path, variables and destroy command. Otherwise
+// the command comes from template, the spec in its StackTemplate, which may be nil.
+func TeardownFallback(state *observed.State, u *observed.Unit, revision string, template *document.Node, candidates ...*Candidate) *observed.Unit {
 	var declared *resource.Source
-	spec := u.Spec
+	spec := resource.TeardownSpec(u.Unit, template, nil)
 	for _, candidate := range candidates {
 		d, _ := candidate.Decision(u.Name)
 		if next := d.Declaration; next != nil && next.Unit != nil && next.Kind() == u.Kind {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -77,6 +78,9 @@ func (r *Roots) owner(u *Unit) Root {
 	}
 	return Root{}
 }
+
+// StackSpec returns the spec of a Unit's Stack, or nil.
+func (r *Roots) StackSpec(u *Unit) *document.Node { return r.owner(u).Spec }
 
 // SourceRepository returns the repository of a Unit's source: "." unless its template comes from an external repository.
 func (r *Roots) SourceRepository(u *Unit) string {
