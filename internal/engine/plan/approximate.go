@@ -15,10 +15,10 @@ import (
 
 // approximate rebuilds the candidate with assumed values, once, and reports whether there is more to plan.
 func (p *planning) approximate(ctx context.Context) (bool, error) {
-	if p.assumed != nil || !p.anyWaits() {
+	if p.known.assumed != nil || !p.known.anyWaits(p.units().Covered()) {
 		return false, nil
 	}
-	p.certain, p.certainNext, p.assumed = p.candidate, p.next, map[string]*document.Node{}
+	p.certain, p.certainNext, p.known.assumed = p.known.candidate, p.known.next, map[string]*document.Node{}
 	p.tracker.Touch(p.units().Covered()...) // waiting Units no longer block their consumers
 	if err := p.rebuild(ctx); err != nil {
 		if ctx.Err() != nil {
@@ -29,35 +29,34 @@ func (p *planning) approximate(ctx context.Context) (bool, error) {
 	return true, nil
 }
 
-// anyWaits reports whether a Unit in scope waits for values.
-func (p *planning) anyWaits() bool {
-	scope := p.units().Covered()
-	return slices.ContainsFunc(p.candidate.Decisions, func(d desired.Decision) bool {
+// anyWaits reports whether a Unit in a sorted list waits for values.
+func (k *forecast) anyWaits(scope []string) bool {
+	return slices.ContainsFunc(k.candidate.Decisions, func(d desired.Decision) bool {
 		_, covered := slices.BinarySearch(scope, d.Unit)
 		return covered && len(d.Waits) > 0
 	})
 }
 
 // approximates reports whether a Unit's plan is approximate: its document holds assumed values.
-func (p *planning) approximates(name string) bool {
-	d := p.decision(name)
+func (k *forecast) approximates(name string) bool {
+	d := k.decision(name)
 	return d != nil && len(d.Assumed) > 0
 }
 
 // awaited describes the values that a Unit waits for.
-func (p *planning) awaited(waits []*expression.Unavailable) []report.Awaited {
+func (k *forecast) awaited(waits []*expression.Unavailable) []report.Awaited {
 	var out []report.Awaited
 	for _, w := range waits {
-		out = append(out, report.Awaited{Value: valueName(w.Reference), At: "/spec" + w.Reference.At, Cause: p.cause(w)})
+		out = append(out, report.Awaited{Value: valueName(w.Reference), At: "/spec" + w.Reference.At, Cause: k.cause(w)})
 	}
 	return out
 }
 
 // reportApproximate logs the Units that were planned with assumed values.
-func (p *planning) reportApproximate(results []report.UnitResult) {
+func (s *summary) reportApproximate(results []report.UnitResult) {
 	for _, r := range results {
 		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
-			p.svc.Report.Emit(report.Notef("APPROX", "%s: %s", r.Unit, r.Reason))
+			s.report.Emit(report.Notef("APPROX", "%s: %s", r.Unit, r.Reason))
 		}
 	}
 }

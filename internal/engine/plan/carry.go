@@ -20,11 +20,11 @@ import (
 // carries reports whether a converge will record a Unit's last result for its new document.
 func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	name := t.Unit.Name
-	if p.replaces(name) || p.approximates(name) || len(t.Preview.Unknown) > 0 || p.rereadReason(name) != "" {
+	if p.replaces(name) || p.known.approximates(name) || len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != "" {
 		return false
 	}
 	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
-		if p.mayChangeUnrecordedOutputs(read.Key) {
+		if p.known.mayChangeUnrecordedOutputs(read.Key) {
 			return false
 		}
 	}
@@ -33,14 +33,14 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 }
 
 // mayChangeUnrecordedOutputs reports whether a producer may start a new output generation, which reruns its consumers.
-func (p *planning) mayChangeUnrecordedOutputs(producer string) bool {
-	plan := p.plans[producer]
-	if e, changed := p.external[producer]; changed && (!e.planned || e.inexact) {
+func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
+	plan := k.plans[producer]
+	if e, changed := k.external[producer]; changed && (!e.planned || e.inexact) {
 		return true
 	} else if plan == nil {
 		return false
 	}
-	owner, unit := p.locate(producer)
+	owner, unit := k.locate(producer)
 	if owner == nil || plan.result.Outcome != report.Planned || plan.inexact != "" {
 		return true
 	}
@@ -48,23 +48,15 @@ func (p *planning) mayChangeUnrecordedOutputs(producer string) bool {
 		return true
 	}
 	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
-	changes, planned := plan.result.Changes, assumption{p}.result(producer).Get("outputs")
+	changes, planned := plan.result.Changes, assumption{k}.result(producer).Get("outputs")
 	return receipt == nil || changes.Outputs > len(changes.OutputNames) ||
 		slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !planned.Has(name) })
-}
-
-// locate returns the state with a producer's records, and its name there. Only the candidate knows the Units that it renames.
-func (p *planning) locate(producer string) (*observed.State, string) {
-	if p.next != nil && len(p.next.Predecessors(producer)) > 0 {
-		return p.next, producer
-	}
-	return p.view.State.Locate(producer)
 }
 
 // carry finishes a Unit without a driver run. Its consumers read its last result.
 func (p *planning) carry(t runner.Task) {
 	name := t.Unit.Name
-	p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}}
+	p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}}
 	p.settle(name, t.Receipt().Result)
 }
 
@@ -84,7 +76,7 @@ func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Pla
 }
 
 // reportCarried gives the carried Units the outcome that they will have in the converge, and logs them.
-func (p *planning) reportCarried(results []report.UnitResult) {
+func (s *summary) reportCarried(results []report.UnitResult) {
 	var names []string
 	for i := range results {
 		if r := &results[i]; r.Restamped {
@@ -93,7 +85,7 @@ func (p *planning) reportCarried(results []report.UnitResult) {
 		}
 	}
 	if len(names) > 0 {
-		p.svc.Report.Emit(report.Notef("SAME", "%s will be re-stamped, as the values are the same: %s",
+		s.report.Emit(report.Notef("SAME", "%s will be re-stamped, as the values are the same: %s",
 			wording.Count(len(names), "Unit"), wording.List(names)))
 	}
 }

@@ -73,12 +73,12 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		}
 		if nested.request.Units = needed; len(needed) == 0 || nested.planUnits(ctx) == nil {
 			unplanned = slices.DeleteFunc(slices.Clone(unplanned), func(unit string) bool {
-				return p.adopt(nested, unit) || !nested.leavesUnplanned(unit, slices.Contains(needed, unit))
+				return p.adopt(nested, unit) || !nested.known.leavesUnplanned(unit, slices.Contains(needed, unit))
 			})
 		}
 	}
 	for _, unit := range unplanned {
-		if err := p.keepLastValues(ctx, resource.ExternalName(env, unit)); err != nil {
+		if err := p.known.keepLastValues(ctx, resource.ExternalName(env, unit)); err != nil {
 			return err
 		}
 	}
@@ -110,50 +110,50 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 
 // adopt takes over a Unit's outputs from a nested plan, and reports whether that has planned it.
 func (p *planning) adopt(nested *planning, unit string) bool {
-	plan := nested.plans[unit]
+	plan := nested.known.plans[unit]
 	if plan == nil || plan.result.Outcome != report.Planned {
 		return false
 	}
 	name := resource.ExternalName(nested.scope.Environment, unit)
-	p.plans[name], p.predicted[name] = plan, cmp.Or(assumption{nested}.result(unit), document.NewMap())
-	p.external[name] = externalProducer{planned: true, states: nested.upstream(unit).States,
-		inexact: slices.ContainsFunc(nested.withProducers(unit), func(producer string) bool {
-			return nested.plans[producer] != nil && nested.plans[producer].inexact != "" || nested.externalGap(producer) != ""
+	p.known.plans[name], p.known.predicted[name] = plan, cmp.Or(assumption{nested.known}.result(unit), document.NewMap())
+	p.known.external[name] = externalProducer{planned: true, states: nested.known.upstream(nested.units(), unit).States,
+		inexact: slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {
+			return nested.known.plans[producer] != nil && nested.known.plans[producer].inexact != "" || nested.known.externalGap(producer) != ""
 		})}
 	return true
 }
 
 // leavesUnplanned reports whether a converge may deploy a Unit for which there is no successful plan.
-func (p *planning) leavesUnplanned(unit string, selected bool) bool {
-	d := p.decision(unit)
-	return p.plans[unit] != nil || p.recreated(unit) || d != nil && (len(d.Waits) > 0 || d.Changed && !selected)
+func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
+	d := k.decision(unit)
+	return k.plans[unit] != nil || k.recreated(unit) || d != nil && (len(d.Waits) > 0 || d.Changed && !selected)
 }
 
 // keepLastValues lets consumers read the last recorded values of a producer that was not planned. Other values are unknown.
-func (p *planning) keepLastValues(ctx context.Context, name string) error {
-	if err := p.view.ReadProducers(ctx, []string{name}); err != nil {
+func (k *forecast) keepLastValues(ctx context.Context, name string) error {
+	if err := k.view.ReadProducers(ctx, []string{name}); err != nil {
 		return err
 	}
-	owner, unit := p.view.State.Locate(name)
+	owner, unit := k.view.State.Locate(name)
 	receipt, err := owner.Receipt(unit)
-	if p.external[name], p.predicted[name] = (externalProducer{}), document.NewMap(); receipt != nil {
-		p.predicted[name] = receipt.Result
+	if k.external[name], k.predicted[name] = (externalProducer{}), document.NewMap(); receipt != nil {
+		k.predicted[name] = receipt.Result
 	}
 	return err
 }
 
 // externalProducers returns the Units of other environments that a Unit is planned with.
-func (p *planning) externalProducers(name string) []string {
-	if u := p.next.Unit(name); u != nil {
+func (k *forecast) externalProducers(name string) []string {
+	if u := k.next.Unit(name); u != nil {
 		return u.ExternalProducers()
 	}
 	return nil
 }
 
 // externalGap explains why a Unit may get other values from another environment than it was planned with, or returns "".
-func (p *planning) externalGap(name string) string {
-	for _, producer := range p.externalProducers(name) {
-		switch e, changed := p.external[producer]; {
+func (k *forecast) externalGap(name string) string {
+	for _, producer := range k.externalProducers(name) {
+		switch e, changed := k.external[producer]; {
 		case changed && !e.planned:
 			return "it is planned with the deployed values of " + producer + ", which this commit changes but this job could not plan; " +
 				"give the job read access to that Unit, or merge its change first"

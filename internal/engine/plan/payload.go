@@ -11,8 +11,8 @@ import (
 // completePayload compares the payloads of a Unit that no driver planned, because another controller delivers it or drivers are
 // disabled.
 func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, documentsOnly bool) {
-	status, err := p.next.Status(r.Unit)
-	if err != nil || p.next.Unit(r.Unit) == nil || status.Condition != observed.Materialized && !documentsOnly {
+	status, err := p.known.next.Status(r.Unit)
+	if err != nil || p.known.next.Unit(r.Unit) == nil || status.Condition != observed.Materialized && !documentsOnly {
 		return
 	}
 	t, err := p.newTask(ctx, r.Unit)

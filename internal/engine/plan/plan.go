@@ -8,10 +8,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -97,12 +94,10 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	changedLine := svc.Inspect.ChangedLine(s)
-	p.changedLine = func(before, now string, u *resource.Unit) (string, int) { return changedLine(ctx, before, now, u) }
 	return p.outcome(ctx, run, start)
 }
 
-// planning is one Plan in progress.
+// planning is one Plan in progress. It builds the candidates and runs the drivers.
 type planning struct {
 	svc     *Service
 	scope   *environment.Scope
@@ -113,27 +108,17 @@ type planning struct {
 	proposed *proposal
 	work     *runner.Session
 	workers  *runner.Pool
-	// recorded is set if the drivers' plans are recorded for a review.
-	recorded bool
 	// equalInputs is the environment's policy.
 	equalInputs runner.EqualInputs
 
-	candidate *desired.Candidate
-	next      *observed.State // the candidate with the current Receipts
-	// certain and certainNext keep candidate and next as they were before any value was assumed.
+	known *forecast
+	// certain and certainNext keep the candidate and its state as they were before any value was assumed.
 	certain     *desired.Candidate
 	certainNext *observed.State
-	plans       map[string]*unitPlan
-	predicted   map[string]*document.Node // planned outputs by Unit
-	assumed     map[string]*document.Node // the same for plans with last values; nil until values are assumed
-	unassumable bool                      // the candidate cannot be built with assumed values
-	states      map[string]driver.PlannedState
-	external    map[string]externalProducer // by external name; plans and predicted have them too
-	callers     []string                    // identifies the nested plans that lead to this one
+	unassumable bool     // the candidate cannot be built with assumed values
+	callers     []string // identifies the nested plans that lead to this one
 	ran         []string
 	declined    error // why a converge would not apply the documents
-	// changedLine finds the first line that differs in a Unit's source files.
-	changedLine func(before, now string, u *resource.Unit) (file string, line int)
 	// teardowns are the destroy plans of marked Units.
 	teardowns  map[string]report.UnitResult
 	tracker    workset.Tracker
@@ -145,19 +130,9 @@ func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applie
 	a.FinishesDeletions = true
 	return &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
-		states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
-		plans: map[string]*unitPlan{}, predicted: map[string]*document.Node{},
+		known: &forecast{view: view, drivers: svc.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
+			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{}},
 	}
-}
-
-// unitPlan tracks the plan of one Unit.
-type unitPlan struct {
-	// unit and receipt are those that a driver plans with.
-	unit    *resource.Unit
-	receipt *observed.Receipt
-	running bool
-	inexact string // see driver.Plan
-	result  report.UnitResult
 }
 
 // prepare builds the first candidate and runs the guards of a converge.
@@ -174,7 +149,7 @@ func (p *planning) prepare(ctx context.Context) error {
 		return err
 	}
 	if p.proposed == nil { // a proposed candidate has passed them already
-		p.declined = p.applier.Admit(ctx, p.view, p.candidate)
+		p.declined = p.applier.Admit(ctx, p.view, p.known.candidate)
 		if p.declined != nil && apply.Declined(p.declined) == "" && !errors.As(p.declined, new(*apply.SelectionError)) &&
 			!errors.As(p.declined, new(*builder.UnpromotedError)) {
 			return p.declined
@@ -194,8 +169,8 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 		return err
 	}
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
-	p.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
-	if !p.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
+	p.known.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
+	if !p.known.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}
 	return p.planExternal(ctx)
@@ -246,7 +221,7 @@ func (p *planning) planReady(ctx context.Context) (err error) {
 func (p *planning) useOutputs(ctx context.Context) error {
 	defer p.throttle.Done(time.Now())
 	for _, name := range p.newOutputs {
-		p.plans[name].running = false
+		p.known.plans[name].running = false
 	}
 	p.tracker.Touch(p.newOutputs...)
 	err := p.rebuild(ctx)
@@ -262,90 +237,39 @@ func (p *planning) rebuild(ctx context.Context) error {
 			return nil // nothing in the candidate is resolved again
 		}
 	}
-	values := builder.Predictions{Planned: p.evidence, Changed: p.newOutputs}
-	if p.assumed != nil && !p.unassumable {
-		values.Assumed = assumption{p}
+	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs}
+	if p.known.assumed != nil && !p.unassumable {
+		values.Assumed = assumption{p.known}
 	}
 	candidate, err := p.applier.Predict(ctx, base, values)
 	if err != nil {
 		return err
 	}
-	next, err := apply.StateAfter(cmp.Or(p.next, p.view.State), base, candidate)
+	next, err := apply.StateAfter(cmp.Or(p.known.next, p.view.State), base, candidate)
 	if err != nil {
 		return err
 	}
 	p.proposed.addCauses(candidate)
-	p.candidate, p.next = candidate, next
+	p.known.candidate, p.known.next = candidate, next
 	return nil
 }
 
 // settle queues the outputs of a finished plan, which may be nil, for the next rebuild.
 func (p *planning) settle(name string, predicted *document.Node) {
-	plan := p.plans[name]
-	if p.recorded && p.assumed != nil && plan.result.Outcome == report.Planned {
+	plan := p.known.plans[name]
+	if p.known.recorded && p.known.assumed != nil && plan.result.Outcome == report.Planned {
 		predicted = cmp.Or(predicted, document.NewMap()) // new consumers can be planned now
 	}
 	plan.running = predicted != nil
-	p.tracker.Touch(p.next.Consumers(name)...) // clean ones may read a changing output
+	p.tracker.Touch(p.known.next.Consumers(name)...) // clean ones may read a changing output
 	if predicted == nil {
 		p.tracker.Touch(name)
 		return
 	}
-	if p.assumed != nil && (!p.recorded || plan.inexact != "") { // exact plans must not read these outputs
-		p.assumed[name] = predicted
+	if p.known.assumed != nil && (!p.known.recorded || plan.inexact != "") { // exact plans must not read these outputs
+		p.known.assumed[name] = predicted
 	} else {
-		p.predicted[name] = predicted
+		p.known.predicted[name] = predicted
 	}
 	p.newOutputs = append(p.newOutputs, name)
-}
-
-// evidence returns a producer's planned outputs.
-func (p *planning) evidence(unit string) (expression.Evidence, bool) {
-	result := p.predicted[unit]
-	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob, KeepPartial: p.recorded}, result != nil
-}
-
-// outcome builds the report.
-func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
-	svc := p.svc
-	var err error
-	p.applier.ReportWaits(p.candidate)
-	if run.Units, err = p.results(ctx); err != nil {
-		return operation.Outcome{}, err
-	}
-	p.reportCarried(run.Units)
-	p.reportApproximate(run.Units)
-	svc.Inspect.ReportUnauthored(run.Units)
-	svc.Inspect.ReportInvalid(run.Units)
-	run.DriversRan = p.ran
-	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
-	run.Result = report.RunClean
-	for _, u := range run.Units {
-		switch {
-		case u.Outcome == report.Failed:
-			run.Result = report.RunFailed
-		case run.Result == report.RunFailed:
-		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
-			run.Result = report.RunPlanned
-		case u.Outcome == report.Waiting && run.Result == report.RunClean:
-			run.Result = report.RunWaiting
-		}
-	}
-	published := cmp.Or(p.certain, p.candidate)
-	if p.proposed != nil {
-		published = p.proposed.candidate
-		run.Problems = append(run.Problems, p.proposed.problems...)
-	}
-	run.WouldPublish = len(published.Edits()) > 0
-	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
-	run.Problems = append(run.Problems, p.blockedTeardowns(run.Units)...)
-	run.Problems = append(run.Problems, p.approvalWarnings(run.Units)...)
-	if p.declined != nil {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("STALE", "converge would stop here: %s",
-			p.declined)))
-	}
-	run.Problems = append(run.Problems, p.applier.Findings()...)
-	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Record: p.work.Record(), RecordRequired: p.work.Policy().Mode == review.Require},
-		operation.DriversFailed(run.Units)
 }

@@ -55,9 +55,9 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 		return err
 	}
 	p.view.State.SetExternal(next.External()) // secrets are redacted from the view
-	p.next = next
-	p.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
-	p.proposed = &proposal{candidate: p.candidate}
+	p.known.next = next
+	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
+	p.proposed = &proposal{candidate: p.known.candidate}
 	if commit.BlobID(resource.ApprovalPath) == "" {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if err != nil {
 		return err
 	}
-	merged.State.SetExternal(p.next.External())
+	merged.State.SetExternal(p.known.next.External())
 	chain, err := p.svc.Gate.OpenChain(ctx, p.scope, merged)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -11,8 +12,8 @@ import (
 )
 
 // leadWithOwnChange starts a Unit's reason with the fields and the file that its author changed, ahead of upstream changes.
-func (p *planning) leadWithOwnChange(r *report.UnitResult, d *desired.Decision, spec *document.Node) {
-	old := p.current(r.Unit)
+func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
+	old := s.known.current(r.Unit)
 	if old == nil || d.Declaration == nil || d.Declaration.Unit == nil || r.Teardown() {
 		return
 	}
@@ -20,7 +21,7 @@ func (p *planning) leadWithOwnChange(r *report.UnitResult, d *desired.Decision, 
 	for _, f := range d.Declaration.Unit.Spec.Without("source").Fields() {
 		own = append(own, editedFields(f.Key, old.Spec.Get(f.Key), spec.Get(f.Key), f.Value)...)
 	}
-	if file := p.changedSource(r.Unit).File; file != "" {
+	if file := s.changedSource(ctx, r.Unit).File; file != "" {
 		own = append(own, file)
 	}
 	if len(own) == 0 {

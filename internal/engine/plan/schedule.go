@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -29,7 +28,7 @@ func (p *planning) startReady(ctx context.Context) error {
 			if p.workers.Full() || ctx.Err() != nil {
 				return nil
 			}
-			status, err := p.next.Status(name)
+			status, err := p.known.next.Status(name)
 			if err != nil {
 				return err
 			}
@@ -49,16 +48,17 @@ func (p *planning) startReady(ctx context.Context) error {
 
 // stateOf classifies one Unit. It blocks its consumers until it is planned.
 func (p *planning) stateOf(name string) (schedule.State, error) {
-	if plan := p.plans[name]; plan != nil && plan.running {
+	if plan := p.known.plans[name]; plan != nil && plan.running {
 		return schedule.Busy, nil
 	} else if plan != nil {
 		return schedule.Settled, nil
 	}
-	if d := p.decision(name); p.recorded && p.assumed == nil && d != nil && len(d.Waits) > 0 {
+	if d := p.known.decision(name); p.known.recorded && p.known.assumed == nil && d != nil && len(d.Waits) > 0 {
 		return schedule.Busy, nil // a consumer with a dryFallback must wait for its planned outputs too
 	}
-	status, err := p.next.Status(name)
-	if err == nil && (status.Condition == observed.Ready || status.Condition == observed.Clean && (p.replaces(name) || p.rereadReason(name) != "")) {
+	status, err := p.known.next.Status(name)
+	if err == nil && (status.Condition == observed.Ready ||
+		status.Condition == observed.Clean && (p.replaces(name) || p.known.rereadReason(name) != "")) {
 		return schedule.Ready, nil
 	}
 	return schedule.Settled, err
@@ -72,9 +72,9 @@ func (p *planning) replaces(name string) bool {
 // newTask returns the task that plans a Unit of the candidate.
 func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
 	// The published source says which of the recorded outputs are secret.
-	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.next.Unit(name).Producers(), name)...)
+	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
 	next := *p.view
-	next.State = p.next
+	next.State = p.known.next
 	t, err := p.svc.Drivers.Runner.NewTask(ctx, &next, report.Plan, name)
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: slices.Contains(p.request.RolledBack, name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
@@ -92,18 +92,19 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if err != nil {
 		return err
 	}
-	t.Preview.Unknown, t.Preview.Upstream, t.Preview.ChangingOutputs = p.unknownValues(name), p.upstream(name), p.changingOutputs(name)
-	if t.Reason = workset.Reason(p.candidate, name, status); status.Condition == observed.Clean {
-		t.Reason = p.rereadReason(name)
+	t.Preview.Upstream = p.known.upstream(p.units(), name)
+	t.Preview.Unknown, t.Preview.ChangingOutputs = p.known.unknownValues(name), p.known.changingOutputs(name)
+	if t.Reason = workset.Reason(p.known.candidate, name, status); status.Condition == observed.Clean {
+		t.Reason = p.known.rereadReason(name)
 	}
 	if p.replaces(name) {
 		t.Replace, t.Reason = p.request.Replace, "replacing "+strings.Join(p.request.Replace, ", ")
 	}
-	if p.approximates(name) {
-		t.Reason += "; with " + assumedValues(p.recorded)
+	if p.known.approximates(name) {
+		t.Reason += "; with " + assumedValues(p.known.recorded)
 	}
 	if p.request.Static {
-		p.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
+		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
 			Reason:   t.Reason + "; documents only, no driver was asked",
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
@@ -112,7 +113,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		p.carry(t)
 		return nil
 	}
-	p.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt()}
+	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt()}
 	p.ran = append(p.ran, name)
 	p.workers.Start(ctx, t)
 	return nil
@@ -121,7 +122,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 // collect records the plans that drivers have finished.
 func (p *planning) collect(results []runner.Result) {
 	for _, r := range results {
-		plan := p.plans[r.Unit]
+		plan := p.known.plans[r.Unit]
 		var predicted *document.Node
 		if plan.result = r.UnitResult; r.Outcome == report.Planned {
 			predicted, plan.inexact = predict(plan.unit, r.Plan, plan.receipt), r.Plan.Inexact
@@ -129,7 +130,7 @@ func (p *planning) collect(results []runner.Result) {
 				predicted = withAppliedPath(predicted, plan.unit, r.Plan)
 			}
 			if r.Plan.State != nil {
-				p.states[r.Unit] = r.Plan.State
+				p.known.states[r.Unit] = r.Plan.State
 			}
 		}
 		p.settle(r.Unit, predicted)
@@ -165,16 +166,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 	return result
 }
 
-func (p *planning) decision(name string) *desired.Decision {
-	d, ok := p.candidate.Decision(name)
-	if !ok {
-		return nil
-	}
-	return &d
-}
-
 // units returns the selection in the planned state.
 func (p *planning) units() workset.Set {
 	selection := workset.Selection{Units: p.request.Units, Partition: p.request.Partition, WithoutDependencies: p.request.WithoutDependencies}
-	return workset.Set{Selection: selection, State: p.next, Documents: p.applier.Documents}
+	return workset.Set{Selection: selection, State: p.known.next, Documents: p.applier.Documents}
 }

@@ -22,13 +22,13 @@ const (
 )
 
 // fateOf judges an output by its producer's plan. A producer without a successful plan is taken as it is deployed.
-func (p *planning) fateOf(source resource.OutputSource) outputFate {
+func (k *forecast) fateOf(source resource.OutputSource) outputFate {
 	producer := source.Producer()
-	plan := p.plans[producer]
-	if plan == nil || plan.result.Outcome != report.Planned || p.request.Static {
+	plan := k.plans[producer]
+	if plan == nil || plan.result.Outcome != report.Planned || k.static {
 		return outputStays
 	}
-	owner, unit := p.locate(producer)
+	owner, unit := k.locate(producer)
 	if owner == nil {
 		return outputChanges
 	}
@@ -38,7 +38,7 @@ func (p *planning) fateOf(source resource.OutputSource) outputFate {
 	}
 	attempt, _ := owner.Attempt(unit)
 	recorded, changes := receipt.Result.Get("outputs"), plan.result.Changes
-	planned := assumption{p}.result(producer).Get("outputs")
+	planned := assumption{k}.result(producer).Get("outputs")
 	unlisted := changes.Outputs > len(changes.OutputNames) || plan.inexact != "" && changes.Any()
 	switch {
 	case recorded.Has(source.Name) && changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)),
@@ -53,21 +53,21 @@ func (p *planning) fateOf(source resource.OutputSource) outputFate {
 }
 
 // outputsRead returns the fromOutput sources of a Unit that have at least the given fate.
-func (p *planning) outputsRead(name string, least outputFate) []resource.SecretUse {
-	u := p.next.Unit(name)
+func (k *forecast) outputsRead(name string, least outputFate) []resource.SecretUse {
+	u := k.next.Unit(name)
 	if u == nil {
 		return nil
 	}
-	return slices.DeleteFunc(resource.OutputsRead(u.Kind, u.Spec), func(use resource.SecretUse) bool { return p.fateOf(use.Output) < least })
+	return slices.DeleteFunc(resource.OutputsRead(u.Kind, u.Spec), func(use resource.SecretUse) bool { return k.fateOf(use.Output) < least })
 }
 
 // rereadReason explains why a clean Unit will run after its producers, or returns "".
-func (p *planning) rereadReason(name string) string {
-	if uses := p.outputsRead(name, outputReread); len(uses) > 0 {
+func (k *forecast) rereadReason(name string) string {
+	if uses := k.outputsRead(name, outputReread); len(uses) > 0 {
 		return "outputs of " + uses[0].Output.Producer() + " will change"
 	}
-	for _, producer := range p.next.Unit(name).Spec.Get("rerunAfter").Strs() {
-		if p.willChange(producer) {
+	for _, producer := range k.next.Unit(name).Spec.Get("rerunAfter").Strs() {
+		if k.willChange(producer) {
 			return "it reruns after " + producer
 		}
 	}
@@ -76,28 +76,28 @@ func (p *planning) rereadReason(name string) string {
 
 // willChange reports whether the deployment of a Unit may change something. Only the empty, exact plan of a driver that
 // proposes its changes rules that out.
-func (p *planning) willChange(name string) bool {
-	plan := p.plans[name]
+func (k *forecast) willChange(name string) bool {
+	plan := k.plans[name]
 	if plan == nil || plan.result.Outcome != report.Planned || plan.result.Restamped {
 		return false
 	}
-	attempt, _ := p.next.Attempt(name) // its own status reports an invalid one
+	attempt, _ := k.next.Attempt(name) // its own status reports an invalid one
 	return plan.result.Changes.Any() || plan.inexact != "" || plan.receipt == nil || attempt.Invalidates() ||
-		!p.svc.Drivers.Runner.Drivers.Capabilities(plan.result.Kind).ProposesChanges
+		!k.drivers.Capabilities(plan.result.Kind).ProposesChanges
 }
 
 // changingOutputs returns the sources that a Unit's plan treats as unknown.
-func (p *planning) changingOutputs(name string) (sources []resource.OutputSource) {
-	for _, use := range p.outputsRead(name, outputChanges) {
+func (k *forecast) changingOutputs(name string) (sources []resource.OutputSource) {
+	for _, use := range k.outputsRead(name, outputChanges) {
 		sources = append(sources, use.Output)
 	}
 	return sources
 }
 
 // completeSecrets marks a plan with unknown secrets as approximate, or as deferred if it failed.
-func (p *planning) completeSecrets(r *report.UnitResult) {
-	f, plan := r.Forecast, p.plans[r.Unit]
-	uses := p.outputsRead(r.Unit, outputChanges)
+func (s *summary) completeSecrets(r *report.UnitResult) {
+	f, plan := r.Forecast, s.known.plans[r.Unit]
+	uses := s.known.outputsRead(r.Unit, outputChanges)
 	if len(uses) == 0 || plan == nil || f.Certainty == report.Deferred {
 		return
 	}

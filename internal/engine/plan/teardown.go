@@ -20,7 +20,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	}
 	var names []string
 	for _, name := range p.units().Covered() {
-		u := p.next.Unit(name)
+		u := p.known.next.Unit(name)
 		if u == nil || u.Metadata.Deletion == nil {
 			continue
 		}
@@ -35,12 +35,12 @@ func (p *planning) planTeardowns(ctx context.Context) {
 // planRemovals records the destroy plans of Units whose documents were removed, so that the pull request covers a later delete.
 // The merge itself destroys nothing, so they neither count as changes nor fail the plan.
 func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
-	if !p.recorded || p.view.Gated() { // behind a gate the deletion has its own pull request
+	if !p.known.recorded || p.view.Gated() { // behind a gate the deletion has its own pull request
 		return
 	}
 	var names []string
 	for _, r := range results {
-		if r.DeleteWith != "" && p.plans[r.Unit] == nil { // a record holds one plan for each Unit
+		if r.DeleteWith != "" && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
 			names = append(names, r.Unit)
 		}
 	}
@@ -78,7 +78,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 		}
 		t.Unit, t.Reason = asMarked(t.Unit), reason
 		if !p.view.Gated() {
-			t.Fallback = p.applier.Documents.TeardownFallback(p.view.Scope, p.next, t.Unit, p.candidate)
+			t.Fallback = p.applier.Documents.TeardownFallback(p.view.Scope, p.known.next, t.Unit, p.known.candidate)
 		}
 		tasks = append(tasks, t)
 	}
@@ -88,13 +88,13 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 }
 
 // blockedTeardowns warns about the teardowns that no converge of this environment can unblock.
-func (p *planning) blockedTeardowns(units []report.UnitResult) (warnings []report.Problem) {
+func (s *summary) blockedTeardowns(units []report.UnitResult) (warnings []report.Problem) {
 	for _, u := range units {
-		if consumers := p.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
+		if consumers := s.known.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
 			warning := report.Problem{Severity: report.Warning, Unit: u.Unit,
 				Message: "the teardown of " + u.Unit + " will wait, because it is still needed by " + wording.List(consumers),
 				Fix:     "delete those consumers, or remove their references, and converge their environments"}
-			p.svc.Report.Emit(warning)
+			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}
 	}

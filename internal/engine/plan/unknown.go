@@ -15,20 +15,20 @@ import (
 )
 
 // assumption supplies the values that a producer's plan does not know in full.
-type assumption struct{ p *planning }
+type assumption struct{ known *forecast }
 
 // Assume implements expression.Assumer. It returns the planned value, with last or fallback values for its unknown parts. Only a
 // recorded plan accepts placeholders for the rest.
 func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
 	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2
-	if !a.survives(ref.Unit) || wholeResult && !a.p.recorded {
+	if !a.survives(ref.Unit) || wholeResult && !a.known.recorded {
 		return expression.Evidence{}, false
 	}
 	last := a.last(ref)
 	value := fillPlaceholders(a.planned(ref), last)
 	switch {
 	case len(expression.Placeholders(value)) == 0:
-	case !a.p.recorded || !a.willExist(ref) || ref.Fallback != nil && value.Str() == expression.Placeholder:
+	case !a.known.recorded || !a.willExist(ref) || ref.Fallback != nil && value.Str() == expression.Placeholder:
 		value = last
 	case isLiteral(ref.Fallback):
 		value = fillPlaceholders(value, ref.Fallback)
@@ -38,7 +38,7 @@ func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool
 
 // result returns a producer's planned result, or nil.
 func (a assumption) result(unit string) *document.Node {
-	return cmp.Or(a.p.assumed[unit], a.p.predicted[unit])
+	return cmp.Or(a.known.assumed[unit], a.known.predicted[unit])
 }
 
 // planned returns the value of a reference as far as its producer's plan knows it.
@@ -52,7 +52,7 @@ func (a assumption) planned(ref *expression.Reference) *document.Node {
 
 // last returns the last recorded value of a reference, or nil.
 func (a assumption) last(ref *expression.Reference) *document.Node {
-	owner, local := a.p.locate(ref.Unit)
+	owner, local := a.known.locate(ref.Unit)
 	if ref.Kind == expression.FromArtifact {
 		kind := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
 		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
@@ -66,23 +66,23 @@ func (a assumption) last(ref *expression.Reference) *document.Node {
 
 // survives reports whether a producer still exists after the converge.
 func (a assumption) survives(unit string) bool {
-	if _, changed := a.p.external[unit]; changed {
+	if _, changed := a.known.external[unit]; changed {
 		return true
 	}
-	owner, local := a.p.next.Locate(unit)
+	owner, local := a.known.next.Locate(unit)
 	if owner == nil {
 		return false
 	}
 	u := owner.Unit(local)
-	return u != nil && u.Metadata.Deletion == nil || a.p.recreated(unit)
+	return u != nil && u.Metadata.Deletion == nil || a.known.recreated(unit)
 }
 
 // willExist reports whether the producer was planned, and its plan does not rule out the value.
 func (a assumption) willExist(ref *expression.Reference) bool {
-	if e, changed := a.p.external[ref.Unit]; changed && !e.planned {
+	if e, changed := a.known.external[ref.Unit]; changed && !e.planned {
 		return true // its document is all that is known
 	}
-	plan, result := a.p.plans[ref.Unit], a.result(ref.Unit)
+	plan, result := a.known.plans[ref.Unit], a.result(ref.Unit)
 	absent := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/") &&
 		len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
 	return plan != nil && plan.result.Outcome == report.Planned && !absent
@@ -116,8 +116,8 @@ func isLiteral(template *document.Node) bool {
 }
 
 // unknownValues returns the places in a Unit's spec whose real values are known only after an apply.
-func (p *planning) unknownValues(name string) []string {
-	d := p.decision(name)
+func (k *forecast) unknownValues(name string) []string {
+	d := k.decision(name)
 	if d == nil {
 		return nil
 	}
@@ -126,22 +126,22 @@ func (p *planning) unknownValues(name string) []string {
 		pointers = append(pointers, ref.At)
 	}
 	for _, wait := range d.Assumed {
-		for _, part := range expression.Placeholders(assumption{p}.planned(wait.Reference)) {
+		for _, part := range expression.Placeholders(assumption{k}.planned(wait.Reference)) {
 			pointers = append(pointers, wait.Reference.At+part)
 		}
 	}
-	if p.recorded && d.Declaration != nil && d.Declaration.Unit != nil {
-		pointers = append(pointers, p.plannedCommits(d.Declaration.Unit)...)
+	if k.recorded && d.Declaration != nil && d.Declaration.Unit != nil {
+		pointers = append(pointers, k.plannedCommits(d.Declaration.Unit)...)
 	}
 	return pointers
 }
 
 // plannedCommits returns the places in a spec that hold a producer's new source commit. A merge replaces that commit by another.
-func (p *planning) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {
+func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {
 	for _, template := range u.Templates() {
 		_ = expression.Walk(template.Pointer, template.Node, func(ref *expression.Reference) error { // the build has parsed it
 			below, holdsCommit := strings.CutPrefix("/applied/sourceRevision", ref.Pointer)
-			if a := (assumption{p}); holdsCommit && ref.Kind == expression.FromReceipt && a.result(ref.Unit) != nil &&
+			if a := (assumption{k}); holdsCommit && ref.Kind == expression.FromReceipt && a.result(ref.Unit) != nil &&
 				!document.Equal(a.planned(ref), a.last(ref)) {
 				pointers = append(pointers, ref.At+below)
 			}
@@ -152,25 +152,24 @@ func (p *planning) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 }
 
 // upstream returns the planned states of a Unit's transitive producers.
-func (p *planning) upstream(name string) driver.Upstream {
-	upstream := driver.Upstream{ShowUnknown: p.recorded}
-	if len(p.states)+len(p.external) == 0 {
+func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
+	upstream := driver.Upstream{ShowUnknown: k.recorded}
+	if len(k.states)+len(k.external) == 0 {
 		return upstream
 	}
-	for _, producer := range p.withProducers(name) {
-		if state := p.states[producer]; state != nil {
+	for _, producer := range withProducers(set, name) {
+		if state := k.states[producer]; state != nil {
 			upstream.States = append(upstream.States, state)
 		}
-		for _, external := range p.externalProducers(producer) {
-			upstream.States = append(upstream.States, p.external[external].states...)
+		for _, external := range k.externalProducers(producer) {
+			upstream.States = append(upstream.States, k.external[external].states...)
 		}
 	}
 	return upstream
 }
 
 // withProducers returns a Unit and its transitive producers in the same environment.
-func (p *planning) withProducers(name string) []string {
-	set := p.units()
+func withProducers(set workset.Set, name string) []string {
 	set.Selection = workset.Selection{Units: []string{name}}
 	return set.Covered()
 }

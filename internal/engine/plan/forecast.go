@@ -1,0 +1,92 @@
+package plan
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A forecast is the knowledge of a plan so far: the candidate, the finished plans and the values that they predict. It runs no driver.
+type forecast struct {
+	view    *environment.View // the published state
+	drivers driver.Registry
+	// recorded is set if the drivers' plans are recorded for a review, and static if no driver may run.
+	recorded, static bool
+
+	candidate *desired.Candidate
+	next      *observed.State // the candidate with the current Receipts
+	plans     map[string]*unitPlan
+	predicted map[string]*document.Node // planned outputs by Unit
+	assumed   map[string]*document.Node // the same for plans with last values; nil until values are assumed
+	states    map[string]driver.PlannedState
+	external  map[string]externalProducer // by external name; plans and predicted have them too
+}
+
+// unitPlan tracks the plan of one Unit.
+type unitPlan struct {
+	// unit and receipt are those that a driver plans with.
+	unit    *resource.Unit
+	receipt *observed.Receipt
+	running bool
+	inexact string // see driver.Plan
+	result  report.UnitResult
+}
+
+// decision returns the decision for a Unit, or nil.
+func (k *forecast) decision(name string) *desired.Decision {
+	d, ok := k.candidate.Decision(name)
+	if !ok {
+		return nil
+	}
+	return &d
+}
+
+// recreated reports whether a Unit is destroyed and created again.
+func (k *forecast) recreated(name string) bool {
+	u, d := k.next.Unit(name), k.decision(name)
+	return u != nil && u.Metadata.Deletion != nil && d != nil && d.Declaration != nil
+}
+
+// current returns the published document of a Unit, which has another name if the candidate renames it, or nil.
+func (k *forecast) current(name string) *observed.Unit {
+	if former := k.next.Predecessors(name); len(former) > 0 && k.view.State.Unit(name) == nil {
+		return k.view.State.Unit(former[0])
+	}
+	return k.view.State.Unit(name)
+}
+
+// locate returns the state with a producer's records, and its name there. Only the candidate knows the Units that it renames.
+func (k *forecast) locate(producer string) (*observed.State, string) {
+	if k.next != nil && len(k.next.Predecessors(producer)) > 0 {
+		return k.next, producer
+	}
+	return k.view.State.Locate(producer)
+}
+
+// evidence returns a producer's planned outputs.
+func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
+	result := k.predicted[unit]
+	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob, KeepPartial: k.recorded}, result != nil
+}
+
+// cause explains why a value is unavailable.
+func (k *forecast) cause(w *expression.Unavailable) string {
+	plan := k.plans[w.Producer]
+	switch {
+	case plan != nil && plan.result.Outcome == report.Failed:
+		return "the plan of " + w.Producer + " failed"
+	case plan != nil:
+		return "known after apply of " + w.Producer
+	case k.recreated(w.Producer):
+		return "known after " + w.Producer + " is recreated"
+	case w.Producer != "" && k.decision(w.Producer) != nil && len(k.decision(w.Producer).Waits) > 0:
+		return w.Producer + " is waiting too"
+	}
+	return w.Error()
+}

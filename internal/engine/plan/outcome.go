@@ -1,0 +1,101 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// outcome builds the report.
+func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
+	svc := p.svc
+	s := &summary{known: p.known, applier: p.applier, report: svc.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
+		unverified: p.proposed != nil && p.proposed.unverified, changedLine: svc.Inspect.ChangedLine(p.scope)}
+	var err error
+	p.applier.ReportWaits(p.known.candidate)
+	if run.Units, err = p.results(ctx, s); err != nil {
+		return operation.Outcome{}, err
+	}
+	s.reportCarried(run.Units)
+	s.reportApproximate(run.Units)
+	svc.Inspect.ReportUnauthored(run.Units)
+	svc.Inspect.ReportInvalid(run.Units)
+	run.DriversRan = p.ran
+	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
+	run.Result = report.RunClean
+	for _, u := range run.Units {
+		switch {
+		case u.Outcome == report.Failed:
+			run.Result = report.RunFailed
+		case run.Result == report.RunFailed:
+		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
+			run.Result = report.RunPlanned
+		case u.Outcome == report.Waiting && run.Result == report.RunClean:
+			run.Result = report.RunWaiting
+		}
+	}
+	published := cmp.Or(p.certain, p.known.candidate)
+	if p.proposed != nil {
+		published = p.proposed.candidate
+		run.Problems = append(run.Problems, p.proposed.problems...)
+	}
+	run.WouldPublish = len(published.Edits()) > 0
+	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
+	run.Problems = append(run.Problems, s.blockedTeardowns(run.Units)...)
+	// Behind a gate, later levels have their own pull requests unless the merge approves the chain.
+	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
+	run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
+	if p.declined != nil {
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("STALE", "converge would stop here: %s",
+			p.declined)))
+	}
+	run.Problems = append(run.Problems, p.applier.Findings()...)
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run, Record: p.work.Record(), RecordRequired: p.work.Policy().Mode == review.Require},
+		operation.DriversFailed(run.Units)
+}
+
+// results combines the candidate's decisions with the plans of the selected Units.
+func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult, error) {
+	next := *p.view
+	next.State = p.known.next
+	results, err := p.applier.Results(&next, p.known.candidate)
+	if err != nil {
+		return nil, err
+	}
+	scope := p.units().Covered()
+	results = slices.DeleteFunc(results, func(r report.UnitResult) bool {
+		_, covered := slices.BinarySearch(scope, r.Unit)
+		return !covered
+	})
+	for i := range results {
+		r := &results[i]
+		certainty := s.addPlan(r)
+		p.completePayload(ctx, r, certainty == report.DocumentOnly)
+		s.complete(ctx, r, certainty)
+		s.completeSecrets(r)
+	}
+	if p.request.WholeEnvironment() {
+		inspect.MarkUnauthored(results, p.known.next, p.scope.Environment, p.applier.Documents.Authors)
+		p.planRemovals(ctx, results)
+	}
+	return results, nil
+}
+
+// hideChanged registers for redaction the recorded secrets that document diffs may show.
+func (p *planning) hideChanged(ctx context.Context) {
+	for _, name := range p.units().Covered() {
+		old, next := p.known.current(name), p.known.next.Unit(name)
+		if next == nil || old != nil && old.Blob == next.Blob {
+			continue
+		}
+		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
+	}
+}
