@@ -1,14 +1,18 @@
-// Package schemas embeds the JSON Schemas of all documents (docs/spec/a-documents.md, section 9).
+// Package schemas embeds the JSON Schemas of all documents (docs/spec/a-documents.md, section 9) and validates values against
+// them.
 //
-// The schemas are generated from the shapes in package resource. They are self-contained, and serve editors and other programs.
+// The schemas are generated from the shapes in package resource. They are self-contained, so nothing is downloaded.
 package schemas
 
 import (
 	"embed"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/santhosh-tekuri/jsonschema/v5"
 )
 
 //go:embed index.json apis outputs
@@ -74,3 +78,54 @@ var index = sync.OnceValue(func() map[string]string {
 	}
 	return catalog.APIs
 })
+
+// A compiled schema keeps its decoded source for error messages.
+type compiled struct {
+	schema *jsonschema.Schema
+	tree   any
+}
+
+// compilers compile each schema on first use.
+var compilers = sync.OnceValue(func() map[string]func() (compiled, error) {
+	all := map[string]func() (compiled, error){}
+	for name, path := range index() {
+		all[name] = sync.OnceValues(func() (compiled, error) { return compile(path) })
+	}
+	return all
+})
+
+func compile(path string) (compiled, error) {
+	data, err := files.ReadFile(path)
+	if err != nil {
+		return compiled{}, err
+	}
+	c := jsonschema.NewCompiler()
+	c.Draft = jsonschema.Draft2020
+	c.LoadURL = refuseURL
+	if err := c.AddResource(path, strings.NewReader(string(data))); err != nil {
+		return compiled{}, err
+	}
+	schema, err := c.Compile(path)
+	if err != nil {
+		return compiled{}, err
+	}
+	var tree any
+	if err := json.Unmarshal(data, &tree); err != nil {
+		return compiled{}, err
+	}
+	return compiled{schema, tree}, nil
+}
+
+// Validate returns the violations of a schema, sorted by pointer. Pass numbers as json.Number. The error reports an unknown
+// schema or a value that is not JSON.
+func Validate(name string, value any) ([]Violation, error) {
+	once, ok := compilers()[name]
+	if !ok {
+		return nil, fmt.Errorf("there is no schema %q", name)
+	}
+	c, err := once()
+	if err != nil {
+		return nil, fmt.Errorf("schema %s: %w", name, err)
+	}
+	return c.violations(value)
+}

@@ -2,11 +2,10 @@ package schemas
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/santhosh-tekuri/jsonschema/v5"
+	"github.com/google/go-cmp/cmp"
 )
 
 func decode(t *testing.T, text string) any {
@@ -18,20 +17,6 @@ func decode(t *testing.T, text string) any {
 		t.Fatal(err)
 	}
 	return v
-}
-
-// faults returns the errors of a value with their locations, or "".
-func faults(t *testing.T, name string, value any) string {
-	t.Helper()
-	raw, _ := Raw(name)
-	schema, err := jsonschema.CompileString(name, string(raw))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := schema.Validate(value); err != nil {
-		return fmt.Sprintf("%#v", err)
-	}
-	return ""
 }
 
 // TestSchemas compiles every schema and checks that it is what the catalog says.
@@ -61,8 +46,12 @@ func TestSchemas(t *testing.T) {
 			if want := "https://niklasrosenstein.github.io/gitopsctr/schemas/" + path; head.ID != want {
 				t.Errorf("$id: want %s, got %s", want, head.ID)
 			}
-			if got := faults(t, name, map[string]any{}); !strings.Contains(got, "missing properties: 'apiVersion', 'kind'") {
-				t.Errorf("want the missing fields of an empty document, got %s", got)
+			violations, err := Validate(name, map[string]any{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(violations) < 3 || violations[0].Message != `missing field "apiVersion"` {
+				t.Errorf("want the missing fields of an empty document, got %v", violations)
 			}
 		})
 	}
@@ -75,32 +64,42 @@ func TestViolations(t *testing.T) {
 	}
 	for _, tt := range []struct {
 		name, schema, value string
-		want                []string // the locations of the errors
+		want                []Violation
 	}{
 		{"valid", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a"}, "terraform": {"variables": {"x": {"fromReceipt": {"unit": "b"}}}}}`), nil},
-		{"$schema is a text", "unit.gitopsctr.io/v1/Terraform/authored", `{"$schema": 1, ` + terraform(`{"source": {"path": "a"}}`)[1:], []string{"/$schema"}},
-		{"unknown field", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a", "a/b": 1}}`), []string{"/spec/source"}},
-		{"missing field", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {}}`), []string{"/spec/source"}},
-		{"wrong type", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": ["a"]}, "terraform": {"observeOutputs": "url"}}`), []string{"/spec/source/path", "/spec/terraform/observeOutputs"}},
-		{"pattern", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a/../b"}}`), []string{"/spec/source/path"}},
-		{"value that is not allowed", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a"}, "terraform": {"checks": [{"type": "tcp", "urlOutput": "u"}]}}`), []string{"/spec/terraform/checks/0/type"}},
-		{"fault inside a reference", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a"}, "inputs": {"x": [{"fromReceipt": {"unit": "B"}}]}}`), []string{"/spec/inputs/x/0/fromReceipt/unit"}},
+		{"$schema is a text", "unit.gitopsctr.io/v1/Terraform/authored", `{"$schema": 1, ` + terraform(`{"source": {"path": "a"}}`)[1:], []Violation{
+			{"/$schema", "must be a string, not a number"}}},
+		{"unknown field", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a", "a/b": 1}}`), []Violation{
+			{"/spec/source/a~1b", `unknown field "a/b"`}}},
+		{"missing field", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {}}`), []Violation{
+			{"/spec/source", `missing field "path"`}}},
+		{"wrong type", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": ["a"]}, "terraform": {"observeOutputs": "url"}}`), []Violation{
+			{"/spec/source/path", "must be a string, not a list"},
+			{"/spec/terraform/observeOutputs", "must be a list or null, not a string"}}},
+		{"pattern", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a/../b"}}`), []Violation{
+			{"/spec/source/path", `must be a path inside the repository: relative, not empty, without ".."`}}},
+		{"value that is not allowed", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a"}, "terraform": {"checks": [{"type": "tcp", "urlOutput": "u"}]}}`), []Violation{
+			{"/spec/terraform/checks/0/type", `must be "http"`}}},
+		{"fault inside a reference", "unit.gitopsctr.io/v1/Terraform/authored", terraform(`{"source": {"path": "a"}, "inputs": {"x": [{"fromReceipt": {"unit": "B"}}]}}`), []Violation{
+			{"/spec/inputs/x/0/fromReceipt/unit", `must be a qualified name such as "app" or "stack/app"`}}},
 		{"reference that stays", "unit.gitopsctr.io/v1/Terraform/desired", `{"apiVersion": "unit.gitopsctr.io/v1", "kind": "Terraform", "metadata": {"name": "net", "uid": "u"}, "spec":
-			{"source": {"path": "a", "revision": "1111111111111111111111111111111111111111"}, "inputs": {"x": {"fromReceipt": {}}}}}`, []string{"/spec/inputs/x/fromReceipt"}},
+			{"source": {"path": "a", "revision": "1111111111111111111111111111111111111111"}, "inputs": {"x": {"fromReceipt": {}}}}}`, []Violation{
+			{"/spec/inputs/x/fromReceipt", "references have become values here"}}},
 		{"fault of the chosen variant", "unit.gitopsctr.io/v1/KubernetesManifests/authored", `{"apiVersion": "unit.gitopsctr.io/v1", "kind": "KubernetesManifests", "metadata": {"name": "k"}, "spec":
-			{"source": {"path": "a"}, "materialize": {"type": "helm", "releaseName": "r", "namespace": "n"}, "delivery": {"mode": "push"}}}`, []string{"/spec/delivery/mode", "/spec/materialize"}},
-		{"alternative of null", "gitopsctr.io/v1/Project", `{"apiVersion": "gitopsctr.io/v1", "kind": "Project", "metadata": {"name": "p"}, "spec": {"effectLease": {"store": {"branch": {}}}}}`, []string{"/spec/effectLease/store/branch"}},
+			{"source": {"path": "a"}, "materialize": {"type": "helm", "releaseName": "r", "namespace": "n"}, "delivery": {"mode": "push"}}}`, []Violation{
+			{"/spec/delivery/mode", `must be "direct" or "external"`},
+			{"/spec/materialize", `missing field "values"`}}},
+		{"alternative of null", "gitopsctr.io/v1/Project", `{"apiVersion": "gitopsctr.io/v1", "kind": "Project", "metadata": {"name": "p"}, "spec": {"effectLease": {"store": {"branch": {}}}}}`, []Violation{
+			{"/spec/effectLease/store/branch", `missing field "ref"`}}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			got := faults(t, tt.schema, decode(t, tt.value))
-			if tt.want == nil && got != "" {
-				t.Errorf("want no error, got %s", got)
+			got, err := Validate(tt.schema, decode(t, tt.value))
+			if err != nil {
+				t.Fatal(err)
 			}
-			for _, at := range tt.want {
-				if !strings.Contains(got, "[I#"+at+"]") {
-					t.Errorf("want an error at %s, got %s", at, got)
-				}
+			if diff := cmp.Diff(tt.want, got); diff != "" {
+				t.Errorf("violations (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -108,7 +107,13 @@ func TestViolations(t *testing.T) {
 
 func TestUnknownSchema(t *testing.T) {
 	t.Parallel()
+	if _, err := Validate("gitopsctr.io/v1/Nothing", map[string]any{}); err == nil || err.Error() != `there is no schema "gitopsctr.io/v1/Nothing"` {
+		t.Errorf("want an error about the name, got %v", err)
+	}
 	if _, ok := Raw("gitopsctr.io/v1/Nothing"); ok {
 		t.Error("want no text for an unknown name")
+	}
+	if _, err := refuseURL("https://example.test/x"); err == nil {
+		t.Error("want no schema to be loaded")
 	}
 }

@@ -5,10 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"sync"
 	"testing"
-
-	"github.com/santhosh-tekuri/jsonschema/v5"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
@@ -270,29 +267,20 @@ func TestSchemasAgreeWithShapes(t *testing.T) {
 		}
 	}
 	for _, p := range catalog() {
-		if p.shape != ShapeOf(p.gvk, p.profile) && p.shape != resourceListShape {
-			t.Errorf("CheckSchema does not use the shape of %s", p.name())
-		}
 		if !covered[p.name()] && p.shape != anyReceiptShape {
 			t.Errorf("no document for schema %s", p.name())
 		}
 	}
 }
 
-var compiledSchemas = sync.OnceValue(func() map[string]*jsonschema.Schema {
-	all := map[string]*jsonschema.Schema{}
-	for _, name := range schemas.Names() {
-		raw, _ := schemas.Raw(name)
-		all[name] = jsonschema.MustCompileString(name, string(raw))
-	}
-	return all
-})
-
 func agree(t *testing.T, p published, what string, n *document.Node) {
 	t.Helper()
 	faults := shape.Check("", "", p.shape, n)
-	violations := compiledSchemas()[p.name()].Validate(n.Any())
-	if (faults == nil) != (violations == nil) {
+	violations, err := schemas.Validate(p.name(), n.Any())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if (faults == nil) != (len(violations) == 0) {
 		t.Errorf("%s, %s: the shape says %v, the schema says %v", p.name(), what, faults, violations)
 	}
 }

@@ -138,12 +138,12 @@ func (a *Artifact) Encode(f document.Format) ([]byte, error) { return document.E
 type ArtifactDescriptor struct {
 	// Name is the key in status.artifacts.
 	Name string
-	GVK  GVK `json:",inline"`
+	GVK  GVK
 	// Path is relative to the root of the observed tree.
-	Path string `json:"path"`
+	Path string
 	// Digest is "sha256:" and the hash of the file's bytes.
-	Digest    string `json:"digest"`
-	MediaType string `json:"mediaType"`
+	Digest    string
+	MediaType string
 }
 
 // Describe returns the descriptor of an artifact and the bytes of its file.
@@ -174,9 +174,11 @@ func descriptorsOf(n *document.Node) []ArtifactDescriptor {
 	}
 	var all []ArtifactDescriptor
 	for _, f := range n.Fields() {
-		d := document.As[ArtifactDescriptor](f.Value)
-		d.Name = f.Key
-		all = append(all, d)
+		v := f.Value
+		all = append(all, ArtifactDescriptor{
+			f.Key, GVK{v.Get("apiVersion").Str(), v.Get("kind").Str()}, v.Get("path").Str(),
+			v.Get("digest").Str(), v.Get("mediaType").Str(),
+		})
 	}
 	return all
 }
@@ -184,7 +186,12 @@ func descriptorsOf(n *document.Node) []ArtifactDescriptor {
 func descriptorsNode(all []ArtifactDescriptor) *document.Node {
 	n := document.NewMap()
 	for _, a := range all {
-		n.Add(document.NewField(a.Name, document.From(a)))
+		n.Add(document.NewField(a.Name, document.NewMap(
+			document.NewField("apiVersion", document.NewString(a.GVK.APIVersion)),
+			document.NewField("kind", document.NewString(a.GVK.Kind)),
+			document.NewField("path", document.NewString(a.Path)),
+			document.NewField("digest", document.NewString(a.Digest)),
+			document.NewField("mediaType", document.NewString(a.MediaType)))))
 	}
 	return n
 }

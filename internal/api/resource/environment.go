@@ -1,8 +1,6 @@
 package resource
 
 import (
-	"cmp"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
@@ -71,12 +69,12 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	e := &Environment{
 		File:              file,
 		Name:              dirName,
-		ChangeGate:        ChangeGate(cmp.Or(spec.Get("changeGate").Str(), string(NoGate))),
+		ChangeGate:        ChangeGate(or(spec.Get("changeGate").Str(), string(NoGate))),
 		DesiredRef:        refs.Get("desired").Str(),
 		ObservedRef:       refs.Get("observed").Str(),
 		CandidateTemplate: refs.Get("candidate").Str(),
 		AllowedSources:    spec.Path("promotion", "allowedSources").Strs(),
-		MinimumEvidence:   MinimumEvidence(cmp.Or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
+		MinimumEvidence:   MinimumEvidence(or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
 		Policy:            policyOf(spec.Get("policy")),
 		Document:          n,
 	}

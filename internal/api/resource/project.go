@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -115,19 +114,26 @@ func DecodeProject(file string, data []byte) (*Project, error) {
 		WriteFormat:        document.Format(spec.Get("writeFormat").Str()),
 		EnvironmentsPath:   path.Clean(spec.Get("environmentsPath").Str()),
 		StackTemplatesPath: path.Clean(spec.Get("stackTemplatesPath").Str()),
-		DesiredTemplate:    cmp.Or(refs.Get("desired").Str(), "gitopsctr/desired/{environment}"),
-		ObservedTemplate:   cmp.Or(refs.Get("observed").Str(), "gitopsctr/observed/{environment}"),
-		CandidateTemplate:  cmp.Or(refs.Get("candidate").Str(), "gitopsctr/candidates/{environment}/{id}"),
+		DesiredTemplate:    or(refs.Get("desired").Str(), "gitopsctr/desired/{environment}"),
+		ObservedTemplate:   or(refs.Get("observed").Str(), "gitopsctr/observed/{environment}"),
+		CandidateTemplate:  or(refs.Get("candidate").Str(), "gitopsctr/candidates/{environment}/{id}"),
 		SourceRevisionPolicy: SourceRevisionPolicy{
-			UnavailableWhen: UnavailableWhen(cmp.Or(policy.Get("unavailableWhen").Str(), string(OutsideCandidateHistory))),
-			DuringApply:     WhenUnavailable(cmp.Or(policy.Get("whenUnavailableDuringApply").Str(), string(Refresh))),
-			DuringPlan:      WhenUnavailable(cmp.Or(policy.Get("whenUnavailableDuringPlan").Str(), string(Refuse))),
+			UnavailableWhen: UnavailableWhen(or(policy.Get("unavailableWhen").Str(), string(OutsideCandidateHistory))),
+			DuringApply:     WhenUnavailable(or(policy.Get("whenUnavailableDuringApply").Str(), string(Refresh))),
+			DuringPlan:      WhenUnavailable(or(policy.Get("whenUnavailableDuringPlan").Str(), string(Refuse))),
 		},
 		LeaseTemplate:   spec.Path("effectLease", "store", "branch", "ref").Str(),
 		CheckoutExclude: document.As[[]string](spec.Path("checkout", "exclude")),
 		Unmanaged:       document.As[[]string](spec.Get("unmanaged")),
 		Document:        n,
 	}, nil
+}
+
+func or(s, fallback string) string {
+	if s == "" {
+		return fallback
+	}
+	return s
 }
 
 var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a repository whose environments gitopsctr delivers.",

@@ -31,29 +31,36 @@ type Receipt struct {
 
 // A Subject names the Unit of a Receipt.
 type Subject struct {
-	APIVersion string `json:"apiVersion"`
-	Kind       string `json:"kind"`
+	APIVersion, Kind string
 	// Name is the local name, the last part of QualifiedName.
-	Name          string `json:"name"`
-	QualifiedName string `json:"qualifiedName"`
+	Name, QualifiedName string
 }
 
 // A Controller is the status.controller that this implementation writes.
 type Controller struct {
 	// Version is that of the program, Revision the commit of the source that ran it.
-	Version    string    `json:"version"`
-	Revision   string    `json:"revision"`
-	ObservedAt time.Time `json:"observed_at"`
+	Version, Revision string
+	ObservedAt        time.Time
 	// WorkflowURL is the CI run, "" outside of CI.
-	WorkflowURL string `json:"workflow_url,omitzero"`
+	WorkflowURL string
 	// Lease is the token of the effect lease that was held, "" without: it proves that the effect behind that lease ended.
-	Lease string `json:"lease,omitzero"`
+	Lease string
 }
 
 // Node returns the written form.
 func (c Controller) Node() *document.Node {
-	c.ObservedAt = c.ObservedAt.UTC()
-	return document.From(c)
+	fields := []document.Field{
+		document.NewField("version", document.NewString(c.Version)),
+		document.NewField("revision", document.NewString(c.Revision)),
+		document.NewField("observed_at", document.NewString(c.ObservedAt.UTC().Format("2006-01-02T15:04:05Z"))),
+	}
+	if c.WorkflowURL != "" {
+		fields = append(fields, document.NewField("workflow_url", document.NewString(c.WorkflowURL)))
+	}
+	if c.Lease != "" {
+		fields = append(fields, document.NewField("lease", document.NewString(c.Lease)))
+	}
+	return document.NewMap(fields...)
 }
 
 // DecodeReceipt reads a Receipt. It returns all problems as document.Errors.
@@ -89,10 +96,11 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 
 func receiptOf(file string, n *document.Node) *Receipt {
 	spec, status := n.Get("spec"), n.Get("status")
-	desired := spec.Get("desired")
+	subject, desired := spec.Get("subject"), spec.Get("desired")
 	return &Receipt{
-		File:            file,
-		Subject:         document.As[Subject](spec.Get("subject")),
+		File: file,
+		Subject: Subject{subject.Get("apiVersion").Str(), subject.Get("kind").Str(), subject.Get("name").Str(),
+			subject.Get("qualifiedName").Str()},
 		UnitBlob:        desired.Get("unitBlob").Str(),
 		DesiredRevision: desired.Get("revision").Str(),
 		ResolvedInputs:  spec.Get("resolvedInputs"),
@@ -145,7 +153,11 @@ func (r *Receipt) Node() *document.Node {
 		desired.Add(document.NewField("revision", document.NewString(r.DesiredRevision)))
 	}
 	spec := document.NewMap(
-		document.NewField("subject", document.From(r.Subject)),
+		document.NewField("subject", document.NewMap(
+			document.NewField("apiVersion", document.NewString(r.Subject.APIVersion)),
+			document.NewField("kind", document.NewString(r.Subject.Kind)),
+			document.NewField("name", document.NewString(r.Subject.Name)),
+			document.NewField("qualifiedName", document.NewString(r.Subject.QualifiedName)))),
 		document.NewField("desired", desired))
 	if !r.ResolvedInputs.IsNull() {
 		spec.Add(document.NewField("resolvedInputs", r.ResolvedInputs))

@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,11 +18,11 @@ type RefOverrides struct{ Desired, Observed, Candidate string }
 // Refs resolves the branches of an environment: override, then the Environment's, then the Project's template (docs/spec/a-documents.md,
 // section 5).
 func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
-	desired, err := CanonicalRef(cmp.Or(o.Desired, e.DesiredRef, expand(p.DesiredTemplate, e.Name)))
+	desired, err := CanonicalRef(or(or(o.Desired, e.DesiredRef), expand(p.DesiredTemplate, e.Name)))
 	if err != nil {
 		return Refs{}, fmt.Errorf("desired ref of %s: %w", e.Name, err)
 	}
-	observed, err := CanonicalRef(cmp.Or(o.Observed, e.ObservedRef, expand(p.ObservedTemplate, e.Name)))
+	observed, err := CanonicalRef(or(or(o.Observed, e.ObservedRef), expand(p.ObservedTemplate, e.Name)))
 	if err != nil {
 		return Refs{}, fmt.Errorf("observed ref of %s: %w", e.Name, err)
 	}
@@ -37,7 +36,7 @@ func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
 func (p *Project) CandidateRef(e *Environment, o RefOverrides, operation, id string) (string, error) {
 	ref := o.Candidate
 	if ref == "" {
-		ref = expand(cmp.Or(e.CandidateTemplate, p.CandidateTemplate), e.Name)
+		ref = expand(or(e.CandidateTemplate, p.CandidateTemplate), e.Name)
 		ref = strings.ReplaceAll(ref, "{operation}", operation)
 		ref = strings.ReplaceAll(ref, "{id}", id)
 	}

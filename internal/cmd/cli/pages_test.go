@@ -1,12 +1,10 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,8 +16,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
 // pagesOf returns the manual's pages, without generated ones and the specification.
@@ -200,30 +198,16 @@ func fits(value any, place string) error {
 	if !ok {
 		return fmt.Errorf("there is no kind %q", kind)
 	}
-	s := resource.ShapeOf(resource.GVK{APIVersion: path.Dir(strings.TrimSuffix(name, "/authored")), Kind: kind}, profileOf(name, profile))
-	data, err := json.Marshal(value)
-	if err != nil {
-		return err
+	if profile != "" {
+		name = strings.TrimSuffix(name, "authored") + profile
 	}
-	n, err := document.Decode("page.json", data)
-	if err != nil {
-		return err
-	}
-	faults, _ := errors.AsType[document.Errors](shape.Check("", "", s, n))
-	for _, fault := range faults {
-		if !strings.HasPrefix(fault.Message, "missing field") { // the rest of the document is not shown
-			err = errors.Join(err, fault)
+	violations, err := schemas.Validate(name, value)
+	for _, v := range violations {
+		if !strings.HasPrefix(v.Message, "missing field") { // the rest of the document is not shown
+			err = errors.Join(err, fmt.Errorf("%s: %s", v.Pointer, v.Message))
 		}
 	}
 	return err
-}
-
-// profileOf returns the profile that a page names, or else that of the schema which explain uses.
-func profileOf(schema, named string) resource.Profile {
-	if named == "" && strings.HasSuffix(schema, "/authored") {
-		return resource.Authored
-	}
-	return resource.Profile(named)
 }
 
 // knownInputs looks for steps that use the Action, and for inputs that it does not have.

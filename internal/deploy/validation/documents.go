@@ -79,6 +79,9 @@ func (v *validation) lint(file string, n *document.Node) {
 // unit checks a direct Unit by itself.
 func (v *validation) unit(file string, n *document.Node) (*resource.AuthoredUnit, error) {
 	u, err := resource.AuthoredUnitFromNode(file, n)
+	if err == nil && !v.skipSchemas {
+		err = resource.CheckSchema(file, n, resource.Authored)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ func (v *validation) graphOf(name string) *unitGraph {
 	if v.graphs[name] == nil {
 		silent := newValidation(v.tree, v.drivers, Request{})
 		silent.project, silent.modules, silent.inputs, silent.decoded = v.project, v.modules, v.inputs, v.decoded
+		silent.skipSchemas = true
 		v.graphs[name] = silent.readUnits(name)
 	}
 	return v.graphs[name]

@@ -39,7 +39,7 @@ type Document struct {
 func Findings(d Deployment) []report.Problem {
 	names := []string{d.Scope.Environment}
 	v := newValidation(d.Tree, d.Drivers, Request{Environments: names})
-	v.project, v.modules = d.Scope.Project, d.Sources.FileSystem()
+	v.project, v.modules, v.skipSchemas = d.Scope.Project, d.Sources.FileSystem(), true
 	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
 	for _, given := range d.Documents {
 		v.decoded[given.File] = given.Node

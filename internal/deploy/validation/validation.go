@@ -77,6 +77,8 @@ type validation struct {
 	tree    *authored.Tree
 	modules driver.Tree
 	inputs  func() (inputTrees, error)
+	// skipSchemas leaves documents to the decoders, which apply the same rules much faster.
+	skipSchemas bool
 	// analyzeFiles enables fileUsage, which parses every module again and is too slow for deployments.
 	analyzeFiles bool
 
@@ -107,7 +109,10 @@ func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *val
 // checkout runs the checks of the validate command.
 func (v *validation) checkout(ctx context.Context, repository *environment.Repository) {
 	var err error
-	if v.project, err = environment.LoadProject(v.tree); err != nil {
+	if v.project, err = environment.LoadProject(v.tree); err == nil {
+		err = resource.CheckSchema(v.project.File, v.project.Document, resource.NoProfile)
+	}
+	if err != nil {
 		v.fail(err)
 		return
 	}
@@ -125,6 +130,9 @@ func (v *validation) checkout(ctx context.Context, repository *environment.Repos
 	for _, name := range names {
 		v.result.Environments++
 		env, file, err := environment.Load(v.tree, v.project, name)
+		if err == nil {
+			err = resource.CheckSchema(file, env.Document, resource.NoProfile)
+		}
 		if v.record(file, err); err == nil {
 			v.fail(v.refs(ctx, repository, env))
 			v.environment(env)

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// CheckSchemas validates both branches against their schemas, including documents that no operation has decoded. It returns all errors,
+// CheckSchemas validates both branches against the published JSON Schemas, independently of the decoders. It returns all errors,
 // joined in file order.
 func CheckSchemas(desired, observed Plane) error {
 	return errors.Join(
