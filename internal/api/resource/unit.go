@@ -118,15 +118,6 @@ func producersIn(inputs *document.Node) (names []string) {
 	return names
 }
 
-// Values returns the parts of the spec that may have been resolved from references.
-func (u *Unit) Values() []*document.Node {
-	var values []*document.Node
-	for _, t := range (&AuthoredUnit{Kind: u.Kind, Spec: u.Spec}).Templates() {
-		values = append(values, t.Node)
-	}
-	return values
-}
-
 // A Source locates the files of a Unit.
 type Source struct {
 	// Path is the directory, as authored.

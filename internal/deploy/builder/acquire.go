@@ -15,21 +15,22 @@ import (
 )
 
 // acquire fetches the content of external StackTemplates, once per run (docs/spec/e-stacks.md, section 4.3).
-func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
+func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	roots, err := view.State.Roots.All()
 	if err != nil {
 		return err
 	}
 	var errs []error
 	var kept []desired.TemplateInput
-	for _, t := range in.Documents.Templates {
+	for _, t := range b.Documents.Templates {
 		from, current := t.Spec.Get("source"), roots["StackTemplate "+t.Name]
 		switch {
 		case from == nil:
 		case from.Has("fromGit"):
-			err = in.readFromGit(ctx, &t, from.Get("fromGit"), current)
-		case in.Promoting != nil:
-			err = in.fromPromotion(&t, from.Get("fromPromotion"))
+			g := &gitTemplate{reader: b.reader, view: view, input: &t, from: from.Get("fromGit"), current: current}
+			err = g.read(ctx, b.Request.Untrusted)
+		case b.Promoting != nil:
+			err = fromPromotion(b.Promoting.From, &t, from.Get("fromPromotion"))
 		case t.Implied && current != nil:
 			continue // it stays as it was promoted
 		default:
@@ -43,7 +44,7 @@ func (in *Inputs) acquire(ctx context.Context, view *environment.View) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	in.Documents.Templates = kept
+	b.Documents.Templates = kept
 	return nil
 }
 
@@ -89,9 +90,9 @@ func inlineTemplate(file string, data []byte, name string) (*resource.AuthoredSt
 }
 
 // fromPromotion copies a Stack's template from the promoted state.
-func (in *Inputs) fromPromotion(t *desired.TemplateInput, from *document.Node) error {
+func fromPromotion(source *desired.Promotion, t *desired.TemplateInput, from *document.Node) error {
 	name := from.Get("stack").Str()
-	taken, err := in.Promoting.From.Template(name, t.Name)
+	taken, err := source.Template(name, t.Name)
 	if err != nil {
 		at := from.Get("stack")
 		return &document.Error{File: t.File, Line: at.Line, Column: at.Column, Pointer: "/spec/source/fromPromotion/stack",

@@ -8,16 +8,19 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A gitTemplate is a template that is being read from a Git repository (docs/spec/e-stacks.md, section 4).
 type gitTemplate struct {
-	*Inputs
+	reader  *Reader
+	view    *environment.View
 	input   *desired.TemplateInput
 	from    *document.Node // spec.source.fromGit
 	current *observed.Root // nil for a new template
@@ -29,24 +32,24 @@ type gitTemplate struct {
 	known     []string       // at, when it is a commit of this repository
 }
 
-// readFromGit reads a template from a Git repository. If that fails, a template that the request does not name keeps its content.
-func (in *Inputs) readFromGit(ctx context.Context, t *desired.TemplateInput, from *document.Node, current *observed.Root) error {
-	g := &gitTemplate{Inputs: in, input: t, from: from, current: current}
+// read reads the template. If that fails, a template that the request does not name keeps its content.
+func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) error {
+	t, from, current := g.input, g.from, g.current
 	if err := g.identify(); err != nil {
 		return err
 	}
-	if in.Request.Untrusted != nil && g.identity != "." {
+	if untrusted != nil && g.identity != "." {
 		if g.same {
 			reuseTemplate(t, current)
 			return nil
 		}
-		return g.errorAt("repository", "untrusted code cannot read an external repository: "+in.Request.Untrusted.Reason,
+		return g.errorAt("repository", "untrusted code cannot read an external repository: "+untrusted.Reason,
 			"plan from a branch of this repository")
 	}
 	commit, err := g.commit(ctx)
 	var unreachable *transport.FetchError
 	if errors.As(err, &unreachable) && t.Implied && g.same && ctx.Err() == nil {
-		in.Emit(report.Problem{Severity: report.Warning,
+		g.reader.Emit(report.Problem{Severity: report.Warning,
 			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
 			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
 				report.Abbreviate(g.at), unreachable)})
@@ -71,7 +74,7 @@ func (g *gitTemplate) errorAt(field, message, fix string) error {
 
 // identify resolves the repository's identity.
 func (g *gitTemplate) identify() (err error) {
-	if g.identity, err = g.Store.Clone.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
+	if g.identity, err = g.reader.Store.Clone.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
 		return g.errorAt("repository", err.Error(), "")
 	}
 	digest := g.from.Get("documentDigest")
@@ -96,17 +99,17 @@ func (g *gitTemplate) identify() (err error) {
 
 // commit opens the commit that the source names, or the one that a replayed candidate used.
 func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
-	repository, err := g.Store.Externals.Open(ctx, g.from.Get("repository").Str())
+	repository, err := g.reader.Store.Externals.Open(ctx, g.from.Get("repository").Str())
 	if err != nil {
 		return nil, g.errorAt("repository", err.Error(), "")
 	}
-	g.Masker.Add(repository.Secrets()...)
+	g.reader.Masker.Add(repository.Secrets()...)
 	revision, err := repository.Resolve(ctx, g.from.Get("revision").Str())
 	if err != nil {
 		return nil, err
 	}
 	commit, err := repository.Commit(ctx, revision, g.known...)
-	if then := g.proposedRevision(ctx, g.input.Name, g.requested, revision); err == nil && then != "" {
+	if then := g.proposedRevision(ctx, revision); err == nil && then != "" {
 		return repository.Commit(ctx, then, g.known...)
 	}
 	return commit, err
@@ -156,18 +159,26 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if g.same && g.at != revision {
 		was = ", which was at " + report.Abbreviate(g.at)
 	}
-	g.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
+	g.reader.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
 	return nil
 }
 
 // proposedRevision returns the template commit of a replayed candidate if it is an ancestor of now, and otherwise "".
-func (in *Inputs) proposedRevision(ctx context.Context, name string, requested *document.Node, now string) string {
-	root := in.Proposed[name]
-	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), requested) {
+func (g *gitTemplate) proposedRevision(ctx context.Context, now string) string {
+	if g.view.Replayed == nil {
+		return ""
+	}
+	proposed, err := g.reader.Environments.LoadDesired(g.view.Scope, g.view.Replayed)
+	if err != nil {
+		return ""
+	}
+	roots, _ := proposed.Roots.All() // an unreadable candidate is not reproduced
+	root := roots["StackTemplate "+g.input.Name]
+	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), g.requested) {
 		return ""
 	}
 	then := root.Spec.Path("acquisition", "resolvedSource", "fromGit", "revision").Str()
-	if within, err := in.Store.History.IsAncestor(ctx, then, now); err != nil || !within {
+	if within, err := g.reader.Store.History.IsAncestor(ctx, then, now); err != nil || !within {
 		return ""
 	}
 	return then

@@ -21,7 +21,7 @@ func (b *Builder) declareSecrets() {
 	}
 	for _, d := range b.Documents.Declarations {
 		if d.Unit != nil {
-			b.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
+			b.reader.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
 		}
 	}
 }
@@ -51,7 +51,7 @@ func (b *Builder) analyze(ctx context.Context) error {
 	}
 	parallel.Each(len(trees), func(i int) {
 		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
-			analysis := b.Drivers.Analyze(d.Kind(), b.subject(d, tree))
+			analysis := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree))
 			analyses[i], errs[i] = &analysis, ownership.ErrorsAt(d.Unit, analysis)
 		}
 	})
@@ -65,40 +65,40 @@ func (b *Builder) analyze(ctx context.Context) error {
 }
 
 // sourceOf returns the unmodified source tree at a declaration's pinned revision, or else at the run's.
-func (in *Inputs) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
+func (b *Builder) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
 	if revision := d.SourceRevision(); revision != "" {
-		x, err := in.Analyzer.Index(ctx, revision)
+		x, err := b.reader.Analyzer.Index(ctx, revision)
 		if err != nil {
 			return nil, fmt.Errorf("Unit %s: its source: %w", d.Name(), err)
 		}
 		return x, nil
 	}
-	err := in.Documents.openTree()
-	return in.Documents.tree, err
+	err := b.Documents.openTree()
+	return b.Documents.tree, err
 }
 
 func (b *Builder) renderer() *runner.Renderer {
 	if b.cache.renderer == nil {
-		b.cache.renderer = b.Runner.NewRenderer(b.Scope, b.Request.Untrusted, b.Analyzer.Index)
+		b.cache.renderer = b.reader.Runner.NewRenderer(b.Scope, b.Request.Untrusted, b.reader.Analyzer.Index)
 	}
 	return b.cache.renderer
 }
 
 // changedExternalInputs returns the external inputs of a Unit that differ between a revision and that of its declaration.
-func (in *Inputs) changedExternalInputs(ctx context.Context, d *desired.Declaration, revision string) ([]string, error) {
-	tree, err := in.sourceOf(ctx, d)
+func (b *Builder) changedExternalInputs(ctx context.Context, d *desired.Declaration, revision string) ([]string, error) {
+	tree, err := b.sourceOf(ctx, d)
 	if err != nil {
 		return nil, err
 	}
-	return in.Analyzer.ChangedParts(ctx, in.externalInputs(d, tree), tree, revision)
+	return b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d, tree), tree, revision)
 }
 
 // externalInputs returns the files outside source.path that a Unit depends on.
-func (in *Inputs) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
-	return append(in.Drivers.Analyze(d.Kind(), in.subject(d, tree)).ExternalInputs(), ownership.LinkTargets(tree, d.Unit.Source())...)
+func (b *Builder) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
+	return append(b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree)).ExternalInputs(), ownership.LinkTargets(tree, d.Unit.Source())...)
 }
 
 // subject returns a declaration as input for static analysis.
-func (in *Inputs) subject(d *desired.Declaration, tree *source.Index) driver.Subject {
-	return driver.Subject{Environment: in.Scope.Environment, Run: in.Scope.Environment, Spec: d.Unit.Spec, Tree: tree.FileSystem()}
+func (b *Builder) subject(d *desired.Declaration, tree *source.Index) driver.Subject {
+	return driver.Subject{Environment: b.Scope.Environment, Run: b.Scope.Environment, Spec: d.Unit.Spec, Tree: tree.FileSystem()}
 }

@@ -1,7 +1,7 @@
 // Package builder reads the documents of one request and builds candidates from them: it acquires templates, expands Stacks and
 // analyzes sources. It publishes nothing and runs no driver.
 //
-// A run reads its Inputs once. A Builder then builds a candidate for each new view, with a cache that makes the cost proportional
+// A run reads its Documents once. A Builder then builds a candidate for each new view, with a cache that makes the cost proportional
 // to the change, and Guards decide whether it may be published.
 package builder
 
@@ -24,7 +24,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Request selects the documents to apply and the guards to override.
@@ -54,6 +53,11 @@ type Request struct {
 	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
 	// needs a change gate.
 	GateCovers string
+	// Deploys is set if the run also starts the drivers, or predicts such a run. The document of a Unit that is being deleted
+	// then waits instead of failing, and a publication leaves out the Units that a lease locks instead of refusing all.
+	Deploys bool
+	// MoveUnits is desired.ProjectionInput.MoveUnits, for replaying the candidate of an earlier release.
+	MoveUnits bool
 	// Dry resolves with fallbacks and publishes nothing.
 	Dry bool
 	// Untrusted is nil for trusted code.
@@ -103,34 +107,18 @@ type Promoting struct {
 	Document *document.Node
 }
 
-// Inputs are the fixed part of all candidates of one request. They must not be changed after the first Build.
-type Inputs struct {
-	*Reader
+// Predictions stand in for Receipts in a plan.
+type Predictions = desired.Predictions
+
+// A Builder builds the candidates of one request. Its exported fields must not be changed after the first Build.
+type Builder struct {
 	Scope     *environment.Scope
 	Request   Request
 	Documents *Documents
 	// Promoting is nil except in a promotion.
 	Promoting *Promoting
-	// FinishesDeletions is set if the run carries deletions out. A document of a marked Unit then waits instead of failing.
-	FinishesDeletions bool
-	// Proposed are the StackTemplates of a candidate that is replayed, by name.
-	Proposed map[string]*observed.Root
-	// StacksOnly re-expands the Stacks on the desired branch instead of reading documents. stacksOf limits them to a partition.
-	// Documents then holds at most the consumers of the last promotion.
-	StacksOnly bool
-	stacksOf   string
-	// MoveUnits is desired.ProjectionInput.MoveUnits, for replaying the candidate of an earlier release.
-	MoveUnits bool
-	partial   bool // see Restrict
-	selected  map[string]bool
-}
 
-// Predictions stand in for Receipts in a plan.
-type Predictions = desired.Predictions
-
-// A Builder builds the candidates of one request.
-type Builder struct {
-	*Inputs
+	reader    *Reader
 	cache     cache
 	ownership ownershipCheck
 
@@ -157,11 +145,13 @@ type cache struct {
 
 // New returns a Builder for documents. promoting is nil except in a promotion.
 func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
-	in := &Inputs{Reader: r, Scope: s, Request: request, Documents: documents, Promoting: promoting}
-	return &Builder{Inputs: in, ownership: ownershipCheck{Inputs: in}, cache: cache{
+	b := &Builder{Scope: s, Request: request, Documents: documents, Promoting: promoting, reader: r,
+		ownership: ownershipCheck{reader: r, scope: s, documents: documents}}
+	b.cache = cache{
 		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},
 		hasher: &source.Hasher{}, usable: map[[2]string]bool{},
-	}}
+	}
+	return b
 }
 
 // Build returns the candidate for a view.
@@ -191,21 +181,21 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Environment:  b.Scope.Configuration,
 		Declarations: b.Documents.Declarations,
 		Projection:   projection,
-		Source: desired.Source{Tree: b.Documents.Index, Revision: b.Documents.Revision, At: b.Analyzer.Index, Hasher: b.cache.hasher,
+		Source: desired.Source{Tree: b.Documents.Index, Revision: b.Documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
 			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs},
 		Materializer:      b.renderer(),
 		State:             view.State,
 		Promotion:         promoted,
 		Partition:         b.Request.Partition,
-		Partial:           b.partial,
-		FinishesDeletions: b.FinishesDeletions,
+		Partial:           b.Documents.partial,
+		FinishesDeletions: b.Request.Deploys,
 		Runnable:          b.runnable,
 		Dry:               b.Request.Dry,
 		Previous:          b.cache.last,
 		Predictions:       values,
 	}
 	var candidate *desired.Candidate
-	if b.StacksOnly && view.Hold != nil {
+	if b.Documents.StacksOnly && view.Hold != nil {
 		candidate, err = b.buildFrozen(ctx, view, input)
 	} else {
 		candidate, err = desired.Build(ctx, input)
@@ -254,10 +244,10 @@ func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (b
 	var usable bool
 	var err error
 	if b.Scope.Project.SourceRevisionPolicy.UnavailableWhen == resource.Missing {
-		_, resolveErr := b.Store.SourceSnapshot(ctx, revision)
+		_, resolveErr := b.reader.Store.SourceSnapshot(ctx, revision)
 		usable = resolveErr == nil
 	} else {
-		usable, err = b.Store.History.IsAncestor(ctx, revision, other)
+		usable, err = b.reader.Store.History.IsAncestor(ctx, revision, other)
 	}
 	if err != nil {
 		return false, err

@@ -42,6 +42,13 @@ type Documents struct {
 	treeErr  error
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
+	// StacksOnly is set if the Stacks on the desired branch are expanded again instead of reading documents; stacksOf limits them
+	// to a partition. The documents are then at most the consumers of the last promotion.
+	StacksOnly bool
+	stacksOf   string
+	// partial is set if the documents are a selection. selected are its Units; see Builder.Restrict.
+	partial  bool
+	selected map[string]bool
 	// external are the Units of other environments that the declarations read.
 	external []string
 	// origin is the commit or worktree that was read, and decoded are the selected documents; both are nil without documents.

@@ -13,7 +13,7 @@ import (
 // review checks the documents after their first build and reports the findings as warnings. It returns buildErr, or the reason to
 // refuse documents that did build. A build without documents and the replay of a candidate are not reviewed.
 func (b *Builder) review(ctx context.Context, view *environment.View, buildErr error) error {
-	if b.reviewed || b.Documents.origin == nil || b.Proposed != nil {
+	if b.reviewed || b.Documents.origin == nil || view.Replayed != nil {
 		return buildErr
 	}
 	if err := b.Documents.openTree(); err != nil {
@@ -22,18 +22,18 @@ func (b *Builder) review(ctx context.Context, view *environment.View, buildErr e
 	if buildErr == nil {
 		buildErr = b.checkQuoting(ctx, view.State)
 	}
-	findings := validation.Findings(validation.Deployment{Scope: b.Scope, Drivers: b.Drivers,
+	findings := validation.Findings(validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers,
 		Tree: b.Documents.origin, Sources: b.Documents.tree, Documents: b.Documents.decoded, Preview: b.Request.Dry})
 	if buildErr != nil {
-		b.warn(withoutErrors(findings, report.Problems(buildErr)))
+		b.reader.warn(withoutErrors(findings, report.Problems(buildErr)))
 		return buildErr
 	}
 	b.reviewed = true
-	b.warn(findings)
-	b.warn(b.unprovenSources(ctx, view))
+	b.reader.warn(findings)
+	b.reader.warn(b.unprovenSources(ctx, view))
 	if b.Request.Authored {
-		b.warn(validation.UnauthoredTemplates(b.Documents.origin, view))
-		b.warn(report.Problems(errors.Join(b.Environments.Abandoned(ctx)...)))
+		b.reader.warn(validation.UnauthoredTemplates(b.Documents.origin, view))
+		b.reader.warn(report.Problems(errors.Join(b.reader.Environments.Abandoned(ctx)...)))
 	}
 	return nil
 }

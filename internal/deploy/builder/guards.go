@@ -9,10 +9,12 @@ import (
 // Guards decide whether the candidates of one request may be published. All take the same arguments; the candidate is nil if it
 // could not be built.
 type Guards struct {
-	*Inputs
 	// Older describes a deliberate return to an older commit.
 	Older Older
 
+	reader    *Reader
+	builder   *Builder
+	documents *Documents
 	ancestors map[string]bool // caches inHistory
 	pushed    bool            // the remote is known to have the documents
 	seen      *observed.State // as this run last read or published it
@@ -20,7 +22,9 @@ type Guards struct {
 }
 
 // NewGuards returns the guards for the candidates of a builder.
-func NewGuards(b *Builder) *Guards { return &Guards{Inputs: b.Inputs, ancestors: map[string]bool{}} }
+func NewGuards(b *Builder) *Guards {
+	return &Guards{reader: b.reader, builder: b, documents: b.Documents, ancestors: map[string]bool{}}
+}
 
 // Observe records a view as known to this run. Later differences are the work of other runs.
 func (g *Guards) Observe(view *environment.View) {

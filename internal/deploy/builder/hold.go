@@ -29,10 +29,10 @@ func (e *HeldError) Error() string {
 
 // NotHeld refuses documents that would undo a rollback. Without documents, Build has left such changes out.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if g.Lifts(view) || c == nil || g.StacksOnly {
+	if g.Lifts(view) || c == nil || g.documents.StacksOnly {
 		return nil
 	}
-	if units := g.undone(ctx, view, c); len(units) > 0 {
+	if units := g.builder.undone(ctx, view, c); len(units) > 0 {
 		return &HeldError{Ref: view.Refs.Desired, Units: units, Hold: view.Hold}
 	}
 	return nil
@@ -44,7 +44,7 @@ func (g *Guards) Lifts(view *environment.View) bool {
 		g.Observe(view)
 	}
 	first, now := g.firstHold, view.Hold
-	return g.Request.LiftHold && first != nil && now != nil && first.From == now.From && first.Target == now.Target
+	return g.builder.Request.LiftHold && first != nil && now != nil && first.From == now.From && first.Target == now.Target
 }
 
 // buildFrozen builds without documents under a hold. Units whose rollback the Stacks would undo keep their documents. Held Units
@@ -92,16 +92,16 @@ func stalled(view *environment.View) []string {
 }
 
 // undone returns the held Units whose rollback a candidate would undo, sorted.
-func (in *Inputs) undone(ctx context.Context, view *environment.View, c *desired.Candidate) []string {
+func (b *Builder) undone(ctx context.Context, view *environment.View, c *desired.Candidate) []string {
 	if view.Hold == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(view.Hold.Units), func(name string) bool { return in.keepsRollback(ctx, view, c, name) })
+	return slices.DeleteFunc(slices.Clone(view.Hold.Units), func(name string) bool { return b.keepsRollback(ctx, view, c, name) })
 }
 
 // keepsRollback reports whether a candidate leaves a held Unit with the definition, source files and values that the rollback gave
 // it. Only values from held producers may differ: their new outputs are a result of the rollback.
-func (in *Inputs) keepsRollback(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
+func (b *Builder) keepsRollback(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
 	current, next := view.State.Unit(name), c.Unit(name)
 	d, _ := c.Decision(name)
 	switch {
@@ -109,14 +109,14 @@ func (in *Inputs) keepsRollback(ctx context.Context, view *environment.View, c *
 		return true
 	case d.Disposition == desired.Marked:
 		// Closing a preview is allowed, unless that deletion is the change that was rolled back.
-		return in.Documents.Empty() && in.Environments.UnitAt(ctx, view.Hold.From, name) != nil
-	case d.Declaration == nil || !in.sameSource(ctx, d, current.Source()):
+		return b.Documents.Empty() && b.reader.Environments.UnitAt(ctx, view.Hold.From, name) != nil
+	case d.Declaration == nil || !b.sameSource(ctx, d, current.Source()):
 		return false
 	case next == nil:
 		return true // it waits; its values are compared when they are known
 	}
 	// An equal input hash proves that the references are the restored ones, and so does a restored Stack.
-	proven, record := current.Source() != nil || in.StacksOnly, references.Read(view.State.Desired.Tree, name, current.Spec)
+	proven, record := current.Source() != nil || b.Documents.StacksOnly, references.Read(view.State.Desired.Tree, name, current.Spec)
 	return d.Declaration.EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
 		return (proven || record.Has(r)) && slices.Contains(current.Producers(), r.Unit) &&
 			(r.Kind == expression.FromReceipt && view.Hold.Restores(r.Unit) || r.Kind == expression.FromArtifact && view.RolledBack(r.Unit))
@@ -125,7 +125,7 @@ func (in *Inputs) keepsRollback(ctx context.Context, view *environment.View, c *
 
 // sameSource reports whether a decision keeps the input hash, which covers the authored spec, and the external inputs. A source
 // that cannot be read counts as different.
-func (in *Inputs) sameSource(ctx context.Context, d desired.Decision, current *resource.Source) bool {
+func (b *Builder) sameSource(ctx context.Context, d desired.Decision, current *resource.Source) bool {
 	next := d.Source
 	switch {
 	case next == nil || current == nil:
@@ -135,10 +135,10 @@ func (in *Inputs) sameSource(ctx context.Context, d desired.Decision, current *r
 	case next.Revision == current.Revision:
 		return true
 	}
-	tree, err := in.Analyzer.Index(ctx, next.Revision)
+	tree, err := b.reader.Analyzer.Index(ctx, next.Revision)
 	if err != nil {
 		return false
 	}
-	changed, err := in.Analyzer.ChangedParts(ctx, in.externalInputs(d.Declaration, tree), tree, current.Revision)
+	changed, err := b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d.Declaration, tree), tree, current.Revision)
 	return err == nil && len(changed) == 0
 }

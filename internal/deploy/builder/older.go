@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -58,7 +58,7 @@ type Older struct {
 // NotOlder refuses a candidate that returns Units to an older commit, unless the request allows that. It judges the state at the
 // start of the run; NotSuperseded covers later changes.
 func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if g.Older.checked || g.Documents.Revision == "" || view.Desired.Revision() == "" {
+	if g.Older.checked || g.documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
 	stale, err := g.findNewer(ctx, view, c)
@@ -73,14 +73,14 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	case err != nil:
 		return err
 	case forced:
-		g.Older.Why = "the push forced " + g.Request.ForcedBranch + " back to it"
-	case g.Request.AllowOlderSource:
+		g.Older.Why = "the push forced " + g.builder.Request.ForcedBranch + " back to it"
+	case g.builder.Request.AllowOlderSource:
 		g.Older.Why = "--allow-older-source"
 	default:
 		return stale
 	}
 	g.Older.checked, g.Older.Than = true, stale.Theirs
-	g.Emit(g.olderNote())
+	g.reader.Emit(g.olderNote())
 	return nil
 }
 
@@ -94,25 +94,27 @@ func (g *Guards) Warnings() []report.Problem {
 
 func (g *Guards) olderNote() report.Note {
 	return report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(g.Documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than))
+		report.Abbreviate(g.documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than))
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.
 func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
-	if g.Request.ForcedBranch == "" {
+	if g.builder.Request.ForcedBranch == "" {
 		return false, nil
 	}
-	head, _, err := g.Store.Remote.Head(ctx, g.Request.ForcedBranch)
-	return head == g.Documents.Revision, err
+	head, _, err := g.reader.Store.Remote.Head(ctx, g.builder.Request.ForcedBranch)
+	return head == g.documents.Revision, err
 }
 
 // findNewer finds a Unit that the candidate changes and that is from a newer commit, nil when there is none.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision,
+	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision,
 		Flag: "--allow-older-source (the input allow-older-source)"}
-	if theirs, err := g.newerPromotion(ctx, view); theirs != "" || err != nil {
-		stale.Theirs = theirs
-		return stale, err
+	if recorded, _ := promotion.Recorded(view.Desired); recorded != nil && g.builder.Promoting != nil { // a promotion replaces an invalid record
+		if newer, err := g.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
+			stale.Theirs = recorded.SpecificationRevision
+			return stale, err
+		}
 	}
 	units := g.affectedUnits(view, c)
 	for _, name := range slices.Sorted(maps.Keys(units)) {
@@ -124,7 +126,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 			}
 		}
 	}
-	if len(units) == 0 || g.Promoting != nil {
+	if len(units) == 0 || g.builder.Promoting != nil {
 		return nil, nil
 	}
 	newest, err := g.newestApplied(ctx, view)
@@ -154,8 +156,8 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map[string][]string {
 	out := map[string][]string{}
 	if c == nil {
-		for i := range g.Documents.Declarations {
-			out[g.Documents.Declarations[i].Name()] = nil
+		for i := range g.documents.Declarations {
+			out[g.documents.Declarations[i].Name()] = nil
 		}
 		return out
 	}
@@ -167,31 +169,9 @@ func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map
 	return out
 }
 
-// newerPromotion returns the recorded promotion's specification revision if it is newer than this promotion's.
-func (g *Guards) newerPromotion(ctx context.Context, view *environment.View) (string, error) {
-	if g.Promoting == nil {
-		return "", nil
-	}
-	for _, file := range resource.Representations(resource.PromotionStem) {
-		data, err := view.Desired.ReadFile(file)
-		if err != nil {
-			continue
-		}
-		n, err := document.Decode(file, data)
-		if err != nil {
-			return "", err
-		}
-		recorded := n.Path("spec", "specificationRevision").Str()
-		if newer, err := g.isOlderThan(ctx, recorded); newer || err != nil {
-			return recorded, err
-		}
-	}
-	return "", nil
-}
-
 // isOlderThan reports whether this run's source is a proper ancestor of another commit. A lost commit is not newer.
 func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
-	ours := g.Documents.Revision
+	ours := g.documents.Revision
 	if other == "" || other == ours {
 		return false, nil
 	}
@@ -199,7 +179,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 	if err != nil || forward {
 		return false, err
 	}
-	newer, err := g.Store.History.IsAncestor(ctx, ours, other)
+	newer, err := g.reader.Store.History.IsAncestor(ctx, ours, other)
 	var unreachable *transport.FetchError
 	if errors.As(err, &unreachable) || ctx.Err() != nil {
 		return false, err
@@ -210,7 +190,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 // inHistory reports whether a commit is an ancestor of this run's source. A lost commit is not.
 func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	if _, known := g.ancestors[revision]; !known {
-		within, err := g.Store.History.IsAncestor(ctx, revision, g.Documents.Revision)
+		within, err := g.reader.Store.History.IsAncestor(ctx, revision, g.documents.Revision)
 		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
 			return false, err
 		}
@@ -225,7 +205,7 @@ const maxTrailerSearch = 200
 // newestApplied returns the newest applied commit according to the trailers, or "".
 func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
-	err := g.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
+	err := g.reader.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
 		m := publish.Parse(message)
 		newest = cmp.Or(m.Newest, m.Source)
 		return newest == ""
@@ -249,7 +229,7 @@ func (g *Guards) origins(ctx context.Context, view *environment.View, units map[
 			}
 		}
 	}
-	err := g.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
+	err := g.reader.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
 		if after != nil {
 			changedBy(after, s)
 		}

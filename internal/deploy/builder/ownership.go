@@ -22,7 +22,10 @@ import (
 // An ownershipCheck keeps two Units from managing the same thing, such as a Terraform state: each would destroy the other's
 // resources. It compares the documents with the Units of all environments before anything is published. The driver checks again.
 type ownershipCheck struct {
-	*Inputs
+	reader    *Reader
+	scope     *environment.Scope
+	documents *Documents
+
 	lastState  *observed.State
 	others     []*ownership.Claimant // of other environments
 	othersRead bool
@@ -40,14 +43,14 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	byKey := make(map[string][]*ownership.Claimant, len(analyses))
 	fresh := make(map[string]bool, len(analyses)) // keys that no desired Unit of the same name has
 	mine := make([]*ownership.Claimant, 0, len(analyses))
-	for i := range o.Documents.Declarations {
-		d := &o.Documents.Declarations[i]
+	for i := range o.documents.Declarations {
+		d := &o.documents.Declarations[i]
 		c := analyses[d.Name()].Claim
 		if c == nil {
 			continue
 		}
-		m := &ownership.Claimant{Environment: o.Scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
-		if u := view.State.Unit(m.Unit); u != nil && !o.Documents.Authors(m.Unit) { // only its template is among the documents
+		m := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
+		if u := view.State.Unit(m.Unit); u != nil && !o.documents.Authors(m.Unit) { // only its template is among the documents
 			m.Desired, m.UID = true, u.Metadata.UID
 		}
 		mine = append(mine, m)
@@ -118,16 +121,16 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
 	return known && !slices.ContainsFunc(touched, func(name string) bool {
 		now, before := view.State.Unit(name), o.lastState.Unit(name)
-		return !o.Documents.Given[name] && now != nil && (before == nil || before.Blob != now.Blob)
+		return !o.documents.Given[name] && now != nil && (before == nil || before.Blob != now.Blob)
 	})
 }
 
 // desiredClaimants returns the claims of this environment's desired Units, except the known ones. It analyzes the run's source, and a
 // Unit's pinned revision only on a conflict.
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
-	from := ownership.Origin{Environment: o.Scope.Environment, Run: o.Scope.Environment, Ref: o.Scope.Refs.Desired,
-		Present: o.Documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
-	return o.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
+	from := ownership.Origin{Environment: o.scope.Environment, Run: o.scope.Environment, Ref: o.scope.Refs.Desired,
+		Present: o.documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
+	return o.reader.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
 		if u := view.State.Unit(name); u != nil {
 			return u.Unit
 		}
@@ -138,7 +141,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 // otherClaimants returns the claims of the authored and desired Units of other environments.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
-		desiredThere, err := o.Analyzer.InOtherEnvironments(ctx, o.Scope, o.Scope.Environment, o.Documents.tree.FileSystem(), "")
+		desiredThere, err := o.reader.Analyzer.InOtherEnvironments(ctx, o.scope, o.scope.Environment, o.documents.tree.FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}
@@ -151,34 +154,34 @@ func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claim
 
 // authoredClaimants returns the claims in the documents of other environments. Their own runs report unreadable ones.
 func (o *ownershipCheck) authoredClaimants() []*ownership.Claimant {
-	p := o.Scope.Project
-	tree := o.Documents.tree.FileSystem()
+	p := o.scope.Project
+	tree := o.documents.tree.FileSystem()
 	var out []*ownership.Claimant
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
-	files := o.Documents.Source
+	files := o.documents.Source
 	names, err := environment.Names(files, p)
 	if err != nil {
 		return nil // reported when those environments are applied
 	}
 	for _, name := range names {
-		if name == o.Scope.Environment {
+		if name == o.scope.Environment {
 			continue
 		}
 		documents, _ := authored.Documents(files, authored.UnitsOf(p.EnvironmentsPath, name)) // errors are reported when it is applied
 		for _, file := range documents {
 			group.Go(func() error {
 				data, err := files.ReadFile(file)
-				if err != nil || !o.Analyzer.MayClaim(data) {
+				if err != nil || !o.reader.Analyzer.MayClaim(data) {
 					return nil //nolint:nilerr // reported when its environment is applied
 				}
 				u, err := resource.DecodeAuthoredUnit(file, data)
 				if err != nil {
 					return nil //nolint:nilerr // as above
 				}
-				if c := o.Drivers.Analyze(u.Kind,
-					driver.Subject{Environment: name, Run: o.Scope.Environment, Spec: u.Spec, Tree: tree}).Claim; c != nil {
+				if c := o.reader.Drivers.Analyze(u.Kind,
+					driver.Subject{Environment: name, Run: o.scope.Environment, Spec: u.Spec, Tree: tree}).Claim; c != nil {
 					mu.Lock()
 					defer mu.Unlock()
 					out = append(out, &ownership.Claimant{Environment: name, Unit: u.Name, Kind: u.Kind, Where: file, Claim: *c, Authored: u})

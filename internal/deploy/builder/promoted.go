@@ -16,7 +16,8 @@ import (
 // forPromotion returns the Builder of a run without documents under changesBy: promotion. A desired Unit outside a Stack has lost
 // its references, so the documents of consumers are read from the promotion's specification revision.
 func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
-	request := Request{Target: q.Target, Dry: q.Dry, Untrusted: q.Untrusted, AllowUnpushed: true} // promote has checked the commit
+	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted,
+		AllowUnpushed: true} // promote has checked the commit
 	b := r.New(s, request, NoDocuments(), nil)
 	recorded, err := promotion.Recorded(view.Desired)
 	if err != nil {
@@ -28,7 +29,7 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 			return nil, fmt.Errorf("read the promoted documents at commit %.12s: %w", request.SourceRevision, err)
 		}
 	}
-	b.StacksOnly, b.stacksOf, b.partial = true, q.Partition, len(stalled(view)) == 0
+	b.Documents.StacksOnly, b.Documents.stacksOf, b.Documents.partial = true, q.Partition, len(stalled(view)) == 0
 	return b, nil
 }
 
@@ -113,15 +114,15 @@ func (e *UnpromotedError) Error() string {
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
 func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	policy, err := g.Environments.Policy(ctx, view.Scope)
-	if err != nil || !policy.ByPromotion() || g.Promoting != nil || g.StacksOnly && g.Documents.Empty() {
+	policy, err := g.reader.Environments.Policy(ctx, view.Scope)
+	if err != nil || !policy.ByPromotion() || g.builder.Promoting != nil || g.documents.StacksOnly && g.documents.Empty() {
 		return err
 	}
 	switch recorded, err := promotion.Recorded(view.Desired); {
-	case err != nil || recorded != nil && recorded.SpecificationRevision == g.Documents.Revision:
+	case err != nil || recorded != nil && recorded.SpecificationRevision == g.documents.Revision:
 		return err
-	case recorded != nil && g.StacksOnly:
-		return &SupersededError{Ref: view.Refs.Desired, Unit: g.Documents.Units[0].Name(), Ours: g.Documents.Revision,
+	case recorded != nil && g.documents.StacksOnly:
+		return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
 			Theirs: recorded.SpecificationRevision}
 	}
 	return &UnpromotedError{view.Environment}

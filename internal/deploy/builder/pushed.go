@@ -47,16 +47,16 @@ func (e *EmptyPartitionError) Error() string {
 
 // NotEmpty refuses an empty set of documents that deletes something, unless that was asked for.
 func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.Candidate) error {
-	if !g.Documents.Empty() || g.Request.Partition == "" || g.Request.AllowEmpty {
+	if !g.documents.Empty() || g.builder.Request.Partition == "" || g.builder.Request.AllowEmpty {
 		return nil
 	}
-	refusal := &EmptyPartitionError{Partition: g.Request.Partition, Paths: g.Request.Files}
+	refusal := &EmptyPartitionError{Partition: g.builder.Request.Partition, Paths: g.builder.Request.Files}
 	for _, name := range view.State.Names() {
-		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == g.Request.Partition {
+		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == g.builder.Request.Partition {
 			refusal.Members = append(refusal.Members, name)
 		}
 	}
-	if g.Request.Authored {
+	if g.builder.Request.Authored {
 		refusal.Paths = append(refusal.Paths, "the environment's own directories")
 	}
 	if len(refusal.Members) == 0 {
@@ -68,19 +68,19 @@ func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.
 // Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
 // request.
 func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Candidate) error {
-	if g.pushed || g.Request.AllowUnpushed || g.Request.Dry || c == nil || len(c.Edits()) == 0 {
+	if g.pushed || g.builder.Request.AllowUnpushed || g.builder.Request.Dry || c == nil || len(c.Edits()) == 0 {
 		return nil
 	}
-	refusal := &UnpushedError{Remote: g.Environments.Remote}
-	revision := g.Documents.Revision
+	refusal := &UnpushedError{Remote: g.reader.Environments.Remote}
+	revision := g.documents.Revision
 	if revision == "" {
 		var err error
 		if refusal.Files, revision, err = g.uncommitted(ctx); err != nil || len(refusal.Files) > 0 {
 			return cmp.Or(err, error(refusal))
 		}
 	}
-	if revision != "" && revision != g.Commit {
-		on, err := g.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
+	if revision != "" && revision != g.reader.Commit {
+		on, err := g.reader.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
 		if err != nil {
 			return err
 		}
@@ -95,12 +95,12 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 // uncommitted returns the documents that differ from HEAD, ignoring standard input and files outside the worktree. revision is HEAD if
 // any document matches it.
 func (g *Guards) uncommitted(ctx context.Context) (files []string, revision string, err error) {
-	head, known := g.Store.Known(ctx, "HEAD")
-	for _, file := range g.Documents.Files() {
+	head, known := g.reader.Store.Known(ctx, "HEAD")
+	for _, file := range g.documents.Files() {
 		if file == "-" || filepath.IsAbs(file) || !fs.ValidPath(file) {
 			continue
 		}
-		now, err := fs.ReadFile(g.Work, file)
+		now, err := fs.ReadFile(g.reader.Work, file)
 		if err != nil {
 			continue // outside the worktree
 		}

@@ -12,10 +12,10 @@ import (
 
 // checkQuoting refuses unquoted values that YAML changes where the Unit's source expects a string: 1.30 would be deployed as "1.3".
 // A value that is already desired remains a warning, so that environments which depend on it keep converging.
-func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error {
+func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error {
 	var errs []error
-	for i := range in.Documents.Declarations {
-		d := &in.Documents.Declarations[i]
+	for i := range b.Documents.Declarations {
+		d := &b.Documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
@@ -23,11 +23,11 @@ func (in *Inputs) checkQuoting(ctx context.Context, state *observed.State) error
 			if keepsSpelling(scalar) || hasValue(state.Unit(d.Name()), scalar) {
 				continue
 			}
-			tree, err := in.sourceOf(ctx, d)
+			tree, err := b.sourceOf(ctx, d)
 			if err != nil {
 				return err
 			}
-			if declares := in.Drivers.Analyze(d.Kind(), in.subject(d, tree)).DeclaresString; declares != nil && declares(scalar.Pointer) {
+			if declares := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree)).DeclaresString; declares != nil && declares(scalar.Pointer) {
 				errs = append(errs, &document.Error{File: d.File, Line: scalar.Value.Line, Column: scalar.Value.Column,
 					Pointer: d.Unit.At + "/spec" + scalar.Pointer,
 					Message: fmt.Sprintf("%s declares a string, but YAML does not read unquoted %s as one, so %s would get a different value",

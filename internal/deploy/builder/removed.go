@@ -11,7 +11,7 @@ import (
 // CheckRemovedAt refuses to conclude from a commit that the documents of Units were removed, unless it descends from the commits
 // that were deployed. An old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
-	g := &Guards{Inputs: &Inputs{Reader: r, Documents: &Documents{Revision: revision}}, ancestors: map[string]bool{}}
+	g := &Guards{reader: r, documents: &Documents{Revision: revision}, ancestors: map[string]bool{}}
 	newest, err := g.newestApplied(ctx, view)
 	if err != nil {
 		return err

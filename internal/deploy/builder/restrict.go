@@ -30,5 +30,5 @@ func (b *Builder) Restrict(units []string) {
 	}
 	docs.Templates = slices.DeleteFunc(slices.Clone(docs.Templates), func(t desired.TemplateInput) bool { return !templates[t.Name] })
 	docs.Set(docs.Units)
-	b.partial, b.selected, b.cache.projection = true, names, nil
+	docs.partial, docs.selected, b.cache.projection = true, names, nil
 }

@@ -14,7 +14,7 @@ import (
 // already marked, the deletion continues and the source can still be fixed.
 func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
-	if b.Drivers[d.Kind()] == nil {
+	if b.reader.Drivers[d.Kind()] == nil {
 		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the existing Unit is not replaced", d.Kind()),
 			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
@@ -25,5 +25,5 @@ func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	if broken := b.cache.analyses[d.Name()].Broken; broken != nil && !marked {
 		return ownership.ErrorsAt(d.Unit, driver.Analysis{Errors: []*driver.Error{broken}})
 	}
-	return validation.CheckDriver(b.Drivers, d.File, d.Unit)
+	return validation.CheckDriver(b.reader.Drivers, d.File, d.Unit)
 }

@@ -17,7 +17,7 @@ func (b *Builder) reportTemplates(projection *desired.Projection, candidate *des
 	b.templateNotices = []report.Problem{}
 	for _, c := range projection.TemplateChanges(candidate) {
 		note := templateNote(c)
-		b.Emit(note)
+		b.reader.Emit(note)
 		notice := note.Problem(report.Notice)
 		notice.Position.File = c.Where()
 		b.templateNotices = append(b.templateNotices, notice)

@@ -75,11 +75,11 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 		return false, nil
 	}
 	src := d.Unit.Source()
-	before, err := b.Analyzer.Index(ctx, from)
+	before, err := b.reader.Analyzer.Index(ctx, from)
 	if err != nil {
 		return false, err
 	}
-	now, err := b.Analyzer.Index(ctx, to)
+	now, err := b.reader.Analyzer.Index(ctx, to)
 	if err != nil {
 		return false, err
 	}
@@ -100,6 +100,6 @@ func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, fro
 			return true, nil //nolint:nilerr // reported when the new source is used
 		}
 	}
-	changed, err := b.Analyzer.ChangedParts(ctx, b.externalInputs(d, now), now, from)
+	changed, err := b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d, now), now, from)
 	return len(changed) > 0, err
 }

@@ -84,10 +84,10 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 // project expands the Stacks into declarations. The result is cached until the desired roots change.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
 	in := b.Documents
-	if !b.StacksOnly && len(in.Templates)+len(in.Stacks) == 0 {
+	if !b.Documents.StacksOnly && len(in.Templates)+len(in.Stacks) == 0 {
 		return nil, nil
 	}
-	key, err := b.projectionKey(view)
+	key, err := projectionKey(view)
 	if err != nil || b.cache.projection != nil && b.cache.projectedFor == key {
 		return b.cache.projection, err
 	}
@@ -100,14 +100,14 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: in.Templates, Stacks: in.Stacks,
-		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: b.StacksOnly, Only: b.stacksOf,
+		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: b.Documents.StacksOnly, Only: b.Documents.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
-		Within:    func(revision, of string) (bool, error) { return b.Store.History.IsAncestor(ctx, revision, of) },
-		MoveUnits: b.MoveUnits,
+		Within:    func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
+		MoveUnits: b.Request.MoveUnits,
 	}
-	if !b.StacksOnly { // such a build freezes the held Units instead
-		input.Selected = b.selected
+	if !b.Documents.StacksOnly { // such a build freezes the held Units instead
+		input.Selected = b.Documents.selected
 		if view.Hold != nil {
 			input.Held = view.Hold.Units
 		}
@@ -124,13 +124,13 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 
 // contextRecord returns the projection context, with the promotion in progress or else the recorded one
 // (docs/spec/f-promotion-git-action.md, section 3.4 and 3.6). It is nil without documents.
-func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) {
-	if in.Documents.context == nil {
+func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) {
+	if b.Documents.context == nil {
 		return nil, nil
 	}
-	c := *in.Documents.context
-	if in.Promoting != nil {
-		c.Promotion = in.Promoting.Document
+	c := *b.Documents.context
+	if b.Promoting != nil {
+		c.Promotion = b.Promoting.Document
 	} else if recorded, err := promotion.Recorded(view.Desired); err != nil {
 		return nil, err
 	} else if recorded != nil {
@@ -143,7 +143,7 @@ func (in *Inputs) contextRecord(view *environment.View) (*document.Node, error) 
 	// A change of policy keeps the record. A new one would rebind all Stacks, which behind a change gate needs a pull request.
 	bound := map[string]bool{}
 	for _, s := range stacks {
-		if slices.ContainsFunc(in.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
+		if slices.ContainsFunc(b.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
 			bound[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
 		}
 	}
@@ -173,7 +173,7 @@ func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*d
 	if err != nil {
 		return nil, err
 	}
-	promotion, err := b.promotions().Open(ctx, p)
+	promotion, err := b.reader.promotions().Open(ctx, p)
 	if err != nil {
 		return nil, fmt.Errorf("the promotion from environment %s: %w", p.Environment, err)
 	}
@@ -182,7 +182,7 @@ func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*d
 }
 
 // projectionKey returns the cache key of a projection: a digest of the roots without their Unit bindings.
-func (in *Inputs) projectionKey(view *environment.View) (string, error) {
+func projectionKey(view *environment.View) (string, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
 		return "", err
@@ -235,6 +235,6 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 	only := q.Partition
 	q.Partition = ""
 	b := r.New(s, q, NoDocuments(), nil)
-	b.StacksOnly, b.stacksOf, b.partial = true, only, idle
+	b.Documents.StacksOnly, b.Documents.stacksOf, b.Documents.partial = true, only, idle
 	return b, nil
 }

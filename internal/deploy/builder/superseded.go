@@ -2,11 +2,9 @@ package builder
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -31,7 +29,7 @@ func (e *SupersededError) Error() string {
 
 // NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.
 func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	if g.seen == nil || g.Documents.Revision == "" {
+	if g.seen == nil || g.documents.Revision == "" {
 		g.Observe(view)
 		return nil
 	}
@@ -41,9 +39,9 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	refusal := &SupersededError{Ref: g.Scope.Refs.Desired, Ours: g.Documents.Revision}
+	refusal := &SupersededError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision}
 	for _, name := range changed {
-		if !g.Documents.Given[name] {
+		if !g.documents.Given[name] {
 			continue
 		}
 		before, now := g.seen.Unit(name), view.State.Unit(name)
@@ -59,15 +57,14 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 			continue
 		}
 		src := u.Source()
-		if src == nil || src.Revision == "" || src.Revision == g.Documents.Revision || view.State.Roots.SourceRepository(u) != "." {
+		if src == nil || view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := g.Store.History.IsAncestor(ctx, g.Documents.Revision, src.Revision)
-		var unreachable *transport.FetchError
-		switch {
-		case errors.As(err, &unreachable) || ctx.Err() != nil:
+		newer, err := g.isOlderThan(ctx, src.Revision)
+		if err != nil {
 			return err
-		case err == nil && newer: // a lost commit is not newer
+		}
+		if newer {
 			refusal.Unit, refusal.Theirs = name, src.Revision
 			return refusal
 		}

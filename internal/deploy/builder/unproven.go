@@ -36,7 +36,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 		}
 		if upstream == nil {
 			var err error
-			if upstream, err = b.promotions().Upstream(ctx, view.Desired); err != nil {
+			if upstream, err = b.reader.promotions().Upstream(ctx, view.Desired); err != nil {
 				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
 			}
 		}

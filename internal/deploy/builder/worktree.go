@@ -16,19 +16,19 @@ import (
 
 // WarnUncommitted logs uncommitted changes to documents and sources if the checked-out commit is applied.
 func (g *Guards) WarnUncommitted(ctx context.Context) {
-	head, known := g.Store.Known(ctx, "HEAD")
-	if !known || head.Revision() != g.Documents.Revision || g.Documents.Revision == g.Commit {
+	head, known := g.reader.Store.Known(ctx, "HEAD")
+	if !known || head.Revision() != g.documents.Revision || g.documents.Revision == g.reader.Commit {
 		return
 	}
 	committed := authored.Follow(head)
-	changed := slices.DeleteFunc(g.Documents.Files(), func(file string) bool {
-		now, nowErr := fs.ReadFile(g.Work, file)
+	changed := slices.DeleteFunc(g.documents.Files(), func(file string) bool {
+		now, nowErr := fs.ReadFile(g.reader.Work, file)
 		then, err := committed.ReadFile(file)
 		return err != nil || nowErr == nil && authored.SameDocument(now, then)
 	})
 	for _, kind := range []string{resource.UnitsPath, resource.StacksPath} {
-		if g.Request.Authored {
-			changed = append(changed, g.untracked(committed, g.Scope, kind)...)
+		if g.builder.Request.Authored {
+			changed = append(changed, g.reader.untracked(committed, g.builder.Scope, kind)...)
 		}
 	}
 	for _, file := range g.changedSources(ctx) {
@@ -37,7 +37,7 @@ func (g *Guards) WarnUncommitted(ctx context.Context) {
 		}
 	}
 	if len(changed) > 0 {
-		g.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead",
+		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead",
 			wording.Some(changed, 5), report.Abbreviate(head.Revision())))
 	}
 }
@@ -46,7 +46,7 @@ func (g *Guards) WarnUncommitted(ctx context.Context) {
 func (g *Guards) changedSources(ctx context.Context) []string {
 	var sources []*resource.Source
 	var dirs []string
-	for _, d := range g.Documents.Units {
+	for _, d := range g.documents.Units {
 		if d.Unit == nil {
 			continue
 		}
@@ -58,16 +58,16 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 		}
 	}
 	slices.Sort(dirs)
-	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > maxDirectories || g.Documents.Index == nil {
+	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > maxDirectories || g.documents.Index == nil {
 		return nil
 	}
-	modified, _ := g.Store.Clone.Modified(ctx, dirs)
+	modified, _ := g.reader.Store.Clone.Modified(ctx, dirs)
 	if len(modified) == 0 {
 		return nil
 	}
 	selected := map[string]bool{}
 	for _, src := range sources {
-		inputs, err := g.Documents.Index.Select(src)
+		inputs, err := g.documents.Index.Select(src)
 		if err != nil {
 			continue // reported when the Unit is built
 		}

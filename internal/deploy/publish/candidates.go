@@ -81,13 +81,7 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 		if err != nil {
 			return nil, err
 		}
-		for _, path := range allDiffering(at, base) {
-			if name, ok := resource.QualifiedNameOf(path, resource.UnitsPath); ok {
-				c.Units = append(c.Units, name)
-			}
-		}
-		slices.Sort(c.Units)
-		c.Units = slices.Compact(c.Units)
+		c.Units = ChangedUnits(base, at)
 		out = append(out, c)
 	}
 	slices.SortFunc(out, func(a, b Candidate) int { return strings.Compare(a.Ref, b.Ref) })

@@ -105,19 +105,15 @@ func managedDifferences(a, b *gitstate.Snapshot) []string {
 // Differing returns the first few paths at which two trees differ.
 func Differing(a, b *gitstate.Snapshot) []string { return atMost(allDiffering(a, b)) }
 
-func allDiffering(a, b *gitstate.Snapshot) []string {
-	var out []string
-	visit := func(x, y *gitstate.Snapshot, both bool) {
-		for _, f := range x.Files("") {
-			blob, ok := y.Blob(f.Path)
-			if !ok || both && blob != f.Blob {
-				out = append(out, f.Path)
-			}
+// allDiffering returns the paths whose contents differ, sorted.
+func allDiffering(a, b *gitstate.Snapshot) (paths []string) {
+	for _, d := range a.Since(b) {
+		if d.Before != d.After {
+			paths = append(paths, d.Path)
 		}
 	}
-	visit(a, b, true)
-	visit(b, a, false)
-	return out
+	slices.Sort(paths)
+	return paths
 }
 
 // atMost returns the first few paths and a count of the rest.

@@ -9,18 +9,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An Applier builds and publishes the candidates of one request, again whenever new Receipts resolve more of it.
 type Applier struct {
-	*builder.Builder
-	Guards *builder.Guards
+	// Scope and Documents are those of Builder.
+	Scope     *environment.Scope
+	Documents *builder.Documents
+	Builder   *builder.Builder
+	Guards    *builder.Guards
 
-	// Confirm is the last guard before a publication; nil confirms everything.
-	Confirm Guard
-	// KeepLeased leaves out the Units that a lease locks, instead of refusing the whole publication.
-	KeepLeased bool
 	// OnlyUnitChanges withdraws a candidate in which no Unit changes, waits or stops waiting.
 	OnlyUnitChanges bool
 	// Chain is the approved change that this applier continues, if any.
@@ -35,9 +33,6 @@ type Applier struct {
 	purpose     Purpose
 	selected    []string // the Units that a proposal is limited to, sorted; nil for all
 	loggedLocks map[string]bool
-	// built is the candidate for the state builtOn, until it is published.
-	built   *desired.Candidate
-	builtOn *observed.State
 }
 
 // A Guard may refuse to publish a candidate on a view.
@@ -45,12 +40,13 @@ type Guard func(context.Context, *environment.View, *desired.Candidate) error
 
 // Apply publishes the candidate, or proposes it behind a change gate, and moves the view to the result. If the desired branch or
 // the hold changes before the push, the build and all guards are repeated. The publication is empty for a no-op and a dry run.
-func (a *Applier) Apply(ctx context.Context, view *environment.View) (*desired.Candidate, publish.Publication, error) {
-	candidate, err := a.prepare(ctx, view)
+// confirm, if set, is the last guard before a publication.
+func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
+	candidate, err := a.prepare(ctx, view, confirm)
 	if err != nil {
 		return nil, publish.Publication{}, err
 	}
-	if a.Request.Dry || len(candidate.Edits()) == 0 {
+	if a.Builder.Request.Dry || len(candidate.Edits()) == 0 {
 		a.reportUnpublished(view, candidate)
 		return candidate, publish.Publication{}, nil
 	}
@@ -60,7 +56,7 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View) (*desired.C
 		Make: func() (_ *publish.Change, err error) {
 			if view.State != prepared {
 				prepared = nil
-				if candidate, err = a.prepare(ctx, view); err != nil {
+				if candidate, err = a.prepare(ctx, view, confirm); err != nil {
 					return nil, err
 				}
 				prepared = view.State
@@ -83,13 +79,13 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View) (*desired.C
 }
 
 // prepare returns the checked and confirmed candidate for a view.
-func (a *Applier) prepare(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
+func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, error) {
 	candidate, err := a.Check(ctx, view, view)
-	a.builtOn, a.Locked = nil, map[string]Lock{}
-	if err == nil && !a.Request.Dry && a.Confirm != nil && len(candidate.Edits()) > 0 {
-		err = a.Confirm(ctx, view, candidate)
+	a.Locked = map[string]Lock{}
+	if err == nil && !a.Builder.Request.Dry && confirm != nil && len(candidate.Edits()) > 0 {
+		err = confirm(ctx, view, candidate)
 	}
-	if err == nil && !a.Request.Dry && a.Guards.Lifts(view) {
+	if err == nil && !a.Builder.Request.Dry && a.Guards.Lifts(view) {
 		err = a.svc.LiftHold(ctx, view)
 	}
 	if err != nil {
@@ -101,7 +97,7 @@ func (a *Applier) prepare(ctx context.Context, view *environment.View) (*desired
 
 // Check builds the candidate on base and runs the guards against view. The two differ only in a preview that assumes deletions.
 func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*desired.Candidate, error) {
-	candidate, err := a.cached(ctx, base)
+	candidate, err := a.Candidate(ctx, base)
 	// Outdated documents often fail to build. That they are outdated is the more useful answer.
 	return candidate, cmp.Or(a.Admit(ctx, view, candidate), err)
 }
@@ -123,19 +119,8 @@ func (a *Applier) CheckHold(ctx context.Context, view *environment.View) error {
 	if view.Hold == nil {
 		return nil
 	}
-	candidate, err := a.cached(ctx, view)
+	candidate, err := a.Candidate(ctx, view)
 	return cmp.Or(err, a.Guards.NotHeld(ctx, view, candidate))
-}
-
-func (a *Applier) cached(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
-	if a.builtOn != view.State {
-		candidate, err := a.Candidate(ctx, view)
-		if err != nil {
-			return nil, err
-		}
-		a.built, a.builtOn = candidate, view.State
-	}
-	return a.built, nil
 }
 
 // Candidate builds the candidate for a view, without running the guards.
@@ -146,7 +131,7 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 // Predict builds a candidate with values that have no Receipt yet. Such a candidate must not be published.
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
 	values.Payloads = a.proposedPayloads(view)
-	candidate, err := a.Build(ctx, view, values)
+	candidate, err := a.Builder.Build(ctx, view, values)
 	if err != nil {
 		return nil, err
 	}

@@ -51,17 +51,17 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	confirm := a.ConfirmAll("apply")
-	a.Confirm = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	ask := a.ConfirmAll("apply")
+	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if len(MarkActs(report.WillMark, view, c)) == 0 {
 			return nil // only deletions are not evident from the documents
 		}
-		return confirm(ctx, view, c)
+		return ask(ctx, view, c)
 	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("apply", view)
 	run.SourceRevision = a.Documents.Revision
-	candidate, publication, err := a.Apply(ctx, view)
+	candidate, publication, err := a.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Abort(run, start, err)
 	}
@@ -107,7 +107,8 @@ func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, 
 }
 
 func (svc *Service) applier(b *builder.Builder, p Purpose) *Applier {
-	return &Applier{Builder: b, Guards: builder.NewGuards(b), Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}}
+	return &Applier{Scope: b.Scope, Documents: b.Documents, Builder: b, Guards: builder.NewGuards(b),
+		Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}}
 }
 
 // ReadDocuments reads the documents of a request.

@@ -62,10 +62,10 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	switch {
 	case waits && a.Chain != nil:
 		return nil // the record is kept
-	case waits && view.Gated() && a.Request.GateCovers == CoversChain && a.Documents.Revision != "" && a.selected == nil:
+	case waits && view.Gated() && a.Builder.Request.GateCovers == CoversChain && a.Documents.Revision != "" && a.selected == nil:
 		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
-			Partition: a.Request.Partition, Levels: a.levels(c)}
-		if len(a.Request.Files) > 0 {
+			Partition: a.Builder.Request.Partition, Levels: a.levels(c)}
+		if len(a.Builder.Request.Files) > 0 {
 			approval.Files = slices.Sorted(slices.Values(a.Documents.Files()))
 		}
 		data, err := approval.Encode()
@@ -73,7 +73,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 			c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
 		}
 		return err
-	case current != "" && !a.StacksOnly:
+	case current != "" && !a.Documents.StacksOnly:
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
@@ -186,12 +186,12 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 	switch {
 	case protected(err):
 		a.Chain.Refused = true
-		a.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
+		a.svc.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
 			view.Refs.Desired, err, a.Chain.LevelText(c.ChangedUnits())))
 		return nil
 	case p.Revision != "":
 		a.Chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
-		a.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
+		a.svc.Report.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
 			a.Chain.LevelText(p.Units), report.Abbreviate(a.Chain.Merge.Revision()), wording.List(p.Units)))
 	}
 	return err

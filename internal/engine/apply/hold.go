@@ -39,7 +39,7 @@ func (svc *Service) releaseDeleted(ctx context.Context, view *environment.View) 
 
 // ReportReverted logs and returns a notice if the applied documents agree with a rollback whose hold is still in force.
 func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
-	if view.Hold == nil || a.StacksOnly || a.Request.LiftHold ||
+	if view.Hold == nil || a.Documents.StacksOnly || a.Builder.Request.LiftHold ||
 		slices.ContainsFunc(view.Hold.Units, func(name string) bool { return !a.Documents.Given[name] }) {
 		return nil
 	}

@@ -23,10 +23,10 @@ type Lock struct {
 	Dependency string
 }
 
-// unlockedEdits returns the edits of a candidate that leases allow. Unless KeepLeased is set, one locked Unit refuses all.
+// unlockedEdits returns the edits of a candidate that leases allow. Unless the request deploys, one locked Unit refuses all.
 func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
-	if !a.KeepLeased {
+	if !a.Builder.Request.Deploys {
 		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
 	}
 	all, err := a.svc.Runner.Leases.Blocking(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
@@ -80,9 +80,9 @@ func (a *Applier) reportLocked() {
 		switch lock := a.Locked[name]; {
 		case a.loggedLocks[name]:
 		case lock.Dependency != "":
-			a.Emit(report.Notef("HELD", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
+			a.svc.Report.Emit(report.Notef("HELD", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
 		default:
-			a.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
+			a.svc.Report.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
 		}
 		a.loggedLocks[name] = true
 	}

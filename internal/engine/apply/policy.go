@@ -28,7 +28,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 		a, err = svc.StacksOnly(ctx, s, view, r)
 		return a, view, err
 	}
-	a.Request.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
+	a.Builder.Request.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
 	return a, view, nil
 }
 
@@ -48,7 +48,7 @@ func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *A
 		svc.Report.Emit(problem)
 		problems = append(problems, problem)
 	}
-	if policy.ByPromotion() && a != nil && a.StacksOnly {
+	if policy.ByPromotion() && a != nil && a.Documents.StacksOnly {
 		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
 			s.Environment)
 		problems = append(problems, svc.Report.Problem(report.Notice, note))

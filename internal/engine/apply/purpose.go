@@ -105,7 +105,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 // message returns the message of a direct commit.
 func (a *Applier) message(units []string) string {
 	m := a.proposal(units)
-	if a.Promoting == nil {
+	if a.Builder.Promoting == nil {
 		m.Source, m.Newest = a.Documents.Revision, a.Guards.Older.Newest
 	}
 	return m.String()

@@ -19,7 +19,7 @@ import (
 func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environment.View, c *desired.Candidate, p publish.Publication) (err error) {
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	run.DesiredRevision, run.Result = view.Desired.Revision(), report.RunUnchanged
-	if a.Request.Dry {
+	if a.Builder.Request.Dry {
 		if len(c.Edits()) > 0 {
 			run.Result = report.RunPlanned
 		}
@@ -128,19 +128,19 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 // reportUnpublished logs why a dry run or a no-op publishes nothing.
 func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate) {
 	switch {
-	case a.Request.Dry:
-		a.Emit(DryRunEvent(c, a.Scope))
+	case a.Builder.Request.Dry:
+		a.svc.Report.Emit(DryRunEvent(c, a.Scope))
 	case a.Chain != nil: // its progress is reported instead
 	case view.Gated() && len(c.Waiting()) > 0:
-		a.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
+		a.svc.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:
-		a.Emit(report.RefKept{Ref: view.Refs.Desired})
+		a.svc.Report.Emit(report.RefKept{Ref: view.Refs.Desired})
 	}
 }
 
 // Findings returns the notices and warnings about the documents, for the run's report.
 func (a *Applier) Findings() []report.Problem {
-	return slices.Concat(a.TemplateNotices(), a.Guards.Warnings())
+	return slices.Concat(a.Builder.TemplateNotices(), a.Guards.Warnings())
 }
 
 // DryRunEvent describes what publishing a candidate would change.

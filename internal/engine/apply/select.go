@@ -15,11 +15,11 @@ import (
 // Select limits the documents to those of the selected Units, so that a hotfix releases nothing else. It applies behind a change
 // gate, under a hold, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	held := view.Hold != nil && !a.Request.LiftHold
-	if len(selection.Units) == 0 || a.StacksOnly || !view.Gated() && !held && !selection.WithoutDependencies {
+	held := view.Hold != nil && !a.Builder.Request.LiftHold
+	if len(selection.Units) == 0 || a.Documents.StacksOnly || !view.Gated() && !held && !selection.WithoutDependencies {
 		return nil
 	}
-	if err := a.Expand(ctx, view); err != nil {
+	if err := a.Builder.Expand(ctx, view); err != nil {
 		return err
 	}
 	set := workset.Set{Selection: selection, State: view.State, Documents: a.Documents}
@@ -28,8 +28,8 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	}
 	a.selected = set.Covered()
 	stacks := a.Documents.Stacks
-	a.Restrict(a.selected)
-	if a.Expand(ctx, view) != nil { // a template changed its parameters, so its other Stacks must change with it
+	a.Builder.Restrict(a.selected)
+	if a.Builder.Expand(ctx, view) != nil { // a template changed its parameters, so its other Stacks must change with it
 		a.Documents.Stacks = slices.DeleteFunc(stacks, func(s desired.StackInput) bool {
 			return !slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.Spec.Get("template").Str() })
 		})

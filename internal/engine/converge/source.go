@@ -60,18 +60,18 @@ func (s *source) use(a *apply.Applier) {
 		return
 	case a.Chain != nil:
 		s.mode = approvedChain
-	case a.StacksOnly:
+	case a.Documents.StacksOnly:
 		s.mode = stacksOnly
 	default:
 		s.mode = documents
 	}
-	a.Confirm, a.KeepLeased, a.FinishesDeletions = s.confirm.guard(a), true, true
 	a.Guards.Observe(s.view)
 }
 
 // open reads the branches and the documents, and adjusts the request to the environment's policy.
 func (s *source) open(ctx context.Context, scope *environment.Scope) (err error) {
 	var a *apply.Applier
+	s.request.Deploys = true
 	if s.request.hasDocuments() {
 		a, s.view, err = s.apply.Read(ctx, scope, s.request.ApplyRequest)
 	} else if s.view, err = s.apply.Environments.Read(ctx, scope); err == nil {
@@ -119,7 +119,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 // setAside continues without documents, which deploys the rollback.
 func (s *source) setAside(ctx context.Context, held *apply.HeldError) error {
 	s.held, s.candidate, s.initial = held, nil, nil
-	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition})
+	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition, Deploys: true})
 	s.use(a)
 	return err
 }
@@ -129,9 +129,8 @@ func (s *source) resumeChain(ctx context.Context) error {
 	if chain == nil || err != nil {
 		return err
 	}
-	a, err := s.gate.ChainApplier(ctx, s.view.Scope, chain)
+	a, err := s.gate.ChainApplier(ctx, s.view.Scope, chain, true)
 	if err == nil {
-		a.FinishesDeletions = true
 		_, err = a.Check(ctx, s.view, s.view)
 	}
 	if err != nil {
@@ -181,7 +180,7 @@ func (s *source) publish(ctx context.Context) error {
 	if s.mode == desiredOnly || s.mode == superseded || s.mode == approvedChain && s.applier.Chain.Over {
 		return nil
 	}
-	candidate, publication, err := s.applier.Apply(ctx, s.view)
+	candidate, publication, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
 	if err != nil {
 		return s.refused(ctx, err)
 	}

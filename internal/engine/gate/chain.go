@@ -119,10 +119,8 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 		return err
 	}
 	then.Replayed = c.Merge
-	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval}
-	for _, u := range publish.Units(c.Before, editsBetween(c.Before, c.Merge)) {
-		r.changed = append(r.changed, u.Unit)
-	}
+	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,
+		changed: publish.ChangedUnits(c.Before, c.Merge)}
 	for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {
 		if made, err := attempt(ctx); err != nil || made != "" {
 			return err
@@ -132,8 +130,8 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	return apply.Uncovered("the merge %s differs from its proposal%s", report.Abbreviate(c.Merge.Revision()), mismatch.difference())
 }
 
-// ChainApplier returns an Applier for the approved documents.
-func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain) (*apply.Applier, error) {
+// ChainApplier returns an Applier for the approved documents. deploys is that of apply.Request.
+func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain, deploys bool) (*apply.Applier, error) {
 	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
 	if err != nil {
 		return nil, err
@@ -149,7 +147,9 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	}
 	scope := *s
 	scope.Project, scope.Configuration = then.Project, then.Configuration
-	a, err := svc.Apply.Open(ctx, &scope, svc.approvedRequest(s.Target, c.Approval))
+	request := svc.approvedRequest(s.Target, c.Approval)
+	request.Deploys = deploys
+	a, err := svc.Apply.Open(ctx, &scope, request)
 	if err != nil {
 		return nil, err
 	}

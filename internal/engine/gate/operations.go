@@ -7,7 +7,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // try replays one operation. It describes the candidate if that operation produces it, and returns "" otherwise.
@@ -71,23 +70,4 @@ func (r *replay) progress(ctx context.Context) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-// acquired returns the StackTemplates of the candidate by name, with the commits that they were taken from.
-func (r *replay) acquired() map[string]*observed.Root {
-	after, err := r.proposedState()
-	if err != nil {
-		return nil
-	}
-	roots, err := after.Roots.All()
-	if err != nil {
-		return nil
-	}
-	out := map[string]*observed.Root{}
-	for _, root := range roots {
-		if root.Kind == "StackTemplate" {
-			out[root.Name] = root
-		}
-	}
-	return out
 }

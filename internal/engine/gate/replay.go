@@ -65,11 +65,8 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 		return "", err
 	}
 	view.Replayed = head
-	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval}
+	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval, changed: publish.ChangedUnits(base, head)}
 	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
-	for _, u := range publish.Units(base, editsBetween(base, head)) {
-		r.changed = append(r.changed, u.Unit)
-	}
 	if made, err := r.followUp(ctx); err != nil || made != "" {
 		return made, err
 	}
@@ -115,15 +112,14 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	if on == nil && err == nil {
 		return "", nil
 	}
-	var a *apply.Applier
-	if err == nil {
-		a, err = r.svc.ChainApplier(ctx, r.scope, on)
-	}
 	if err != nil {
 		return "", r.missed(ctx, "the next level of an approved change", err)
 	}
-	for _, finishes := range []bool{true, false} {
-		a.FinishesDeletions = finishes
+	for _, deploys := range []bool{true, false} {
+		a, err := r.svc.ChainApplier(ctx, r.scope, on, deploys)
+		if err != nil {
+			return "", r.missed(ctx, "the next level of an approved change", err)
+		}
 		candidate, err := a.Candidate(ctx, r.view)
 		if err == nil {
 			err = a.CheckCovered(ctx, r.view, candidate)
@@ -142,25 +138,6 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 // proposedState loads the candidate's desired state, without Receipts.
 func (r *replay) proposedState() (*observed.State, error) {
 	return observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
-}
-
-// editsBetween returns the edits that turn old into next.
-func editsBetween(old, next *gitstate.Snapshot) []gitstate.Edit {
-	var edits []gitstate.Edit
-	for _, f := range next.Files("") {
-		if blob, ok := old.Blob(f.Path); !ok || blob != f.Blob {
-			data, err := next.ReadFile(f.Path)
-			if err == nil {
-				edits = append(edits, gitstate.Edit{Path: f.Path, Content: data})
-			}
-		}
-	}
-	for _, f := range old.Files("") {
-		if _, ok := next.Blob(f.Path); !ok {
-			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
-		}
-	}
-	return edits
 }
 
 // gives reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
@@ -240,7 +217,7 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 			}
 			continue
 		}
-		if ok, err := r.applies(ctx, func() *apply.Applier { return svc.Apply.New(s, request, in, p) }); err != nil || ok {
+		if ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, in, p) }); err != nil || ok {
 			return ok, err
 		}
 	}
@@ -248,9 +225,9 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 		return false, nil
 	}
 	for _, units := range r.selections() { // converge --unit
-		ok, err := r.applies(ctx, func() *apply.Applier {
-			a := svc.Apply.New(s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, all, p)
-			a.Restrict(units)
+		ok, err := r.applies(ctx, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, func(request apply.Request) *apply.Applier {
+			a := svc.Apply.New(s, request, all, p)
+			a.Builder.Restrict(units)
 			return a
 		})
 		if err != nil || ok {
@@ -262,14 +239,13 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 
 // applies reports whether an applier builds the candidate, as apply or as converge. They differ only if Units are being deleted.
 // Releases up to a7ca6196 also moved all Units of a template together.
-func (r *replay) applies(ctx context.Context, newApplier func() *apply.Applier) (bool, error) {
+func (r *replay) applies(ctx context.Context, request apply.Request, newApplier func(apply.Request) *apply.Applier) (bool, error) {
 	for _, variant := range []struct{ finishes, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
-		if variant.finishes && len(r.view.State.Deleting()) == 0 || variant.moveUnits && len(r.acquired()) == 0 {
+		if variant.finishes && len(r.view.State.Deleting()) == 0 || variant.moveUnits && len(r.head.Files(resource.StackTemplatesPath)) == 0 {
 			continue
 		}
-		a := newApplier()
-		a.FinishesDeletions, a.MoveUnits, a.Proposed = variant.finishes, variant.moveUnits, r.acquired()
-		candidate, err := a.Candidate(ctx, r.view)
+		request.Deploys, request.MoveUnits = variant.finishes, variant.moveUnits
+		candidate, err := newApplier(request).Candidate(ctx, r.view)
 		if err != nil {
 			if err := r.missed(ctx, "", err); err != nil {
 				return false, err

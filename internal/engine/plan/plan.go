@@ -74,7 +74,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
-	r.Authored = r.Authored && !a.StacksOnly
+	r.Authored = r.Authored && !a.Documents.StacksOnly
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
@@ -127,7 +127,6 @@ type planning struct {
 }
 
 func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
-	a.FinishesDeletions = true
 	return &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
 		known: &forecast{view: view, drivers: svc.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},

@@ -87,15 +87,14 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if err != nil {
 		return err
 	}
-	a, err := p.svc.Gate.ChainApplier(ctx, p.scope, chain)
+	a, err := p.svc.Gate.ChainApplier(ctx, p.scope, chain, true)
 	if err == nil {
-		a.FinishesDeletions = true
 		_, err = a.Check(ctx, merged, merged)
 	}
 	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
-	a.Request.Dry = true
+	a.Builder.Request.Dry = true
 	p.view.State.SetExternal(merged.State.External())
 	p.applier, p.proposed.chainView = a, merged
 	return nil
@@ -115,6 +114,7 @@ func (p *proposal) addCauses(c *desired.Candidate) {
 
 // read returns the plan's Applier and view. The Applier has no documents if an existing candidate is planned.
 func (svc *Service) read(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, *environment.View, error) {
+	r.Deploys = true
 	if r.Candidate == "" {
 		return svc.Apply.Read(ctx, s, r.ApplyRequest)
 	}

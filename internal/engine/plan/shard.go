@@ -20,11 +20,12 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if err != nil {
 		return nil, err
 	}
+	r.Deploys = true
 	a, view, err := svc.Apply.Read(ctx, s, r)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Expand(ctx, view); err != nil { // the jobs that converge may have access to a template that this one lacks
+	if err := a.Builder.Expand(ctx, view); err != nil { // the jobs that converge may have access to a template that this one lacks
 		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
@@ -57,7 +58,6 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 
 // needReview returns the authored Units for which a converge may propose a change, now or after their producers have run.
 func needReview(ctx context.Context, a *apply.Applier, view *environment.View) ([]string, error) {
-	a.FinishesDeletions = true
 	c, err := a.Candidate(ctx, view)
 	if err != nil {
 		return nil, err

@@ -80,7 +80,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 			return operation.Outcome{}, err
 		}
 		r.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
-		a.Request.GateCovers = r.GateCovers
+		a.Builder.Request.GateCovers = r.GateCovers
 		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
 			return operation.Outcome{}, err
 		}
@@ -88,14 +88,14 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	run := operation.NewRun("promote", view)
 	run.SourceRevision = t.revision
 	approve := a.ConfirmAll("promote")
-	a.Confirm = func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if err := t.checkProven(ctx, r, c); err != nil {
 			return err
 		}
 		return approve(ctx, view, c)
 	}
-	candidate, publication, err := a.Apply(ctx, view)
-	if err == nil && r.Dry { // a dry run skips Confirm
+	candidate, publication, err := a.Apply(ctx, view, confirm)
+	if err == nil && r.Dry { // a dry run confirms nothing
 		err = t.checkProven(ctx, r, candidate)
 	}
 	if err != nil {

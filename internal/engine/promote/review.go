@@ -96,7 +96,7 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, edits); err != nil || tree.ID() != open.TreeID() {
 		return false
 	}
-	return a.SameUnits(ctx, ours, b.Builder, theirs) &&
+	return a.Builder.SameUnits(ctx, ours, b.Builder, theirs) &&
 		t.checkProven(ctx, Request{}, ours) == nil && earlier.checkProven(ctx, Request{}, theirs) == nil &&
 		len(earlier.unproven) == len(t.unproven)
 }

@@ -38,7 +38,7 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 		if a == nil || err != nil {
 			return nil, err
 		}
-		return a.Build(ctx, view, builder.Predictions{})
+		return a.Builder.Build(ctx, view, builder.Predictions{})
 	}
 	r.Authored, r.SourceRevision = true, "HEAD"
 	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)

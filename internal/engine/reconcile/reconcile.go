@@ -118,12 +118,11 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) e
 	if err := view.Refresh(ctx, nil); err != nil {
 		return err
 	}
-	a, err := svc.Apply.StacksOnly(ctx, view.Scope, view, apply.Request{Target: view.Target})
+	a, err := svc.Apply.StacksOnly(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
 	if a == nil || err != nil {
 		return err
 	}
-	a.KeepLeased, a.FinishesDeletions = true, true
-	if _, _, err = a.Apply(ctx, view); err != nil {
+	if _, _, err = a.Apply(ctx, view, nil); err != nil {
 		return fmt.Errorf("the Receipt is published, but the Stacks were not updated: %w; run converge", err)
 	}
 	return nil
