@@ -58,6 +58,8 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		if undeclared && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0 {
 			in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit, Owner: u.Metadata.Owner})
 			in.Frozen = append(in.Frozen, name)
+		} else if b.stays(ctx, view, u) {
+			in.Frozen = append(in.Frozen, name)
 		}
 	}
 	for {
@@ -71,6 +73,13 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		}
 		in.Frozen = append(in.Frozen, more...)
 	}
+}
+
+// stays reports whether a rollback restored a producer of a Stack's Unit and left that Unit in place. The producer may no longer
+// have the outputs that it reads.
+func (b *Builder) stays(ctx context.Context, view *environment.View, u *observed.Unit) bool {
+	return u.Metadata.Owner != nil && !view.Hold.Restores(u.Name) && view.State.Blocks[u.Name] == "" &&
+		slices.ContainsFunc(u.Producers(), view.Hold.Restores) && b.reader.Environments.UnitAt(ctx, view.Hold.From, u.Name) != nil
 }
 
 // restoresConsumers reports whether a rollback covers both a Unit and one of its producers.

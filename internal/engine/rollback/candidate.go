@@ -38,13 +38,17 @@ type Candidate struct {
 	// Head is the present desired state, Target the historic one.
 	Head, Target      *gitstate.Snapshot
 	current, historic *observed.State
-	// stacks and templates are restored with their Units, sorted. They are empty in a full rollback.
+	// stacks and templates are restored with their Units, sorted. A full rollback needs them only if grown is set.
 	stacks, templates []string
 	// rebound are the other Stacks of restored Units, which only get new bindings.
 	rebound []string
 	owned   map[string][]string // the present Units by Stack, see members
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
+	// staying are the Units that the rollback would cover if they had existed at the target, sorted. They keep their documents.
+	staying []string
+	// grown is set in a full rollback if Stacks, templates or Units of Stacks were added since the target.
+	grown bool
 	// proof is the observed commit at which the whole target was clean, "" if none of its Units has a driver run.
 	proof string
 	// keepWaiting leaves waiting Units and their blocks unchanged, as releases up to 3f76089 did.

@@ -76,7 +76,7 @@ func checkInventory(state *observed.State, what string) error {
 	return nil
 }
 
-// checkAggregates checks that a full rollback changes no Stack's identity or membership (docs/spec/f-promotion-git-action.md, section
+// checkAggregates checks that a full rollback brings back no Stack or Unit of a Stack, and changes no identity (docs/spec/f-promotion-git-action.md, section
 // 4.3).
 func (b *Candidate) checkAggregates() error {
 	now, then, err := b.roots()
@@ -91,13 +91,15 @@ func (b *Candidate) checkAggregates() error {
 			return fmt.Errorf("%s has been finalized since: a rollback does not bring it back; apply it again as a new one, or choose a later revision", key)
 		}
 	}
-	if a, c := slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(then)); !slices.Equal(a, c) {
-		return fmt.Errorf("the Stacks and StackTemplates are %s now and were %s then: a rollback neither adds nor removes one; apply or delete what differs first, or roll back single Units with --unit",
-			wording.OrNone(a), wording.OrNone(c))
-	}
-	for _, key := range slices.Sorted(maps.Keys(now)) {
+	b.grown = len(now) > len(then) || slices.ContainsFunc(b.current.Names(), func(name string) bool {
+		return resource.StackOf(name) != "" && b.historic.Unit(name) == nil
+	})
+	for _, key := range slices.Sorted(maps.Keys(then)) {
 		a, c := now[key], then[key]
 		switch {
+		case a == nil:
+			return fmt.Errorf("the Stacks and StackTemplates are %s now and were %s then: a rollback brings none back; apply what is missing first, or roll back single Units with --unit",
+				wording.OrNone(slices.Sorted(maps.Keys(now))), wording.OrNone(slices.Sorted(maps.Keys(then))))
 		case a.Metadata.Deletion != nil:
 			return fmt.Errorf("%s is being deleted; finish the deletion with converge first", key)
 		case a.Metadata.UID != c.Metadata.UID:
@@ -121,10 +123,10 @@ func (b *Candidate) checkMembers(key, stack string) error {
 		return names
 	}
 	now, then := members(b.current), members(b.historic)
-	if !slices.Equal(now, then) {
-		return fmt.Errorf("%s owns the Units %s now and owned %s then: a rollback neither adds nor removes one; roll back single Units with --unit", key, wording.OrNone(now), wording.OrNone(then))
+	if slices.ContainsFunc(then, func(name string) bool { return b.current.Unit(name) == nil }) {
+		return fmt.Errorf("%s owns the Units %s now and owned %s then: a rollback brings none back; roll back single Units with --unit", key, wording.OrNone(now), wording.OrNone(then))
 	}
-	for _, name := range now {
+	for _, name := range then {
 		if a, c := b.current.Unit(name).Metadata.UID, b.historic.Unit(name).Metadata.UID; a != c {
 			return fmt.Errorf("the Unit %s of %s has the UID %s now and had %s then: it was recreated under the same name", name, key, a, c)
 		}
@@ -136,8 +138,10 @@ func (b *Candidate) checkMembers(key, stack string) error {
 // (docs/spec/f-promotion-git-action.md, section 4.1 step 7).
 func (b *Candidate) selectUnits() error {
 	if len(b.request.Units) == 0 {
-		b.materialized = b.historic.Names()
-		return nil
+		return b.selectAll()
+	}
+	if !slices.ContainsFunc(b.request.Units, func(name string) bool { return b.historic.Unit(name) != nil }) {
+		return fmt.Errorf("the Unit %s does not exist at %s; choose a later revision", b.request.Units[0], report.Abbreviate(b.Target.Revision()))
 	}
 	selected, err := b.closure()
 	if err != nil {
@@ -148,18 +152,43 @@ func (b *Candidate) selectUnits() error {
 		if by := selected[name]; by != "" {
 			why = fmt.Sprintf(" (it %s, so it is rolled back too)", by)
 		}
-		now, then := b.current.Unit(name), b.historic.Unit(name)
-		switch {
+		switch now, then := b.current.Unit(name), b.historic.Unit(name); {
 		case then == nil:
-			return fmt.Errorf("the Unit %s%s does not exist at %s; choose a later revision", name, why,
-				report.Abbreviate(b.Target.Revision()))
+			b.staying = append(b.staying, name)
+			delete(selected, name)
+			continue
 		case now.Kind != then.Kind:
 			return fmt.Errorf("the Unit %s%s is a %s now and was a %s at %s; a rollback does not change the driver", name,
 				why, now.Kind, then.Kind, report.Abbreviate(b.Target.Revision()))
 		}
 		b.materialized = append(b.materialized, name)
 	}
-	return nil
+	return b.selectRoots(selected)
+}
+
+// selectAll chooses the Units of a full rollback. It refuses to bring back the earlier name of a renamed Unit, because both Units
+// would manage the same resources.
+func (b *Candidate) selectAll() error {
+	b.materialized = b.historic.Names()
+	selected := map[string]string{}
+	for _, name := range b.current.Names() {
+		u := b.current.Unit(name)
+		for _, former := range u.Metadata.FormerNames() {
+			if b.historic.Unit(former) != nil && b.current.Unit(former) == nil {
+				return fmt.Errorf("the Unit %s was named %s at %s, and a rollback undoes no rename; choose a later revision, or roll back other Units with --unit",
+					name, former, report.Abbreviate(b.Target.Revision()))
+			}
+		}
+		if b.historic.Unit(name) != nil {
+			selected[name] = ""
+		} else if u.Metadata.Deletion == nil {
+			b.staying = append(b.staying, name)
+		}
+	}
+	if !b.grown {
+		return nil
+	}
+	return b.selectRoots(selected)
 }
 
 // reconciles reports whether a driver deploys the Unit.

@@ -104,8 +104,11 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	notices := b.stayingNotices(svc.Report.Emit)
+	run.Problems = append(run.Problems, notices...)
 	if r.Plan {
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)
+		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
 		svc.Report.PinnedInputs(restored, outcome.Run.Units)
 		return operation.Outcome{Run: outcome.Run}, err
 	}

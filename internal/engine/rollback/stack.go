@@ -80,7 +80,7 @@ func (b *Candidate) closure() (selected map[string]string, err error) {
 			}
 		}
 	}
-	return selected, b.selectRoots(selected)
+	return selected, nil
 }
 
 // changedTemplate returns the name of the template that a Stack had at the target, if it has changed since.

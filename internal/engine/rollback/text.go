@@ -69,7 +69,8 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 				{Name: "Requested Units", Value: requested},
 				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
 			}, pinned...),
-			Units: units,
+			Units:   units,
+			Warning: "These Units did not exist at the target revision, and stay as they are.", Warned: b.staying,
 			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",
 				b.scope.Environment),
 		}),
@@ -86,4 +87,16 @@ func describeUnits(units []report.ProposedUnit) string {
 		parts[i] = u.Unit + " (" + u.Change + ")"
 	}
 	return strings.Join(parts, "; ")
+}
+
+// stayingNotices logs and returns a notice for each Unit that the rollback leaves in place.
+func (b *Candidate) stayingNotices(emit func(report.Event)) (notices []report.Problem) {
+	for _, name := range b.staying {
+		notice := report.Problem{Severity: report.Notice, Unit: name,
+			Message: fmt.Sprintf("%s did not exist at %s, and stays as it is", name, report.Abbreviate(b.Target.Revision())),
+			Fix:     "if it needs the release that is rolled back, remove it"}
+		emit(notice)
+		notices = append(notices, notice)
+	}
+	return notices
 }

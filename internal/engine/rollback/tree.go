@@ -8,10 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -75,14 +73,15 @@ func (b *Candidate) Change() (*publish.Change, error) {
 		t.copyFrom(b.Head, references.Dir) // for a target from before the records
 		t.copyFrom(b.Target, "")
 		t.keepForeign(b.Head)
+		b.keepNewer(t)
 	} else {
 		t.copyFrom(b.Head, "")
 		for _, name := range b.materialized {
 			t.replaceUnit(b.Target, name)
 		}
-		if err := b.replaceRoots(t); err != nil {
-			return nil, err
-		}
+	}
+	if err := b.replaceRoots(t); err != nil {
+		return nil, err
 	}
 	delete(t, resource.ApprovalPath) // a rollback ends an approved chain
 	kept := b.keepCleanup(t)
@@ -96,9 +95,6 @@ func (b *Candidate) Change() (*publish.Change, error) {
 			}
 		}
 	}
-	if err := b.checkTransition(t); err != nil {
-		return nil, err
-	}
 	edits := t.edits(b.Head)
 	c := &publish.Change{Operation: publish.RollBack, Context: b.Provenance(), Message: b.message(), Edits: edits}
 	for _, u := range publish.Units(b.Head, edits) {
@@ -111,6 +107,18 @@ func (b *Candidate) Change() (*publish.Change, error) {
 	}
 	slices.Sort(c.Units)
 	return c, nil
+}
+
+// keepNewer adds the resources that did not exist at the target to a full rollback. The Stacks are then restored one by one.
+func (b *Candidate) keepNewer(t tree) {
+	for _, name := range b.staying {
+		t.replaceUnit(b.Head, name)
+	}
+	if b.grown {
+		t.replace(b.Head, resource.StacksPath)
+		t.replace(b.Head, resource.StackTemplatesPath)
+		t.copyFrom(b.Head, resource.ContextsPath)
+	}
 }
 
 // keepCleanup preserves current deletions and leases (step 10). It returns the Units that keep their current documents.
@@ -139,7 +147,7 @@ const leasesDir = ".gitopsctr/effect-leases"
 func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	for name, reason := range b.current.Blocks {
-		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 || slices.Contains(b.stacks, of)) {
+		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 && !b.grown || slices.Contains(b.stacks, of)) {
 			continue
 		}
 		if b.keepWaiting && b.current.Unit(name) != nil {
@@ -197,22 +205,6 @@ func recreatedUID(u *observed.Unit, finalized []string) string {
 		p.SourceRevision = p.Source.Revision
 	}
 	return p.UID()
-}
-
-// checkTransition checks that no current Unit disappears without being finalized (docs/spec/a-documents.md, section 7).
-func (b *Candidate) checkTransition(t tree) error {
-	var lost []string
-	for _, name := range b.current.Names() {
-		if !slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name),
-			func(path string) bool { _, ok := t[path]; return ok }) {
-			lost = append(lost, name)
-		}
-	}
-	if len(lost) > 0 {
-		return fmt.Errorf("going back to %s would drop a deployed resource: %s; delete it first (gitopsctr delete), then roll back, or roll back single Units with --unit",
-			report.Abbreviate(b.Target.Revision()), wording.List(lost))
-	}
-	return nil
 }
 
 // edits returns the differences between the head and the tree, sorted by path.
