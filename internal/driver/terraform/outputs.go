@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -24,11 +23,11 @@ import (
 
 // An observer reads the outputs that a Receipt records, and refuses those that it must not record.
 type observer struct {
-	cli        *cli
-	options    *Options
-	names      []string
-	sourcePath string
-	warned     *warnings
+	cli   *cli
+	names []string
+	// allowed names the sensitive outputs that may be observed.
+	allowed []string
+	warned  *warnings
 }
 
 // optIn is the line in the root module that allows sensitive outputs to be observed:
@@ -65,10 +64,6 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 
 // checkObservable refuses, from the plan alone, to observe an output that does not exist, will be null, or is sensitive.
 func (ob *observer) checkObservable(p *plans.Plan) error {
-	allowed, err := optedIn(os.DirFS(ob.cli.sourceDir), ".")
-	if err != nil {
-		return &driver.Error{Op: "read the Terraform source", Err: err}
-	}
 	optInFile := "a .tf file"
 	if settings := ob.cli.spec.Terraform; settings.generatedUnit() != "" {
 		optInFile = static.StackFile
@@ -84,10 +79,10 @@ func (ob *observer) checkObservable(p *plans.Plan) error {
 			return refuseOutput(i, name, "is null in this plan, and an output that is null has no value after the apply",
 				"give it a value other than null, or remove it from terraform.observeOutputs; nothing was applied")
 		}
-		if p.Sensitive(name) && !slices.Contains(allowed, name) {
+		if p.Sensitive(name) && !slices.Contains(ob.allowed, name) {
 			return refuseOutput(i, name, "is sensitive, and observing it would commit its value in clear text",
 				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in %s of %s; nothing was applied",
-					"# gitopsctr:observe-sensitive "+name, optInFile, ob.sourcePath))
+					"# gitopsctr:observe-sensitive "+name, optInFile, ob.cli.spec.Source.Path))
 		}
 	}
 	return nil
@@ -121,7 +116,7 @@ func (o observed) values(names []string) *document.Node {
 
 // outputsAfterEffect is like outputs, but continues for the grace period after a cancellation, so that a finished apply is recorded.
 func (ob *observer) outputsAfterEffect(ctx context.Context) (observed, error) {
-	grace := ob.options.Timeouts.Grace
+	grace := ob.cli.options.Timeouts.Grace
 	if grace <= 0 {
 		grace = driver.DefaultGrace
 	}
@@ -163,7 +158,7 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 			return err
 		})
 	})
-	ob.options.Mask.Add(hidden.Values...)
+	ob.cli.options.Mask.Add(hidden.Values...)
 	if err != nil {
 		return nil, ob.unreadableOutputs(err)
 	}
@@ -206,10 +201,6 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document
 
 // selectObserved picks the observed outputs, and refuses those that are missing or must not be recorded.
 func (ob *observer) selectObserved(found observed) (observed, error) {
-	allowed, err := optedIn(os.DirFS(ob.cli.sourceDir), ".")
-	if err != nil {
-		return nil, &driver.Error{Op: "read the Terraform source", Err: err}
-	}
 	selected := observed{}
 	for i, name := range ob.names {
 		x := found[name]
@@ -217,7 +208,7 @@ func (ob *observer) selectObserved(found observed) (observed, error) {
 			return nil, refuseOutput(i, name, "has no value after the apply",
 				"give it a value other than null, or remove it from terraform.observeOutputs")
 		}
-		if x.sensitive && !slices.Contains(allowed, name) {
+		if x.sensitive && !slices.Contains(ob.allowed, name) {
 			return nil, refuseOutput(i, name, "is sensitive", "remove it from terraform.observeOutputs; its value was not recorded")
 		}
 		if !x.sensitive && selected[name].value == nil {
@@ -230,10 +221,8 @@ func (ob *observer) selectObserved(found observed) (observed, error) {
 
 // warnOfSecret warns about an output that is not sensitive but contains a masked value.
 func (ob *observer) warnOfSecret(name string, value *document.Node) {
-	var values plans.Secrets
-	values.AddNode(value)
-	for _, text := range values.Values {
-		if ob.options.Mask.String(text) != text {
+	for _, text := range plans.Strings(value) {
+		if ob.cli.options.Mask.String(text) != text {
 			ob.warned.add(fmt.Sprintf("The output %q holds a secret of this run, and observing it commits the value in clear text:\n"+
 				"Mark the output as sensitive, or remove it from terraform.observeOutputs.", name))
 			return

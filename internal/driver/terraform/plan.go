@@ -26,7 +26,6 @@ type planMode struct {
 // A planner creates, inspects and reports the plans of a session.
 type planner struct {
 	cli      *cli
-	options  *Options
 	unit     driver.Unit
 	settings settings
 	warned   *warnings
@@ -48,7 +47,7 @@ func (pl *planner) plan(ctx context.Context, mode planMode) (*plans.Plan, error)
 // preview plans without locking. Pull request jobs often may read the state but not the resources, so a plan that fails
 // after it began to refresh is repeated without refresh, and marked as such.
 func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, error) {
-	mode.speculative, mode.unlocked, mode.skipRefresh = true, true, pl.options.SkipRefresh
+	mode.speculative, mode.unlocked, mode.skipRefresh = true, true, pl.cli.options.SkipRefresh
 	output, err := pl.runPlan(ctx, mode)
 	if err != nil && output.Refreshed && !mode.skipRefresh && ctx.Err() == nil {
 		pl.held.release()
@@ -97,7 +96,7 @@ func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*pla
 	if pl.held != nil {
 		_ = pl.held.drain(io.Discard) // the output of a superseded attempt
 	}
-	pl.held = &heldText{log: pl.unit.Log, mask: pl.options.Mask, path: filepath.Join(pl.unit.TempDir, "plan.log")}
+	pl.held = &heldText{log: pl.unit.Log, mask: pl.cli.options.Mask, path: filepath.Join(pl.unit.TempDir, "plan.log")}
 	output := &plans.Output{Parsed: plans.New()}
 	output.Parsed.Saved = save
 	var err error
@@ -140,7 +139,7 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 		p, err = pl.readRemotePlan(ctx, output)
 	case states != nil && !output.ShowsValues && states.HasOutputs(pl.settings.Observe):
 		p = states.EmptyPlan()
-		pl.options.Mask.Add(p.Secrets.Values...)
+		pl.cli.options.Mask.Add(p.Secrets.Values...)
 	default:
 		p, err = pl.readPlan(ctx, io.Discard)
 	}
@@ -169,8 +168,8 @@ func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plans.Plan, erro
 	p.Detailed = pl.unit.Reviewer != nil
 	show := pl.cli.jsonStep("show", pl.planFile)
 	show.stdout = w
-	err := pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.options.Mask) })
-	pl.options.Mask.Add(p.Secrets.Values...)
+	err := pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.cli.options.Mask) })
+	pl.cli.options.Mask.Add(p.Secrets.Values...)
 	if err != nil {
 		var failed *driver.Error
 		if errors.As(err, &failed) {

@@ -60,11 +60,15 @@ func (s *session) begin() error {
 		return err
 	}
 	c := s.cli
+	allowed, err := optedIn(os.DirFS(c.sourceDir), ".")
+	if err != nil {
+		return &driver.Error{Op: "read the Terraform source", Err: err}
+	}
 	s.warned.add(c.exposedVariables()...)
 	s.warned.add(c.overriddenVariables()...)
-	s.planner = &planner{cli: c, options: c.options, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
+	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
 		backend: s.state.Type, planFile: filepath.Join(s.unit.TempDir, planName)}
-	s.observer = &observer{cli: c, options: c.options, names: s.spec.Terraform.Observe, sourcePath: s.spec.Source.Path, warned: &s.warned}
+	s.observer = &observer{cli: c, names: s.spec.Terraform.Observe, allowed: allowed, warned: &s.warned}
 	return nil
 }
 

@@ -52,18 +52,23 @@ func (s *Secrets) addSensitive(value, mask any) {
 
 // AddNode adds all strings in a document.
 func (s *Secrets) AddNode(n *document.Node) {
-	if n == nil {
-		return
+	for _, text := range Strings(n) {
+		s.Add(text)
 	}
-	if n.Kind == document.String {
-		s.Add(n.Text)
+}
+
+// Strings returns the strings of a value, at any depth.
+func Strings(n *document.Node) (values []string) {
+	if text := n.Str(); text != "" {
+		return []string{text}
 	}
 	for _, item := range n.Items() {
-		s.AddNode(item)
+		values = append(values, Strings(item)...)
 	}
 	for _, f := range n.Fields() {
-		s.AddNode(f.Value)
+		values = append(values, Strings(f.Value)...)
 	}
+	return values
 }
 
 // ReadModule collects the sensitive values of a module in the state, and of its children.

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // outputs are those of one dependency, in the format of terraform output -json. Methods return changed copies.
@@ -70,22 +71,8 @@ func typeOf(value *document.Node) *document.Node {
 func (o outputs) secrets() (values []string) {
 	for _, output := range o.byName.Fields() {
 		if sensitive := output.Value.Get("sensitive"); sensitive != nil && sensitive.Bool {
-			values = append(values, stringsIn(output.Value.Get("value"))...)
+			values = append(values, plans.Strings(output.Value.Get("value"))...)
 		}
-	}
-	return values
-}
-
-// stringsIn returns the strings of a value, at any depth.
-func stringsIn(n *document.Node) (values []string) {
-	if text := n.Str(); text != "" {
-		return []string{text}
-	}
-	for _, item := range n.Items() {
-		values = append(values, stringsIn(item)...)
-	}
-	for _, f := range n.Fields() {
-		values = append(values, stringsIn(f.Value)...)
 	}
 	return values
 }
