@@ -153,7 +153,7 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 		return value, nil
 	case errors.As(err, &wait) && wait.Invalid && r.dry && !r.draft:
 		return nil, errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved, because the Receipt or an Artifact of %s is invalid: %s",
-			ref, wait.Producer, wait.Detail), "restore it on the observed branch, or deploy the producer again with gitopsctr reconcile --reapply")
+			ref, ref.Unit, wait.Detail), "restore it on the observed branch, or deploy the producer again with gitopsctr reconcile --reapply")
 	case wait != nil:
 		own := *wait
 		own.Reference = ref

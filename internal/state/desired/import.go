@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -64,7 +65,8 @@ func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, er
 	}
 	evidence, digest, err := l.promotion.artifact(entry, ref)
 	if err != nil {
-		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoImport, Detail: err.Error()}
+		wait, waits := errors.AsType[*expression.Unavailable](err)
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoImport, Detail: err.Error(), Invalid: waits && wait.Invalid}
 	}
 	evidence = evidence.With("targetStackUid", document.NewString(l.imports.StackUID))
 	return expression.Evidence{Document: evidence.Get("artifactDocument"), Fingerprint: digest, Imported: evidence}, nil
