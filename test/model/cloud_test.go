@@ -23,6 +23,9 @@ type cloud struct {
 	// generated are the values that each Unit's objects were given, and used those of its producer that it was deployed with.
 	generated, used map[string]credentials
 	serial          int
+	// tested describes app as smoke saw it last, and destroyed lists the Units whose teardown has started.
+	tested    string
+	destroyed []string
 }
 
 // credentials cannot be derived from a document. The ID is a recorded output, and is new whenever the first object is replaced.
@@ -110,8 +113,11 @@ func (simulator) Plan(context.Context, driver.Unit) (driver.Plan, error) { retur
 
 func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	source, value := u.Spec.Get("source"), valueOf(u.Spec)
-	id, err := s.change(ctx, u, "update", value)
-	return driver.Result{Deferred: s.deferred, Result: document.NewMap(
+	id, changes, err := s.change(ctx, u, "update", value)
+	if err == nil && u.QualifiedName == "smoke" {
+		err = s.job.step("test", s.cloud.test)
+	}
+	return driver.Result{Deferred: s.deferred, Changes: changes, Result: document.NewMap(
 		document.NewField("applied", document.NewMap(
 			document.NewField("sourceRevision", source.Get("revision")), document.NewField("path", source.Get("path")))),
 		document.NewField("outputs", document.NewMap(document.NewField("value", document.NewString(value+s.job.outputSuffix)),
@@ -120,12 +126,13 @@ func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result,
 }
 
 func (s simulator) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	_, err := s.change(ctx, u, "destroy", "")
+	s.cloud.noteDestroyed(identity(u.QualifiedName))
+	_, _, err := s.change(ctx, u, "destroy", "")
 	return nil, err
 }
 
 // change sets both objects of a Unit and returns its ID. Like Terraform, it announces nothing if there is nothing to change.
-func (s simulator) change(ctx context.Context, u driver.Unit, action, value string) (string, error) {
+func (s simulator) change(ctx context.Context, u driver.Unit, action, value string) (id string, changes driver.Changes, err error) {
 	step := func(name string, do func()) error {
 		if err := errors.Join(s.job.step(name+" "+u.QualifiedName, do), ctx.Err()); err != nil {
 			return &driver.Error{Op: name, Detail: toolOutput, Err: err}
@@ -133,14 +140,14 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 		return nil
 	}
 	if err := step("plan", func() {}); err != nil {
-		return "", err
+		return "", changes, err
 	}
-	key := u.Environment + "/" + u.QualifiedName
+	key := u.Environment + "/" + identity(u.QualifiedName)
 	if !s.cloud.setLocked(key, true) {
-		return "", &driver.Error{Op: "lock the state", Detail: "another run holds the lock"}
+		return "", changes, &driver.Error{Op: "lock the state", Detail: "another run holds the lock"}
 	}
 	own, used := s.cloud.credentials(key)
-	inputs, _ := s.cloud.credentials(u.Environment + "/" + producers[u.QualifiedName])
+	inputs, _ := s.cloud.credentials(u.Environment + "/" + producers[identity(u.QualifiedName)])
 	inputs.id = u.Spec.Path("terraform", "variables", "id").Str()
 	live, replace := s.cloud.values()[key], slices.Clone(u.Replace)
 	if live[0] != value {
@@ -148,12 +155,12 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 	}
 	if live[1] == value && used == inputs && len(replace) == 0 {
 		s.cloud.setLocked(key, false)
-		return own.id, step("output", func() {})
+		return own.id, changes, step("output", func() {})
 	}
 	defer s.cloud.setLocked(key, false)
 	change := driver.Change{Step: action, Inventory: []string{versionOf(u.Spec)}, UnrecordedOutputs: slices.Contains(replace, "password")}
 	if err := u.BeginChange(ctx, change); err != nil {
-		return "", err
+		return "", changes, err
 	}
 	for object, name := range []string{"first", "second"} {
 		if err := step(name, func() {
@@ -163,9 +170,9 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 			}
 			u.Changed(driver.ResourceChange{Action: action, Address: name})
 		}); err != nil {
-			return "", err
+			return "", changes, err
 		}
 	}
 	own, _ = s.cloud.credentials(key)
-	return own.id, nil
+	return own.id, driver.Changes{Update: 2}, nil
 }

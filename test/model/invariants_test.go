@@ -30,6 +30,7 @@ func (m *monitor) inspect() {
 		return
 	}
 	m.checkCurrent()
+	m.checkTested()
 	if !slices.Contains(m.good, m.seen) {
 		m.good = append(m.good, m.seen)
 	}
@@ -41,12 +42,21 @@ func (m *monitor) checkCurrent() {
 	for _, name := range m.outdated(m.env) {
 		live, _ := m.cloud.credentials(m.env + "/" + producers[name])
 		_, used := m.cloud.credentials(m.env + "/" + name)
-		u := m.status(m.env)[name]
+		u := m.status(m.env)[m.presentName(name)]
 		pinned := name == "app" && m.appPinned && used.password == live.password && len(u.Warnings) > 0
 		if u.State == report.Clean && !pinned {
 			m.t.Fatalf("clean means current: %s/%s is clean with %v, but its producer has %v", m.env, name, used, live)
 		}
 	}
+}
+
+// presentName returns the desired name of a Unit that may have been renamed.
+func (m *monitor) presentName(unit string) string {
+	names := m.state(m.env).Names()
+	if i := slices.IndexFunc(names, func(name string) bool { return identity(name) == unit }); i >= 0 {
+		return names[i]
+	}
+	return unit
 }
 
 // outdated returns the live consumers that do not have their producer's ID and password.
@@ -72,7 +82,7 @@ func (m *monitor) checkClean() (unsettled []observed.Status) {
 			continue
 		}
 		want := valueOf(state.Unit(status.Unit).Spec)
-		if got := live[m.env+"/"+status.Unit]; got != [2]string{want, want} {
+		if got := live[m.env+"/"+identity(status.Unit)]; got != [2]string{want, want} {
 			m.t.Fatalf("clean means deployed: %s/%s is clean at %s, but %q is live", m.env, status.Unit, want, got)
 		}
 	}
@@ -121,7 +131,7 @@ func (m *monitor) noteAuthored(authored versions) {
 func versionsIn(state *observed.State) versions {
 	out := versions{}
 	for _, name := range state.Names() {
-		out[name] = versionOf(state.Unit(name).Spec)
+		out[identity(name)] = versionOf(state.Unit(name).Spec)
 	}
 	return out
 }

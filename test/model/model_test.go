@@ -35,21 +35,22 @@ var environments = []string{"dev", "prod"}
 func TestModel(t *testing.T) {
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+*sequences; seed++ {
-		runSequence(t, seed, *actions)
+		runSequence(t, seed, *actions, seed%2 == 0)
 	}
 }
 
 // TestRegressionSeeds repeats the sequences that have found a bug.
 func TestRegressionSeeds(t *testing.T) {
 	t.Parallel()
-	runSequence(t, 15, 10)
-	runSequence(t, 1618, 4)
+	runSequence(t, 15, 10, false)
+	runSequence(t, 1618, 4, false)
 }
 
-func runSequence(t *testing.T, seed uint64, actions int) {
+// runSequence runs one seed. An extended sequence also has a smoke test, renames, overlapping releases and literals that equal an output.
+func runSequence(t *testing.T, seed uint64, actions int, extended bool) {
 	t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 		t.Parallel()
-		s := newSequence(t, seed)
+		s := newSequence(t, seed, extended)
 		s.bootstrap("dev", s.deploy())
 		s.bootstrap("prod", s.promote(), converge("prod"))
 		for range actions {
@@ -70,12 +71,19 @@ type sequence struct {
 	sources  []versions
 	// next is the fault of the next job; the zero fault leaves it to chance.
 	next fault
+	// more are the further actions of an extended sequence.
+	more []func()
+	// deleted are the Units and Stacks whose deletion was asked for.
+	deleted map[string]bool
 }
 
-func newSequence(t *testing.T, seed uint64) *sequence {
+func newSequence(t *testing.T, seed uint64, extended bool) *sequence {
 	t.Helper()
-	s := &sequence{random: rand.New(rand.NewPCG(seed, 0)), monitors: map[string]*monitor{}}
+	s := &sequence{random: rand.New(rand.NewPCG(seed, 0)), monitors: map[string]*monitor{}, deleted: map[string]bool{}}
 	v := versions{"net": "v0", "app": "v0", pick(s, "cron", "shop"): "v0"}
+	if extended {
+		v["smoke"], s.more = "v0", []func(){s.rename, s.rename, s.rename, s.overlap, s.literal}
+	}
 	s.world = newWorld(t, settings{leases: s.oneIn(2), devGate: s.oneIn(5), prodGate: s.oneIn(2)}, v)
 	t.Logf("%+v, %v", s.settings, v)
 	for _, env := range environments {
@@ -89,8 +97,9 @@ func (s *sequence) oneIn(n int) bool { return s.random.IntN(n) == 0 }
 func pick[T any](s *sequence, choices ...T) T { return choices[s.random.IntN(len(choices))] }
 
 func (s *sequence) act() {
-	pick(s, s.incident, s.incident, s.incident, s.incident, s.edit, s.edit, s.revert, s.deployDev, s.deployProd, s.deployProd,
-		s.rollBack, s.lift, s.drop, s.delete, s.reapply, s.mergeAny)()
+	basic := []func(){s.incident, s.incident, s.incident, s.incident, s.edit, s.edit, s.revert, s.deployDev, s.deployProd, s.deployProd,
+		s.rollBack, s.lift, s.drop, s.delete, s.reapply, s.mergeAny}
+	pick(s, slices.Concat(basic, s.more, s.more)...)()
 	s.inspect()
 	for _, j := range s.pausedJobs() {
 		if s.oneIn(2) {
@@ -133,6 +142,7 @@ func (s *sequence) inspect() {
 	for _, env := range environments {
 		s.monitors[env].inspect()
 	}
+	s.checkDestroyed()
 	s.monitors["dev"].noteAuthored(s.versions)
 	s.monitors["prod"].noteAuthored(versionsIn(s.state("dev")))
 }
@@ -141,15 +151,22 @@ func (s *sequence) inspect() {
 func (s *sequence) author(changes versions) {
 	s.sources = append(s.sources, maps.Clone(s.versions))
 	maps.Copy(s.versions, changes)
+	for name, version := range changes {
+		s.deleted[name] = s.deleted[name] || version == ""
+	}
 	s.t.Log("commit", s.versions)
 	s.commit()
 	s.inspect()
 	s.deployDev()
 }
 
-func (s *sequence) edit() {
+func (s *sequence) newVersion() string {
 	s.releases++
-	version := fmt.Sprint("v", s.releases)
+	return fmt.Sprint("v", s.releases)
+}
+
+func (s *sequence) edit() {
+	version := s.newVersion()
 	s.author(versions{pick(s, "net", "net", "app"): version, pick(s, slices.Sorted(maps.Keys(s.versions))...): version})
 }
 
@@ -182,6 +199,9 @@ func (s *sequence) drop() { s.author(versions{pick(s, "cron", "shop"): ""}) }
 
 func (s *sequence) delete() {
 	r := pick(s, engine.DeleteRequest{Name: "cron"}, engine.DeleteRequest{Name: "app"}, engine.DeleteRequest{Kind: "Stack", Name: "shop"})
+	if s.deleted[r.Name] = true; s.renamed[r.Name] {
+		r.Name = aliases[r.Name]
+	}
 	s.run("delete "+r.Name, remove(r))
 	s.run("converge dev", converge("dev"))
 	r.Cancel = true
@@ -215,7 +235,7 @@ func (s *sequence) rollBack() { s.rollBackWithin(pick(s, "dev", "prod"), 3) }
 
 // rollBackWithin returns to one of the last n states in which everything was clean.
 func (s *sequence) rollBackWithin(env string, n int) {
-	good := slices.DeleteFunc(slices.Clone(s.monitors[env].good), func(r string) bool { return r == s.monitors[env].seen })
+	good := slices.DeleteFunc(slices.Clone(s.monitors[env].good), func(r string) bool { return r == s.monitors[env].seen || s.duplicates(env, r) })
 	if len(good) == 0 {
 		return
 	}

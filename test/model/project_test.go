@@ -11,7 +11,8 @@ type settings struct {
 }
 
 // versions are the authored versions by name: net, app (reads net), edge (reads app) and cron are Units, and shop is a Stack
-// of db and web (reads db). A missing name is not authored. Environment prod has net and app, promoted from dev.
+// of db and web (reads db); smoke reruns after app. A missing name is not authored.
+// Environment prod has net and app, promoted from dev.
 type versions map[string]string
 
 func (s settings) files() map[string]string {
@@ -41,6 +42,9 @@ func (v versions) files() map[string]string {
 			files["deployment/environments/dev/units/"+name+".yaml"] = unit(name, v[name], producer)
 		}
 	}
+	if v["smoke"] != "" {
+		files["deployment/environments/dev/units/smoke.yaml"] = strings.Replace(unit("smoke", v["smoke"], ""), "spec: {", "spec: {rerunAfter: [app], ", 1)
+	}
 	if v["shop"] != "" {
 		files["deployment/environments/dev/stacks/shop.yaml"] = stack(v["shop"])
 	}
@@ -67,6 +71,7 @@ func (v versions) live() map[string][2]string {
 	add("prod/app", v["app"], add("prod/net", v["net"], ""))
 	add("dev/shop/web", v["shop"], add("dev/shop/db", v["shop"], ""))
 	add("dev/cron", v["cron"], "")
+	add("dev/smoke", v["smoke"], "")
 	return out
 }
 

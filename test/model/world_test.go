@@ -37,6 +37,8 @@ type world struct {
 	versions versions
 	// extra are source files that are added to, or replace, those of versions.
 	extra map[string]string
+	// renamed has an entry for each of the aliases that was ever renamed, which is set while it has its second name.
+	renamed map[string]bool
 	// outputSuffix is that of the jobs that start from now on.
 	outputSuffix string
 	// deferred is the work that their drivers postpone.
@@ -58,8 +60,8 @@ type world struct {
 
 func newWorld(t *testing.T, s settings, v versions) *world {
 	t.Helper()
-	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, remote: newRemote(), routes: http.NewServeMux(),
-		cloud: newCloud(), clone: t.TempDir(), temp: t.TempDir()}
+	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, renamed: map[string]bool{}, remote: newRemote(),
+		routes: http.NewServeMux(), cloud: newCloud(), clone: t.TempDir(), temp: t.TempDir()}
 	w.snapshots = map[string]*gitstate.Snapshot{}
 	w.server, w.cache = httptest.NewServer(w.routes), observed.NewCache()
 	gittest.Write(t, filepath.Join(w.clone, ".git", "config"), "[core]\n\tbare = false\n")
@@ -93,6 +95,15 @@ func (w *world) now() time.Time { return time.Unix(1_800_000_000+w.seconds.Add(1
 // commit pushes the current source to main.
 func (w *world) commit() {
 	files := w.versions.files()
+	for name, renamed := range w.renamed {
+		for _, dir := range []string{"units/", "stacks/"} {
+			if path := "deployment/environments/dev/" + dir + name + ".yaml"; files[path] != "" {
+				file, text := withAlias(path, files[path], name, renamed)
+				delete(files, path)
+				files[file] = text
+			}
+		}
+	}
 	maps.Copy(files, w.files())
 	maps.Copy(files, w.extra)
 	var edits []gitstate.Edit
