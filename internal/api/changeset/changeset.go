@@ -41,6 +41,9 @@ const (
 // OutputPrefix begins the address of a Terraform output.
 const OutputPrefix = "output."
 
+// UnitAddress returns the address of a Unit that is reviewed as a whole.
+func UnitAddress(kind, name string) string { return kind + " " + name }
+
 // FilesAttribute holds the changed input files of a Unit that is reviewed as a whole.
 const FilesAttribute = "(files)"
 

@@ -49,6 +49,20 @@ func NewRecord(environment string) *Record {
 	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}, ListsFiles: true}
 }
 
+// Of returns the plan of a Unit, which may have been made under one of its earlier names.
+func (r *Record) Of(kind, name string, formerNames []string) (Unit, bool) {
+	unit, planned := r.Units[name]
+	for _, former := range formerNames {
+		if earlier, found := r.Units[former]; found && !planned {
+			unit, planned = Unit{Deployed: earlier.Deployed, Changes: slices.Clone(earlier.Changes)}, true
+			if i := slices.IndexFunc(unit.Changes, func(c Change) bool { return c.Address == UnitAddress(kind, former) }); i >= 0 {
+				unit.Changes[i].Address = UnitAddress(kind, name)
+			}
+		}
+	}
+	return unit, planned
+}
+
 // Change returns the stored form of the resource.
 func (r Resource) Change(redact Redactor) Change {
 	c := Change{Address: redact(r.Address), Action: r.Action, Order: r.Order}
@@ -116,7 +130,7 @@ func (r *Record) allowUnrecorded() {
 			switch {
 			case c.Attributes == nil && (c.Action == Run || c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)):
 				unit.Changes[i].Attributes = map[string]Pattern{"": {Any: true}}
-			case c.Attributes != nil && !r.ListsFiles && c.Address == "Command "+name:
+			case c.Attributes != nil && !r.ListsFiles && c.Address == UnitAddress("Command", name):
 				c.Attributes["/"+FilesAttribute] = Pattern{Any: true}
 			}
 		}

@@ -37,7 +37,7 @@ func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[revie
 		switch {
 		case err != nil:
 		case len(r.policy.Files) > 0 || r.policy.PullRequests == nil:
-			r.fromFiles(s.Unit.Name, versions, yield)
+			r.fromFiles(s, versions, yield)
 		default:
 			err = r.fromPullRequests(ctx, start, yield)
 		}
@@ -59,9 +59,9 @@ func (r *Reviewer) initial(s Subject) Subject {
 }
 
 // fromFiles accepts the plans that were made while one of the given versions of the Unit was deployed.
-func (r *Reviewer) fromFiles(name string, versions []string, yield func(reviewedPlan, error) bool) {
+func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPlan, error) bool) {
 	for _, record := range r.policy.Files {
-		unit, planned := record.Units[name]
+		unit, planned := s.planIn(record)
 		var problem error
 		if !slices.Contains(versions, unit.Deployed) {
 			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
@@ -78,7 +78,7 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	if err != nil {
 		return err
 	}
-	offers := offers{unit: s.Unit.Name, yield: yield, seen: map[int]bool{0: true}}
+	offers := offers{subject: s, yield: yield, seen: map[int]bool{0: true}}
 	for range maxCommits {
 		commit, err := r.commit(ctx, revision)
 		if err != nil {
@@ -121,10 +121,10 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 
 // offers yields the plans of one Unit from pull requests.
 type offers struct {
-	unit  string
-	yield func(reviewedPlan, error) bool
-	seen  map[int]bool
-	plans [][]changeset.Change
+	subject Subject
+	yield   func(reviewedPlan, error) bool
+	seen    map[int]bool
+	plans   [][]changeset.Change
 }
 
 // add yields a pull request's plan if it is new, and reports whether to continue. A pending change gives every later pull
@@ -136,7 +136,8 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	o.seen[p.Number] = true
 	plan, problem := reviewedPlan{source: fmt.Sprintf("pull request #%d", p.Number)}, p.Problem
 	if p.Record != nil {
-		plan.changes = p.Record.Units[o.unit].Changes
+		unit, _ := o.subject.planIn(p.Record)
+		plan.changes = unit.Changes
 		if len(plan.changes) == 0 || slices.ContainsFunc(o.plans, func(c []changeset.Change) bool { return reflect.DeepEqual(c, plan.changes) }) {
 			return true
 		}

@@ -50,6 +50,8 @@ func New(policy Policy, scope *environment.Scope, store *gitstate.Store, redact 
 type Subject struct {
 	Unit    *observed.Unit
 	Receipt *observed.Receipt // nil for none
+	// FormerNames are its earlier names that no other Unit has. A pull request may have been planned before the rename.
+	FormerNames []string
 	// DesiredRevision holds the Unit. SourceRevision is the commit that the run deploys, "" if it applies no documents.
 	DesiredRevision, SourceRevision string
 	// Repair marks a drift repair, which needs no review and must not destroy anything.
@@ -60,6 +62,10 @@ type Subject struct {
 	Rollback bool
 	// FailedCheck is the error of the plan checks, nil if they passed.
 	FailedCheck error
+}
+
+func (s Subject) planIn(record *changeset.Record) (changeset.Unit, bool) {
+	return record.Of(s.Unit.Kind, s.Unit.Name, s.FormerNames)
 }
 
 func (s Subject) deployed() string {

@@ -62,7 +62,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 
 func (t Task) subject() review.Subject {
 	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
-		Repair: t.Repair, Preserve: t.Preserve}
+		Repair: t.Repair, Preserve: t.Preserve, FormerNames: t.view.State.FormerNames(t.Unit.Name)}
 }
 
 // A unitReview is the driver.Reviewer of one call.

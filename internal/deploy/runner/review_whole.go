@@ -22,7 +22,7 @@ const maxListedFiles = 100
 // change different ones can be deployed in any order. losses are further resources, which plan destroys.
 func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []string, plan driver.Plan) error {
 	u := r.unit
-	shown := driver.JSONChange{Address: u.Kind + " " + u.QualifiedName, Type: u.Kind, Action: changeset.Destroy}
+	shown := driver.JSONChange{Address: changeset.UnitAddress(u.Kind, u.QualifiedName), Type: u.Kind, Action: changeset.Destroy}
 	change := changeset.Resource{Address: shown.Address, Action: changeset.Destroy}
 	if u.DeletionGeneration != 0 {
 		return r.Review(ctx, driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}})

@@ -6,14 +6,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Predecessors returns the earlier names of a renamed Unit, newest first, until it has a Receipt of its own. Its last runs are
-// recorded under these names (docs/spec/moves.md). A name that another Unit has taken since is left out.
-func (s *State) Predecessors(name string) []string {
+// FormerNames returns the earlier names of a renamed Unit, newest first. A name that another Unit has taken since is left out.
+func (s *State) FormerNames(name string) []string {
 	u := s.units[name]
-	if u == nil || s.receipts[name] != nil {
+	if u == nil {
 		return nil
 	}
 	return slices.DeleteFunc(u.Metadata.FormerNames(), func(former string) bool { return s.units[former] != nil })
+}
+
+// Predecessors returns the FormerNames of a Unit until it has a Receipt of its own. Its last runs are recorded under these names
+// (docs/spec/moves.md).
+func (s *State) Predecessors(name string) []string {
+	if s.receipts[name] != nil {
+		return nil
+	}
+	return s.FormerNames(name)
 }
 
 // LastReceipt is Receipt, but returns that of a predecessor for a renamed Unit. Its subject has the earlier name.
