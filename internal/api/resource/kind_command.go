@@ -7,7 +7,7 @@ import (
 
 // command is the kind of docs/spec/command.md.
 var command = UnitKind{
-	Kind: "Command", Driver: "command", DriverVersion: 1, added: true,
+	Kind: "Command", Driver: "command", DriverVersion: 1, added: true, TextValues: "/inputs",
 	shapes: unitShapes{
 		authored: commandSpec(authoredSource, unitBindings),
 		desired:  commandSpec(desiredSource, materializedObject, resolvedInputsField()),

@@ -10,7 +10,7 @@ import (
 
 // ociImages is the kind of docs/spec/g-drivers.md, section 3.1.
 var ociImages = UnitKind{
-	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1,
+	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1, TextValues: "/build/args",
 	Artifacts: map[string]GVK{"containers": {ArtifactAPI, "ContainerImages"}},
 	shapes: unitShapes{
 		authored: unitSpec("Container images that are built from a Dockerfile and pushed to registries.",

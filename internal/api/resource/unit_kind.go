@@ -20,6 +20,8 @@ type UnitKind struct {
 	Artifacts map[string]GVK
 	// Scaffold is the text of a new document of the kind.
 	Scaffold Scaffold
+	// TextValues is the pointer, below spec, of a mapping whose values the tool receives as text, or "".
+	TextValues string
 
 	// added marks a kind that the Python implementation does not have.
 	added  bool

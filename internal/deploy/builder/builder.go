@@ -156,6 +156,7 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 
 // Build returns the candidate for a view.
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+	b.Documents.keepSpelling(view.State)
 	candidate, err := b.buildCandidate(ctx, view, values)
 	if err := b.review(ctx, view, err); err != nil {
 		return nil, err

@@ -56,6 +56,8 @@ type Documents struct {
 	decoded []validation.Document
 	// context is the configuration that Stacks are projected in, without a promotion; nil without Stacks and templates.
 	context *stack.Context
+	// spelled reports that keepSpelling has run.
+	spelled bool
 }
 
 // NoDocuments returns an empty set.

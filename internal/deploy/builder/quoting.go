@@ -20,7 +20,7 @@ func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error
 			continue
 		}
 		for _, scalar := range document.LossyScalars(d.Unit.Spec) {
-			if keepsSpelling(scalar) || hasValue(state.Unit(d.Name()), scalar) {
+			if u := state.Unit(d.Name()); keepsSpelling(scalar) || u != nil && hasValue(u.Spec, scalar) {
 				continue
 			}
 			tree, err := b.sourceOf(ctx, d)
@@ -39,12 +39,12 @@ func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error
 	return errors.Join(errs...)
 }
 
-// hasValue reports whether a desired Unit, which may be nil, already has the scalar's value in the same place.
-func hasValue(u *observed.Unit, scalar document.LossyScalar) bool {
-	if u == nil {
+// hasValue reports whether a desired spec, which may be nil, already has the scalar's value in the same place.
+func hasValue(spec *document.Node, scalar document.LossyScalar) bool {
+	if spec == nil {
 		return false
 	}
-	current, err := u.Spec.At(scalar.Pointer)
+	current, err := spec.At(scalar.Pointer)
 	return err == nil && document.Equal(current, scalar.Value)
 }
 
