@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// authoredDependencies reads the dependencies of the authored Units and Stacks. An external template is an error only if the request needs
-// one of its Units.
+// authoredDependencies reads the dependencies of the authored Units and Stacks. A Stack that cannot be expanded is an error
+// only if the request needs one of its Units.
 func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Graph, error) {
 	p, err := environment.LoadProject(tree)
 	if err != nil {
@@ -38,7 +37,7 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 	if err != nil {
 		return nil, err
 	}
-	elsewhere := map[string]error{} // Stacks
+	unexpanded := map[string]error{} // by Stack
 	err = authored.Each(tree, authored.StacksOf(p.EnvironmentsPath, r.Environment), func(file string, data []byte, unread error) error {
 		if unread != nil {
 			return unread
@@ -47,24 +46,19 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 		if err != nil {
 			return err
 		}
-		err = addStack(all, tree, p, env, s)
-		var external *externalTemplateError
-		if errors.As(err, &external) {
-			elsewhere[s.Name] = err
-			return nil
-		}
-		return err
+		unexpanded[s.Name] = addStack(all, tree, p, env, s)
+		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return all, unreachable(all, r, elsewhere)
+	return all, unreachable(all, r, unexpanded)
 }
 
-// unreachable returns an error if the request needs a Unit of a Stack with an external template.
-func unreachable(all *graph.Graph, r DependenciesRequest, elsewhere map[string]error) error {
+// unreachable returns an error if the request needs a Unit of a Stack that could not be expanded.
+func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]error) error {
 	for _, u := range r.Units {
-		if err := elsewhere[resource.StackOf(u)]; err != nil {
+		if err := unexpanded[resource.StackOf(u)]; err != nil {
 			return err
 		}
 	}
@@ -77,18 +71,11 @@ func unreachable(all *graph.Graph, r DependenciesRequest, elsewhere map[string]e
 		return nil
 	}
 	for _, missing := range all.Missing(scope...) {
-		if err := elsewhere[resource.StackOf(missing.Producer)]; err != nil {
+		if err := unexpanded[resource.StackOf(missing.Producer)]; err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// An externalTemplateError reports that a Stack's template is not in this repository's tree.
-type externalTemplateError struct{ stack, template string }
-
-func (e *externalTemplateError) Error() string {
-	return fmt.Sprintf("the units of stack %s are not known from the source: its template %s comes from another place; use --from desired", e.stack, e.template)
 }
 
 // addStack adds the Units that a Stack makes.
@@ -109,7 +96,8 @@ func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env 
 		}
 	}
 	if template == nil || template.Spec.Has("source") {
-		return &externalTemplateError{s.Name, name}
+		return fmt.Errorf("the units of stack %s are not known from the source: its template %s comes from another place; use --from desired",
+			s.Name, name)
 	}
 	content, err := stack.NewTemplate(file, name, template.Spec)
 	if err != nil {
