@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -54,9 +55,14 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		unmanaged = p.Unmanaged
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
+	existing := adopt.ExistingUnits(co.work, layout)
+	for _, in := range e.validator().Inventories(ctx) {
+		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
+		existing = append(existing, adopt.Existing(in.Environment.Name, in.Units)...)
+	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: adopt.ExistingUnits(co.work, layout), Unmanaged: unmanaged})
+			Existing: existing, Unmanaged: unmanaged})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
@@ -94,7 +100,9 @@ func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout
 		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != "", Carry: true})
 	}
 	for _, u := range proposal.Units {
-		documents = append(documents, u)
+		if resource.StackOf(u.Name) == "" { // otherwise a Stack declares it
+			documents = append(documents, u)
+		}
 	}
 	existing := &authored.Finder{Tree: co.work}
 	for _, d := range documents {

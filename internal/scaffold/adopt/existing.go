@@ -6,21 +6,27 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
-// ExistingUnits lists the Terraform Units that a repository already has.
+// ExistingUnits lists the direct Terraform Units that a repository already has.
 func ExistingUnits(tree *authored.Tree, layout scaffold.Layout) (existing []ExistingUnit) {
 	environments, _ := fs.ReadDir(tree, layout.EnvironmentsPath) // absent before the first run
 	for _, dir := range environments {
-		units := authored.Units(tree, authored.UnitsOf(layout.EnvironmentsPath, dir.Name()))
-		for _, name := range slices.Sorted(maps.Keys(units)) {
-			if u := units[name]; u.Kind == "Terraform" {
-				existing = append(existing, ExistingUnit{Environment: dir.Name(), Name: name,
-					SourcePath: u.Spec.Path("source", "path").Str(), Spec: u.Spec, Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
-			}
+		existing = append(existing, Existing(dir.Name(), authored.Units(tree, authored.UnitsOf(layout.EnvironmentsPath, dir.Name())))...)
+	}
+	return existing
+}
+
+// Existing lists the Terraform Units among those of an environment, which are keyed by qualified name.
+func Existing(environment string, units map[string]*resource.AuthoredUnit) (existing []ExistingUnit) {
+	for _, name := range slices.Sorted(maps.Keys(units)) {
+		if u := units[name]; u.Kind == "Terraform" {
+			existing = append(existing, ExistingUnit{Environment: environment, Name: name,
+				SourcePath: u.Spec.Path("source", "path").Str(), Spec: u.Spec, Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
 		}
 	}
 	return existing
