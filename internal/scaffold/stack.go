@@ -16,7 +16,7 @@ type Stack struct {
 	Template string
 	// Units are the Units of the template to deploy; nil selects all.
 	Units []string
-	// Parameters is a mapping with a value for each parameter; nil is none.
+	// Parameters is a mapping with the values of parameters; nil is none.
 	Parameters *document.Node
 }
 
@@ -36,7 +36,7 @@ func (s Stack) YAML() string {
 	var b strings.Builder
 	b.WriteString(head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Stack"}, resource.Authored, s.Name))
 	b.WriteString("spec:\n  # Name of the StackTemplate.\n  template: " + scalar(s.Template) + "\n")
-	b.WriteString("  # A value for each parameter of the template.\n")
+	b.WriteString("  # Values that differ from the Environment's parameters and the template's defaults.\n")
 	if s.Parameters.IsNull() || len(s.Parameters.Fields()) == 0 {
 		b.WriteString("  parameters: {}\n")
 	} else {
@@ -45,6 +45,7 @@ func (s Stack) YAML() string {
 			b.WriteString("    " + line)
 		}
 	}
+	b.WriteString("  # A merge patch for the spec of each named Unit.\n  # overrides: {app: {timeout: 1h}}\n")
 	b.WriteString("  # Units of the template to deploy. The default is all.\n")
 	if s.Units == nil {
 		b.WriteString("  # units: [web]\n")
@@ -87,12 +88,15 @@ func (s StackTemplate) YAML() string {
 		return text
 	}
 	return head(gvk, resource.Authored, s.Name) + `spec:
-  # Parameters; each Stack gives each of them a value of exactly this type: string, integer, number, boolean, object or array.
+  # Replaces ${{ stack }}, ${{ environment }} and ${{ parameters.NAME }} below.
+  interpolate: true
+  # A value comes from the Stack, the Environment's spec.parameters or the default. It has exactly the declared type: string, integer,
+  # number, boolean, object or array.
   parameters:
-    - {name: size, type: string}
-    # Backend settings. No two Stacks may share a state.
-    - {name: network-backend, type: object}
-    - {name: app-backend, type: object}
+    - {name: size, type: string, default: small}
+    # Settings of the backend that the source names; a local backend takes path instead of key. No two Stacks may share a state.
+    - {name: network-backend, type: object, default: {key: "${{ environment }}/${{ stack }}/network.tfstate"}}
+    - {name: app-backend, type: object, default: {key: "${{ environment }}/${{ stack }}/app.tfstate"}}
   # Units of each Stack by name. A Unit "app" of the Stack "shop" is called shop/app.
   unitTemplates:
     network:
@@ -101,9 +105,7 @@ func (s StackTemplate) YAML() string {
       spec:
         source: {path: network, inputs: ["**/*"]}
         terraform:
-          # Settings of the backend that the source names.
-          backend:
-            fromParameter: {name: network-backend}
+          backend: ${{ parameters.network-backend }}
           variables: {}
           # Outputs that other Units read, and that are recorded.
           observeOutputs: [network_id]
@@ -113,13 +115,12 @@ func (s StackTemplate) YAML() string {
       # Units of this template to deploy first. References imply this order.
       dependsOn: [network]
       spec:
+        # If each Stack has its own files: path: "services/${{ stack }}"
         source: {path: app, inputs: ["**/*"]}
         terraform:
-          backend:
-            fromParameter: {name: app-backend}
+          backend: ${{ parameters.app-backend }}
           variables:
-            size:
-              fromParameter: {name: size}
+            size: ${{ parameters.size }}
             network_id:
               fromReceipt: {unit: network, pointer: /outputs/network_id}
           observeOutputs: []

@@ -63,7 +63,8 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "stack --environment E --name NAME --template TEMPLATE",
 		Short:   "Write the document of a new Stack",
-		Example: `  gitopsctr create stack -e dev --name shop --template service --parameters '{"size": "small", "network-backend": {}, "app-backend": {}}'`,
+		Example: `  gitopsctr create stack -e dev --name shop --template service
+  gitopsctr create stack -e dev --name blog --template service --parameters '{"size": "large"}'`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "name", "template"); err != nil {
 				return err
