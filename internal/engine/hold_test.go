@@ -23,6 +23,8 @@ type site struct {
 	live map[string]string
 	// before runs before a Unit is deployed; its error fails the Unit.
 	before func(unit, value string) error
+	// runs lists the Units that were deployed.
+	runs []driver.Unit
 }
 
 func newSite(t *testing.T) *site {
@@ -37,7 +39,7 @@ func (s *site) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, err
 			return driver.Result{}, err
 		}
 	}
-	s.live[u.QualifiedName] = value.Str()
+	s.live[u.QualifiedName], s.runs = value.Str(), append(s.runs, u)
 	result, err := stubDriver{}.Reconcile(ctx, u)
 	result.Result = result.Result.With("outputs", document.NewMap(document.NewField("url", value)))
 	return result, err
