@@ -52,7 +52,7 @@ func TestStacksOfOursPassTheRecordedCheck(t *testing.T) {
 	}
 	dir := t.TempDir()
 	repository, remote := filepath.Join(dir, "r"), gittest.Bare(t)
-	if err := os.CopyFS(repository, os.DirFS("../../examples/stacks")); err != nil {
+	if err := os.CopyFS(repository, os.DirFS("../../testdata/stacks")); err != nil {
 		t.Fatal(err)
 	}
 	stack := func(name string) string {

@@ -6,6 +6,7 @@ package shop
 
 import (
 	"encoding/base64"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,14 +69,15 @@ func newShop(t *testing.T) *shop {
 	check(t, err)
 	node := startNode(t, live.cluster)
 	s := &shop{live: live, sites: map[string]string{"dev": live.cdn("acme-shop-dev"), "production": live.cdn("acme-shop-production")}}
+	urls := func(environment string) string {
+		return fmt.Sprintf(", site-url: %q, api-url: %q", s.sites[environment], node.loadBalancer(t, "shop-"+environment))
+	}
 	s.repository = newRepository(t, strings.NewReplacer(
 		"db.example.com:5432", live.postgres,
 		"registry.example.com", live.registry,
 		"kubeContext: shop", "kubeContext: admin",
-		"https://www.dev.example.com", s.sites["dev"],
-		"https://www.example.com", s.sites["production"],
-		"https://api.dev.example.com", node.loadBalancer(t, "shop-dev"),
-		"https://api.example.com", node.loadBalancer(t, "shop-production")))
+		"domain: dev.example.com", "domain: dev.example.com"+urls("dev"),
+		"domain: example.com", "domain: example.com"+urls("production")))
 	return s
 }
 
@@ -134,7 +136,7 @@ func (s *shop) promote() {
 
 func (s *shop) rotatePassword() {
 	old := s.live.password("dev")
-	s.replace("deployment/environments/dev/units/db.yaml", "password_version: 1", "password_version: 2")
+	s.replace("deployment/environments/dev/stacks/shop.yaml", "password-version: 1", "password-version: 2")
 	s.push("Rotate the password")
 	s.job(0, s.review(), "CLEAN: 8/8")
 	if out, err := s.live.psql("shop_dev", old, "shop_dev", "SELECT 1"); err == nil || !strings.Contains(out, "authentication failed") {
@@ -148,7 +150,7 @@ func (s *shop) failMigration() {
 	s.write("migrations/003-more.sql", "INSERT INTO products VALUES ('Juice');\nINSERT INTO products VALUES ('Tea');\n")
 	s.replace("api/main.go", `"2.0"`, `"3.0"`)
 	s.push("Sell more")
-	s.job(1, s.review("003-more.sql"), "duplicate key value", "FAILED: migrate")
+	s.job(1, s.review("003-more.sql"), "duplicate key value", "FAILED: shop/migrate")
 	s.shows("dev", "New shop Cocoa Coffee Tea API 2.0")
 	s.job(1, "promote --from-environment dev --to-environment production --authored", "FAILED.*(migrate|api)")
 }
@@ -167,18 +169,18 @@ func (s *shop) repairDrift() {
 		Key: aws.String("index.html"), ContentType: aws.String("text/html"), Body: strings.NewReader("<p>Closed")})
 	check(s.t, err)
 	s.shows("production", "Closed")
-	s.job(3, "verify -e production --exit-code", "DRIFT: api, site$")
-	s.job(0, "reconcile -e production --unit api --reapply --yes")
-	s.job(0, "reconcile -e production --unit site --reapply --yes")
+	s.job(3, "verify -e production --exit-code", "DRIFT: shop/api, shop/site$")
+	s.job(0, "reconcile -e production --unit shop/api --reapply --yes")
+	s.job(0, "reconcile -e production --unit shop/site --reapply --yes")
 	_, err = s.live.cluster.CoreV1().Services("shop-production").Get(s.t.Context(), "api", meta.GetOptions{})
 	check(s.t, err)
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
-	s.job(0, "verify -e production --exit-code --unit api --unit site")
+	s.job(0, "verify -e production --exit-code --unit shop/api --unit shop/site")
 }
 
 func (s *shop) tearDown() {
-	for _, environment := range []string{"production", "dev", "shared"} {
-		check(s.t, os.RemoveAll(filepath.Join(s.clone, "deployment/environments", environment, "units")))
+	for _, dir := range []string{"production/stacks", "dev/stacks", "shared/units"} {
+		check(s.t, os.RemoveAll(filepath.Join(s.clone, "deployment/environments", dir)))
 	}
 	s.push("Close the shop")
 	deploy := s.review("not authored any more")

@@ -2,6 +2,7 @@ apiVersion: gitopsctr.io/v1
 kind: Environment
 metadata: {name: dev}
 spec:
+  parameters: {domain: dev.example.com}
   policy:
     reviewedPlan: require # deploy only what the pull request's plan showed
     equalInputs: carry
