@@ -61,8 +61,8 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	var d scaffold.Stack
 	var units, parameters string
 	c := &cobra.Command{
-		Use:     "stack --environment E --name NAME --template TEMPLATE",
-		Short:   "Write the document of a new Stack",
+		Use:   "stack --environment E --name NAME --template TEMPLATE",
+		Short: "Write the document of a new Stack",
 		Example: `  gitopsctr create stack -e dev --name shop --template service
   gitopsctr create stack -e dev --name blog --template service --parameters '{"size": "large"}'`,
 		RunE: func(c *cobra.Command, _ []string) error {
