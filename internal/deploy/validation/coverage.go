@@ -21,7 +21,7 @@ func (v *validation) coverage(selected []string) {
 			c.Units = append(c.Units, adopt.CoveredUnit{Unit: g.units[name], Environment: env, Name: name, Producers: inventory.Producers(name)})
 		}
 	}
-	if !slices.ContainsFunc(c.Units, func(u adopt.CoveredUnit) bool { return u.Unit.Kind == "Terraform" }) {
+	if !c.Adopted() {
 		return
 	}
 	trees, err := v.inputs()

@@ -32,6 +32,11 @@ type CoveredUnit struct {
 	Producers         []string
 }
 
+// Adopted reports whether the Project has a Terraform Unit. Without one, another tool deploys the roots.
+func (c Coverage) Adopted() bool {
+	return slices.ContainsFunc(c.Units, func(u CoveredUnit) bool { return u.Unit.Kind == "Terraform" })
+}
+
 // maxRootsShown limits the directories that one warning names.
 const maxRootsShown = 10
 
