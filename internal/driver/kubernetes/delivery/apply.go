@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
@@ -23,7 +24,7 @@ type applier struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
 	manager string
-	arbiter *arbiter
+	arbiter *managed.Arbiter
 	waiter  *waiter
 	out     *transcript
 
@@ -120,8 +121,8 @@ func (a *applier) write(ctx context.Context, w *write) (err error) {
 		}
 	case w.live != nil && terminating(w.live):
 		err = a.waiter.awaitGone(ctx, w.live, min(a.waiter.timeout, terminationGrace))
-	case w.takeover.needed():
-		if err = a.takeOver(ctx, w.ID, w.takeover); err != nil {
+	case w.takeover.Needed():
+		if err = w.takeover.Execute(ctx, a.cluster, w.ID); err != nil {
 			err = cluster.Error("take over the fields of "+w.String(), err)
 		}
 	}
@@ -154,11 +155,11 @@ func replacePropagation(w *write) metav1.DeletionPropagation {
 func (a *applier) apply(ctx context.Context, o manifest.Object, force bool) (*unstructured.Unstructured, error) {
 	planned := o.Key()
 	o.ID = a.cluster.Place(o.ID, "") // the scope of a new type was unknown during planning
-	result, err := a.arbiter.apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
+	result, err := a.arbiter.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
 	if err != nil {
 		return nil, applyError(a.spec, o.ID, err)
 	}
-	live := result.object
+	live := result.Object
 	if terminating(live) {
 		return nil, &driver.Error{Op: "apply " + o.String(), Detail: describe(live), Fix: "run again once it is gone"}
 	}

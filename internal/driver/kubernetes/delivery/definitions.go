@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -32,10 +33,9 @@ var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
 
 // leaveDefinition cancels the write of a CustomResourceDefinition that may downgrade the live one, and reports whether it did.
 // result is that of the forced dry run; its object is nil if the server refused it.
-func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
+func (v *previewer) leaveDefinition(w *write, result managed.Outcome, p purpose) bool {
 	chart := v.spec.Helm()
-	live, next := definedFields(w.live), definedFields(w.object.Content)
-	added, lost := missingFrom(live, next), missingFrom(next, live)
+	added, lost := diff.DefinedFields(w.live, w.object.Content)
 	var reason string
 	switch {
 	case sameDefinition(w, result):
@@ -51,7 +51,7 @@ func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
 		return false
 	case len(lost) > 0 && len(added) == 0:
 		reason = "the chart's definition lacks " + abridge(lost)
-	case !w.owns(v.manager, versionsPath):
+	case !w.owns(versionsPath):
 		reason = "the live definition comes from another deployment and may be newer"
 	default:
 		w.force = true
@@ -60,24 +60,23 @@ func (v *previewer) leaveDefinition(w *write, result outcome, p purpose) bool {
 	if p != forVerify {
 		v.out.warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
 	}
-	w.Change, w.needed, w.takeover, w.left = diff.Change{ID: w.ID}, false, takeover{}, true
+	w.Change, w.needed, w.takeover, w.left = diff.Change{ID: w.ID}, false, managed.Takeover{}, true
 	return true
 }
 
-func sameDefinition(w *write, result outcome) bool {
-	return result.object != nil && reflect.DeepEqual(result.object.Object["spec"], w.live.Object["spec"])
+func sameDefinition(w *write, result managed.Outcome) bool {
+	return result.Object != nil && reflect.DeepEqual(result.Object.Object["spec"], w.live.Object["spec"])
 }
 
 // shareDefinition drops the labels and annotations in which two releases of a chart disagree about an equal definition, so that
 // both own it. It reports whether there were any.
-func (v *previewer) shareDefinition(w *write, result outcome) bool {
-	if !v.spec.Helm() || len(result.conflicts) == 0 || !sameDefinition(w, result) {
+func (v *previewer) shareDefinition(w *write, result managed.Outcome) bool {
+	if !v.spec.Helm() || len(result.Conflicts) == 0 || !sameDefinition(w, result) {
 		return false
 	}
-	w.object.Content = w.object.Content.DeepCopy()
-	for _, c := range result.conflicts {
-		if path := ownedPath(w.live, c.Field); path != nil {
-			removeField(w.object.Content, path)
+	for _, c := range result.Conflicts {
+		if path := managed.OwnedPath(w.live, c.Field); path != nil {
+			managed.RemoveField(w.object.Content, path)
 		}
 	}
 	return true
@@ -85,7 +84,7 @@ func (v *previewer) shareDefinition(w *write, result outcome) bool {
 
 // writeDefinition writes a chart's definition, and decides again if another Unit or a hook has changed it since the preview.
 func (a *applier) writeDefinition(ctx context.Context, w *write, v *previewer) error {
-	return concurrentWrites.Do(ctx, func() error {
+	return managed.ConcurrentWrites.Do(ctx, func() error {
 		attempt := *w
 		if w.force { // only over the definition that was judged
 			attempt.object.Content = w.object.Content.DeepCopy()
@@ -130,44 +129,5 @@ func supersededDefinitions(live *unstructured.Unstructured) []string {
 
 // definitionDigest leaves out the conversion webhook, whose certificate a chart may generate.
 func definitionDigest(crd manifest.Object) string {
-	return document.SHA256Hex(fmt.Append(nil, fieldAt(crd.Content.Object, versionsPath)))[:12] // fmt sorts the keys of maps
-}
-
-// definedFields returns the served versions of a definition and their fields, such as "v1" and "v1.spec.host".
-func definedFields(crd *unstructured.Unstructured) map[string]bool {
-	fields := map[string]bool{}
-	var add func(path string, node any)
-	add = func(path string, node any) {
-		fields[path] = true
-		schema, _ := node.(map[string]any)
-		properties, _ := schema["properties"].(map[string]any)
-		for name, property := range properties {
-			add(path+"."+name, property)
-		}
-		for _, elements := range []string{"items", "additionalProperties"} {
-			if schema[elements] != nil {
-				add(path+"[]", schema[elements])
-			}
-		}
-	}
-	versions, _ := fieldAt(crd.Object, versionsPath).([]any)
-	for _, item := range versions {
-		version, _ := item.(map[string]any)
-		if served, _ := version["served"].(bool); served {
-			add(fmt.Sprint(version["name"]), fieldAt(version, fieldpath.MakePathOrDie("schema", "openAPIV3Schema")))
-		}
-	}
-	return fields
-}
-
-// missingFrom returns the outermost of the wanted fields that a definition lacks, sorted.
-func missingFrom(defined, wanted map[string]bool) (missing []string) {
-	for path := range wanted {
-		parent := strings.LastIndexAny(path, ".[")
-		if !defined[path] && (parent < 0 || !wanted[path[:parent]] || defined[path[:parent]]) {
-			missing = append(missing, path)
-		}
-	}
-	slices.Sort(missing)
-	return missing
+	return document.SHA256Hex(fmt.Append(nil, managed.FieldAt(crd.Content.Object, versionsPath)))[:12] // fmt sorts the keys of maps
 }

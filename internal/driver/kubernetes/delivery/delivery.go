@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
@@ -134,8 +135,7 @@ func (d *Delivery) connect(ctx context.Context) (err error) {
 	c, manager := d.cluster, d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	conflicts := &arbiter{cluster: c,
-		autoscalers: &autoscalers{cluster: c, payload: d.payload, history: d.history, peers: d.peers, namespaces: map[string]*scaleTargets{}}}
+	conflicts := managed.NewArbiter(c, d.payload.objects, d.prunes)
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: conflicts,
 		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: conflicts, waiter: d.waiter, out: d.out,

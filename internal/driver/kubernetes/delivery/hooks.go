@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -47,8 +48,8 @@ func (d *Delivery) continuesRelease(w *write) bool {
 		return false
 	}
 	return w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.spec.Materialize.ReleaseName ||
-		slices.ContainsFunc(w.takeover.managers, d.peers.retired) ||
-		!d.history.markers[hooksStarted] && slices.Contains(appliers(w.live), d.peers.manager)
+		slices.ContainsFunc(w.takeover.From, d.peers.retired) ||
+		!d.history.markers[hooksStarted] && slices.Contains(managed.Appliers(w.live), d.peers.manager)
 }
 
 func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
@@ -228,8 +229,8 @@ func namesOf(units []*peer) []string {
 // foreignUnit returns the field manager of a Unit that may want an object although no peer declares it: a Unit of another
 // environment or repository, or one that orphaned the object.
 func (ps *peers) foreignUnit(o metav1.Object, except ...string) string {
-	for _, manager := range appliers(o) {
-		if manager == ps.manager || !strings.HasPrefix(manager, managerPrefix) || slices.Contains(except, manager) {
+	for _, manager := range managed.Appliers(o) {
+		if manager == ps.manager || !strings.HasPrefix(manager, managed.UnitPrefix) || slices.Contains(except, manager) {
 			continue
 		}
 		if p := ps.byManager(manager); p == nil || !p.purging && !p.spec.Delivery.Prune {

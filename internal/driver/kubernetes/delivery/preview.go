@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
@@ -26,7 +27,7 @@ type previewer struct {
 	manager string
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
-	arbiter    *arbiter
+	arbiter    *managed.Arbiter
 	payload    *payload
 	history    *history
 	peers      *peers
@@ -42,7 +43,7 @@ type write struct {
 	needed bool
 	// redefined is set if the same release changes the object's CustomResourceDefinition.
 	redefined bool
-	takeover  takeover
+	takeover  managed.Takeover
 	// force is set for a chart's CustomResourceDefinition, which no other deployer can claim.
 	force bool
 	// left is set for a CustomResourceDefinition that stays as it is, and superseded if that is because of a rollback.
@@ -51,9 +52,9 @@ type write struct {
 	conflict, dryRunErr error
 }
 
-// owns reports whether a manager owns a field of the live object after the takeover.
-func (w *write) owns(manager string, field fieldpath.Path) bool {
-	return appliedFields(w.live, append([]string{manager}, w.takeover.managers...)...).Has(field)
+// owns reports whether the Unit owns a field of the live object after the takeover.
+func (w *write) owns(field fieldpath.Path) bool {
+	return w.takeover.Owned(w.live).Has(field)
 }
 
 // preview fills in a write from a dry run. It returns an error only if the cluster is inaccessible.
@@ -82,10 +83,11 @@ func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
 
 func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) error {
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
-	v.arbiter.autoscalers.keepReplicas(ctx, w, v.manager)
-	result, err := v.dryRunUpdate(ctx, w)
+	w.object.Content = w.object.Content.DeepCopy()
+	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
+	result, err := v.dryRunUpdate(ctx, w, p)
 	if w.IsCRD() && v.shareDefinition(w, result) {
-		result, err = v.dryRunUpdate(ctx, w)
+		result, err = v.dryRunUpdate(ctx, w, p)
 	}
 	if w.IsCRD() && (err == nil || cluster.IsInvalid(err)) && v.leaveDefinition(w, result, p) {
 		return nil
@@ -97,15 +99,15 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 		}
 		return err
 	}
-	after, conflicts := result.object, result.conflicts
+	after, conflicts := result.Object, result.Conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
-	w.needed = w.Action != diff.None || w.takeover.needed() || !appliedFields(w.live, v.manager).Equals(appliedFields(after, v.manager))
-	if len(w.takeover.managers) > 0 {
+	w.needed = w.Action != diff.None || w.takeover.Needed() || !managed.Fields(w.live, v.manager).Equals(managed.Fields(after, v.manager))
+	if len(w.takeover.From) > 0 {
 		w.Action = cmp.Or(w.Action, diff.Import)
-		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.managers, ", "))
+		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.From, ", "))
 	}
-	if len(result.ceded) > 0 {
-		w.Notes = append(w.Notes, "left to a controller: "+describeConflicts(result.ceded))
+	if len(result.Ceded) > 0 {
+		w.Notes = append(w.Notes, "left to a controller: "+describeConflicts(result.Ceded))
 	}
 	switch {
 	case len(conflicts) == 0:
@@ -117,34 +119,39 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 	return nil
 }
 
-// dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover.
-func (v *previewer) dryRunUpdate(ctx context.Context, w *write) (outcome, error) {
-	result, err := v.arbiter.apply(ctx, w.takeover.dryRunBody(w.object), metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
-	if err != nil {
-		return outcome{}, err
+// dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. A drift check
+// predicts it if the credentials cannot send a dry run.
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write, p purpose) (managed.Outcome, error) {
+	result, err := v.arbiter.Apply(ctx, w.takeover.DryRunBody(w.object.Body()), metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
+	if p == forVerify && cluster.IsDenied(err) {
+		body := w.object.Body()
+		result = v.arbiter.Settle(ctx, body, w.live, &w.takeover)
+		result.Object = managed.Predict(body, w.live, v.manager)
+		return result, nil
 	}
-	if result.object.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
+	if err != nil {
+		return managed.Outcome{}, err
+	}
+	if result.Object.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
 		if live, err := v.cluster.Get(ctx, w.ID); err == nil && live != nil {
 			w.live = live
 		}
 	}
-	if w.takeover.needed() {
-		result.object, err = v.previewTakeover(ctx, w, result.object)
-	}
-	result.conflicts = slices.DeleteFunc(result.conflicts, w.takeover.resolves)
+	result.Object, err = w.takeover.Preview(ctx, v.cluster, result.Object)
+	result.Conflicts = slices.DeleteFunc(result.Conflicts, w.takeover.Resolves)
 	return result, err
 }
 
 // previewReplace plans to delete and create an object, provided that this is safe and its replacement is valid.
 func (v *previewer) previewReplace(ctx context.Context, w *write, immutable error) error {
 	if w.Cascades() || w.IsVolume() || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" ||
-		len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.managers...) != "" {
+		len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
 		return immutable
 	}
 	if err := v.cluster.ValidateNew(ctx, w.object); err != nil {
 		return err
 	}
-	w.Action, w.takeover = diff.Replace, takeover{}
+	w.Action, w.takeover = diff.Replace, managed.Takeover{}
 	w.Notes = append(w.Notes, "an immutable field changes, and delivery.recreate is true")
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
@@ -165,12 +166,12 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 
 // dropFields gives up the Unit's fields of a shared object. The last applier must not do so, since that would empty it.
 func (pr *pruner) dropFields(ctx context.Context, id manifest.ID) error {
-	return concurrentWrites.Do(ctx, func() error {
+	return managed.ConcurrentWrites.Do(ctx, func() error {
 		live, err := pr.cluster.Get(ctx, id)
 		if err != nil || live == nil {
 			return err
 		}
-		if all := appliers(live); len(all) < 2 || !slices.Contains(all, pr.manager) {
+		if all := managed.Appliers(live); len(all) < 2 || !slices.Contains(all, pr.manager) {
 			return nil
 		}
 		bare := &unstructured.Unstructured{}
@@ -200,4 +201,11 @@ func (pr *pruner) removeAndWait(ctx context.Context, removals []*removal) error 
 		}
 		return pr.waiter.awaitGone(ctx, r.Before, pr.waiter.timeout)
 	})
+}
+
+// prunes reports whether the release deletes a live object that the Unit no longer declares.
+func (d *Delivery) prunes(ctx context.Context, live *unstructured.Unstructured) bool {
+	key := manifest.IDOf(live).Key()
+	_, owned := d.history.owned[key]
+	return owned && d.spec.Delivery.Prune && manifest.Protection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -44,7 +45,7 @@ var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-n
 func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
 	if owners := pr.peers.declaring(ctx, id.Key()); len(owners) > 0 {
 		v := verdict{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
-		v.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(appliers(object), p.manager) })
+		v.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(managed.Appliers(object), p.manager) })
 		if v.shared || !prune {
 			return v
 		}
@@ -76,9 +77,9 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 // judge decides about a live object. others are all removals of the run, of which the non-cascading ones are already judged.
 func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
 	live := r.Before
-	applied := slices.Contains(appliers(live), pr.manager)
+	applied := slices.Contains(managed.Appliers(live), pr.manager)
 	// Without a matching UID the name alone proves nothing. An apply of a bare manifest leaves no field manager at all.
-	if r.record.uid != string(live.GetUID()) && !applied && (r.record.uid != "" || len(managers(live)) > 0) {
+	if r.record.uid != string(live.GetUID()) && !applied && (r.record.uid != "" || len(managed.Entries(live)) > 0) {
 		return keep("this Unit did not create the live object"), nil
 	}
 	// An heir that does not prune completes only deletions that cannot affect its own objects.
@@ -141,9 +142,9 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 
 // otherDeployer returns another tool that applies the object. A controller that only adds fields does not count.
 func (pr *pruner) otherDeployer(o metav1.Object) string {
-	all := appliers(o)
+	all := managed.Appliers(o)
 	for _, manager := range all {
-		if !strings.HasPrefix(manager, managerPrefix) && (!slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager)) {
+		if !strings.HasPrefix(manager, managed.UnitPrefix) && (!slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager)) {
 			return manager
 		}
 	}

@@ -1,4 +1,4 @@
-package delivery
+package managed
 
 import (
 	"cmp"
@@ -26,10 +26,9 @@ var autoscalerTypes = []manifest.ID{
 
 // autoscalers knows which workloads have an autoscaler after the release.
 type autoscalers struct {
-	cluster *cluster.Cluster
-	payload *payload
-	history *history
-	peers   *peers
+	cluster  *cluster.Cluster
+	declared manifest.Objects
+	prunes   func(context.Context, *unstructured.Unstructured) bool
 
 	mu         sync.Mutex
 	namespaces map[string]*scaleTargets
@@ -59,20 +58,19 @@ func (a *autoscalers) rule(ctx context.Context, body, live *unstructured.Unstruc
 	return disputed
 }
 
-// keepReplicas makes a write repeat the live replicas of an autoscaled workload. That is needed until the autoscaler first changes
+// KeepReplicas makes a manifest repeat the live replicas of an autoscaled workload. That is needed until the autoscaler first changes
 // them: nobody else owns the field yet, so the apply would change or reset it without a conflict.
-func (a *autoscalers) keepReplicas(ctx context.Context, w *write, manager string) {
-	running, _ := replicas(w.live)
-	wanted, declared := replicas(w.object.Content)
-	scaledBefore := slices.ContainsFunc(w.live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Subresource == "scale" && fieldsOf(e).Has(replicasPath)
+func (a *Arbiter) KeepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
+	running, _ := replicas(live)
+	wanted, declared := replicas(body)
+	scaledBefore := slices.ContainsFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Subresource == "scale" && FieldsOf(e).Has(replicasPath)
 	})
 	switch {
 	case running == 0, scaledBefore, declared && (wanted == 0 || wanted == running):
-	case !declared && !w.owns(manager, replicasPath):
-	case a.in(ctx, w.Namespace).has(w.live):
-		w.object.Content = w.object.Content.DeepCopy()
-		_ = unstructured.SetNestedField(w.object.Content.Object, running, "spec", "replicas") // the server reports a malformed spec
+	case !declared && !t.Owned(live).Has(replicasPath):
+	case a.autoscalers.in(ctx, live.GetNamespace()).has(live):
+		_ = unstructured.SetNestedField(body.Object, running, "spec", "replicas") // the server reports a malformed spec
 	}
 }
 
@@ -91,7 +89,7 @@ func (a *autoscalers) in(ctx context.Context, namespace string) *scaleTargets {
 	targets := &scaleTargets{workloads: map[scaleTarget]bool{}}
 	for _, id := range autoscalerTypes {
 		id.Namespace = namespace
-		for _, o := range a.payload.objects {
+		for _, o := range a.declared {
 			if o.Key().GroupKind == id.Key().GroupKind && o.Namespace == namespace {
 				targets.add(o.Content)
 			}
@@ -123,11 +121,9 @@ func (a *autoscalers) list(ctx context.Context, collection manifest.ID) ([]unstr
 // stays reports whether the release leaves a live autoscaler as it is.
 func (a *autoscalers) stays(ctx context.Context, live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()
-	_, declared := a.payload.declared[key]
-	_, owned := a.history.owned[key]
-	pruned := owned && a.payload.spec.Delivery.Prune && manifest.Protection(live) == "" && len(a.peers.declaring(ctx, key)) == 0
+	declared := slices.ContainsFunc(a.declared, func(o manifest.Object) bool { return o.Key() == key })
 	owner := metav1.GetControllerOf(live)
-	return !declared && !pruned && (owner == nil || owner.Kind != "ScaledObject") // that one is judged itself
+	return !declared && !a.prunes(ctx, live) && (owner == nil || owner.Kind != "ScaledObject") // that one is judged itself
 }
 
 func (t *scaleTargets) add(autoscaler *unstructured.Unstructured) {

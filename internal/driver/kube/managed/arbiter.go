@@ -1,4 +1,4 @@
-package delivery
+package managed
 
 import (
 	"context"
@@ -13,18 +13,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// An arbiter sends applies and settles their conflicts with controllers. A manifest gives only the initial value of a field that
+// An Arbiter sends applies and settles their conflicts with controllers. A manifest gives only the initial value of a field that
 // a controller maintains, so the Unit stops applying that field, even when it forces conflicts.
-type arbiter struct {
+type Arbiter struct {
 	cluster     *cluster.Cluster
 	autoscalers *autoscalers
 }
 
-// An outcome is the result of an apply.
-type outcome struct {
-	object *unstructured.Unstructured
-	// ceded are the fields that were left to controllers, and conflicts those of other managers.
-	ceded, conflicts []cluster.Conflict
+// NewArbiter returns the Arbiter of one deployment. declared are its objects, and prunes reports whether it deletes a live one.
+func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool) *Arbiter {
+	return &Arbiter{cluster: c, autoscalers: &autoscalers{cluster: c, declared: declared, prunes: prunes, namespaces: map[string]*scaleTargets{}}}
+}
+
+// An Outcome is the result of an apply.
+type Outcome struct {
+	Object *unstructured.Unstructured
+	// Ceded are the fields that were left to controllers, and Conflicts those of other managers.
+	Ceded, Conflicts []cluster.Conflict
 }
 
 // A ruling says who gets a field that is in conflict.
@@ -36,11 +41,11 @@ const (
 	reclaim // its controller is gone
 )
 
-// apply sends a server-side apply. options.Force decides the disputed conflicts. It modifies body.
-func (a *arbiter) apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out outcome, err error) {
+// Apply sends a server-side apply. options.Force decides the disputed conflicts. It modifies body.
+func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out Outcome, err error) {
 	force := options.Force
 	options.Force = false
-	out.object, err = a.cluster.Apply(ctx, body, options)
+	out.Object, err = a.cluster.Apply(ctx, body, options)
 	conflicts := cluster.Conflicts(err)
 	if len(conflicts) == 0 {
 		return out, err
@@ -50,21 +55,46 @@ func (a *arbiter) apply(ctx context.Context, body *unstructured.Unstructured, op
 		return out, err
 	}
 	for _, c := range conflicts {
-		switch path := ownedPath(live, c.Field); a.rule(ctx, body, live, c, path) {
+		switch path := OwnedPath(live, c.Field); a.rule(ctx, body, live, c, path) {
 		case cede:
-			out.ceded = append(out.ceded, c)
-			removeField(body, path)
+			out.Ceded = append(out.Ceded, c)
+			RemoveField(body, path)
 		case reclaim:
 			options.Force = true
 		case disputed:
-			out.conflicts = append(out.conflicts, c)
+			out.Conflicts = append(out.Conflicts, c)
 		}
 	}
-	if len(out.conflicts) > 0 {
+	if len(out.Conflicts) > 0 {
 		options.Force = force
 	}
-	out.object, err = a.cluster.Apply(ctx, body, options)
+	out.Object, err = a.cluster.Apply(ctx, body, options)
 	return out, err
+}
+
+// Settle decides the conflicts of a manifest from the live object alone, for a write that Apply does not send. It removes the
+// ceded fields from body, and adds those of a controller that is gone to the takeover. The Outcome has no Object.
+func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out Outcome) {
+	for _, entry := range live.GetManagedFields() {
+		if entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager) {
+			continue
+		}
+		Declared(body, FieldsOf(entry).Leaves()).Iterate(func(path fieldpath.Path) {
+			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
+			switch a.rule(ctx, body, live, c, path) {
+			case cede:
+				out.Ceded = append(out.Ceded, c)
+				RemoveField(body, path)
+			case reclaim:
+				t.Fields = append(t.Fields, path.Copy())
+			case disputed:
+				if !Holds(FieldAt(live.Object, path), FieldAt(body.Object, path)) {
+					out.Conflicts = append(out.Conflicts, c)
+				}
+			}
+		})
+	}
+	return out
 }
 
 // controlledFields are the last path elements of fields that well-known controllers rewrite, by field manager.
@@ -75,7 +105,7 @@ var controlledFields = map[string]string{
 	"rollouts-controller":     ".selector",          // Argo Rollouts points Services at a revision
 }
 
-func (a *arbiter) rule(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) ruling {
+func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) ruling {
 	suffix, known := controlledFields[c.Manager]
 	switch {
 	case path == nil:
@@ -94,53 +124,16 @@ func (a *arbiter) rule(ctx context.Context, body, live *unstructured.Unstructure
 
 // isDeployer reports whether a field manager acts for a user, unlike a controller.
 func isDeployer(manager string) bool {
-	return strings.HasPrefix(manager, "kubectl") || strings.HasPrefix(manager, managerPrefix) || slices.Contains(adoptable, manager)
+	return strings.HasPrefix(manager, "kubectl") || strings.HasPrefix(manager, UnitPrefix) || slices.Contains(Tools, manager)
 }
 
 // isPlaceholder reports whether a manifest leaves a CA bundle, or a key of a Secret or ConfigMap, for a controller to fill in.
 // Other empty values can have a meaning, such as a NetworkPolicy without rules.
 func isPlaceholder(body *unstructured.Unstructured, path fieldpath.Path) bool {
 	const encodedNewline = "Cg==" // the traditional placeholder, from the time when caBundle was required
-	text, _ := fieldAt(body.Object, path).(string)
+	text, _ := FieldAt(body.Object, path).(string)
 	if strings.HasSuffix(path.String(), ".caBundle") {
 		return text == "" || text == encodedNewline
 	}
 	return text == "" && manifest.IDOf(body).Is("", "Secret", "ConfigMap") && strings.HasPrefix(path.String(), ".data.")
-}
-
-// ownedPath finds the field that a conflict names. It returns nil if the object no longer has it.
-func ownedPath(live *unstructured.Unstructured, field string) (path fieldpath.Path) {
-	if live == nil {
-		return nil
-	}
-	fieldsOfOthers(live, nil).Iterate(func(p fieldpath.Path) {
-		if p.String() == field {
-			path = p.Copy()
-		}
-	})
-	return path
-}
-
-// removeField deletes one field and keeps its parents.
-func removeField(o *unstructured.Unstructured, path fieldpath.Path) {
-	parent, _ := fieldAt(o.Object, path[:len(path)-1]).(map[string]any)
-	if name := path[len(path)-1].FieldName; name != nil {
-		delete(parent, *name)
-	}
-}
-
-// fieldAt returns the value at a path, or nil.
-func fieldAt(node any, path fieldpath.Path) any {
-	for _, e := range path {
-		fields, _ := node.(map[string]any)
-		items, _ := node.([]any)
-		if e.FieldName != nil {
-			node = fields[*e.FieldName]
-		} else if i := slices.IndexFunc(items, func(item any) bool { return selects(e, item) }); i >= 0 {
-			node = items[i]
-		} else {
-			return nil
-		}
-	}
-	return node
 }

@@ -1,0 +1,76 @@
+// Package managed interprets the managed fields of live objects, for every driver that applies manifests. It decides which fields
+// stay with controllers, and passes those of earlier deployers to the present one. It does not know which Unit declares an object.
+package managed
+
+import (
+	"bytes"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+)
+
+// UnitPrefix begins the field manager of every KubernetesManifests Unit.
+const UnitPrefix = "gitopsctr-"
+
+// Tools are the field managers of kubectl apply and Helm.
+var Tools = []string{"kubectl-client-side-apply", "kubectl", "helm"}
+
+// Entries returns an object's field managers, ignoring subresources such as status and scale.
+func Entries(o metav1.Object) []metav1.ManagedFieldsEntry {
+	return slices.DeleteFunc(slices.Clone(o.GetManagedFields()), func(e metav1.ManagedFieldsEntry) bool { return e.Subresource != "" })
+}
+
+// Appliers returns the managers that use server-side apply.
+func Appliers(o metav1.Object) []string {
+	var names []string
+	for _, entry := range Entries(o) {
+		if entry.Operation == metav1.ManagedFieldsOperationApply {
+			names = append(names, entry.Manager)
+		}
+	}
+	return names
+}
+
+// Fields returns the fields that the named managers own.
+func Fields(o metav1.Object, names ...string) *fieldpath.Set {
+	fields := fieldpath.NewSet()
+	for _, entry := range Entries(o) {
+		if slices.Contains(names, entry.Manager) {
+			fields = fields.Union(FieldsOf(entry))
+		}
+	}
+	return fields
+}
+
+// FieldsOfOthers returns the fields of subresources and of all managers but the named ones.
+func FieldsOfOthers(o metav1.Object, names []string) *fieldpath.Set {
+	fields := fieldpath.NewSet()
+	for _, entry := range o.GetManagedFields() {
+		if entry.Subresource != "" || !slices.Contains(names, entry.Manager) {
+			fields = fields.Union(FieldsOf(entry))
+		}
+	}
+	return fields
+}
+
+// FieldsOf returns the fields of one entry.
+func FieldsOf(entry metav1.ManagedFieldsEntry) *fieldpath.Set {
+	fields := fieldpath.NewSet()
+	if entry.FieldsV1 == nil {
+		return fields
+	}
+	if raw, err := entry.FieldsV1.MarshalJSON(); err != nil || fields.FromJSON(bytes.NewReader(raw)) != nil {
+		return fieldpath.NewSet() // the server stores only entries that it can decode
+	}
+	return fields
+}
+
+func withFields(entry metav1.ManagedFieldsEntry, fields *fieldpath.Set) (metav1.ManagedFieldsEntry, error) {
+	raw, err := fields.ToJSON()
+	if err != nil {
+		return entry, err
+	}
+	entry.FieldsType, entry.FieldsV1 = "FieldsV1", &metav1.FieldsV1{}
+	return entry, entry.FieldsV1.UnmarshalJSON(raw)
+}

@@ -1,0 +1,161 @@
+package managed
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/retry"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A Takeover transfers field ownership to a manager before its apply. The server removes a field only when its last owner
+// stops applying it, so without the transfer a field that leaves the manifest would stay in the cluster.
+type Takeover struct {
+	Manager string
+	// From are the previous deployers, whose fields all pass to Manager. It may include Manager, for its client-side writes.
+	From []string
+	// Fields are further fields that the apply must be able to change or remove, such as those that the server filled in.
+	Fields []fieldpath.Path
+	// strategy is the field below spec that switches away from RollingUpdate, or "", and nextStrategy its new type.
+	strategy, nextStrategy string
+}
+
+const rollingUpdate = "RollingUpdate"
+
+// NewTakeover returns the takeover that an apply of body needs.
+func NewTakeover(manager string, from []string, body, live *unstructured.Unstructured) Takeover {
+	t := Takeover{Manager: manager, From: slices.Compact(slices.Sorted(slices.Values(from)))}
+	id := manifest.IDOf(live)
+	if id.IsSecret() {
+		keys := SecretKeys(t.Owned(live))
+		keys.Difference(Declared(body, keys)).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
+	}
+	if !id.Is("apps", "Deployment", "StatefulSet") {
+		return t
+	}
+	// The defaulted rollingUpdate settings are invalid with any other strategy.
+	for _, field := range []string{"strategy", "updateStrategy"} {
+		defaults, found, _ := unstructured.NestedMap(live.Object, "spec", field, "rollingUpdate")
+		if next := manifest.String(body, "spec", field, "type"); found && next != "" && next != rollingUpdate {
+			t.strategy, t.nextStrategy = field, next
+			t.Fields = append(t.Fields, fieldpath.MakePathOrDie("spec", field, "rollingUpdate"))
+			for name := range defaults {
+				t.Fields = append(t.Fields, fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
+			}
+		}
+	}
+	return t
+}
+
+// SecretKeys returns the keys of a Secret's data that were applied as stringData. The server records no owner for them.
+func SecretKeys(applied *fieldpath.Set) *fieldpath.Set {
+	keys := fieldpath.NewSet()
+	applied.WithPrefix(fieldpath.MakePathOrDie("stringData")[0]).Members.Iterate(func(key fieldpath.PathElement) {
+		keys.Insert(fieldpath.MakePathOrDie("data", key))
+	})
+	return keys
+}
+
+// Needed reports whether any field changes its owner.
+func (t Takeover) Needed() bool { return len(t.From)+len(t.Fields) > 0 }
+
+// Owned returns the fields of the manager and of the previous deployers.
+func (t Takeover) Owned(live metav1.Object) *fieldpath.Set {
+	return Fields(live, append([]string{t.Manager}, t.From...)...)
+}
+
+// Resolves reports whether the takeover ends a conflict.
+func (t Takeover) Resolves(c cluster.Conflict) bool {
+	return slices.Contains(t.From, c.Manager) || slices.ContainsFunc(t.Fields, func(p fieldpath.Path) bool { return p.String() == c.Field })
+}
+
+// DryRunBody returns a copy of a manifest that is valid before the takeover.
+func (t Takeover) DryRunBody(body *unstructured.Unstructured) *unstructured.Unstructured {
+	body = body.DeepCopy()
+	t.setStrategy(body, rollingUpdate)
+	return body
+}
+
+func (t Takeover) setStrategy(o *unstructured.Unstructured, name string) {
+	if t.strategy != "" {
+		_ = unstructured.SetNestedField(o.Object, name, "spec", t.strategy, "type") // NewTakeover has read this path
+	}
+}
+
+// Preview completes the dry run of an apply, which cannot include the takeover. It removes the fields that the real apply will
+// remove, and lets the server restore their defaults in a second dry run.
+func (t Takeover) Preview(ctx context.Context, c *cluster.Cluster, after *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	if !t.Needed() {
+		return after, nil
+	}
+	taken := fieldpath.NewSet(t.Fields...)
+	keep := FieldsOfOthers(after, t.From).Difference(taken)
+	for _, entry := range Entries(after) {
+		if entry.Manager == t.Manager && entry.Operation == metav1.ManagedFieldsOperationApply {
+			keep = keep.Union(FieldsOf(entry))
+		}
+	}
+	RemoveFields(after.Object, taken.Union(Fields(after, t.From...)), keep)
+	t.setStrategy(after, t.nextStrategy)
+	return c.DryRunReplace(ctx, after)
+}
+
+// ConcurrentWrites retries a read-modify-write that lost against a controller or another Unit.
+var ConcurrentWrites = retry.Policy{Attempts: 10, Delay: 10 * time.Millisecond, MaxDelay: time.Second, Jitter: 0.5}
+
+// Execute rewrites the object's managed fields and nothing else.
+func (t Takeover) Execute(ctx context.Context, c *cluster.Cluster, id manifest.ID) error {
+	resource, err := c.Resource(id)
+	if err != nil {
+		return err
+	}
+	return ConcurrentWrites.Do(ctx, func() error {
+		live, err := c.Get(ctx, id)
+		if err != nil || live == nil {
+			return err
+		}
+		entries, err := t.transfer(live)
+		if err != nil {
+			return err
+		}
+		patch, err := json.Marshal(metav1.PartialObjectMetadata{
+			ObjectMeta: metav1.ObjectMeta{ResourceVersion: live.GetResourceVersion(), ManagedFields: entries}})
+		if err != nil {
+			return err
+		}
+		if _, err = resource.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{}); apierrors.IsConflict(err) {
+			return retry.Transient(err)
+		}
+		return err
+	})
+}
+
+// transfer returns the managed fields after the takeover.
+func (t Takeover) transfer(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
+	var entries []metav1.ManagedFieldsEntry
+	taken := fieldpath.NewSet(t.Fields...)
+	fields := taken
+	own := metav1.ManagedFieldsEntry{Manager: t.Manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion()}
+	for _, entry := range live.GetManagedFields() {
+		if entry.Subresource == "" && (entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager)) {
+			fields, own.Time = fields.Union(FieldsOf(entry)), entry.Time
+			continue
+		}
+		entry, err := withFields(entry, FieldsOf(entry).Difference(taken))
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, entry)
+	}
+	own, err := withFields(own, fields)
+	return append(entries, own), err
+}
