@@ -87,6 +87,10 @@ func TestCompare(t *testing.T) {
 		"a set is sorted again":                {rules, update("{rules: [{port: 443, from: all}, {port: 22, from: vpn}]}"), ""},
 		"one pattern, two elements":            {rules, update("{rules: [{port: 22, from: all}, {port: 22, from: vpn}]}"), "update db: unreviewed value for rules"},
 		"a known list is reordered":            {update("{args: [a, b]}"), update("{args: [b, a]}"), "update db: unreviewed value for args"},
+		"a secret in a string changes":         {update("{url: 'db://hunter/2@a'}"), update("{url: 'db://other@a'}"), ""},
+		"the text after a secret changes":      {update("{image: 'hunter/2:1'}"), update("{image: 'hunter/2:2'}"), "update db: unreviewed value for image"},
+		"the text before a secret changes":     {update("{url: 'db://hunter/2@a'}"), update("{url: 'ftp://hunter/2@a'}"), "update db: unreviewed value for url"},
+		"a secret in base64 changes":           {update("{data: AhunterB/hunter/2C=}"), update("{data: Xother}"), ""},
 		"large numbers are exact":              {update("{size: 9007199254740992}"), update("{size: 9007199254740993}"), "update db: unreviewed value for size"},
 	} {
 		if got := fmt.Sprint(Compare(c.plan, stored(t, c.reviewed...), redact)); got != "["+c.want+"]" {

@@ -16,6 +16,8 @@ type Pattern struct {
 	Any bool `json:"any,omitempty"`
 	// Digest identifies a value without such parts.
 	Digest string `json:"digest,omitempty"`
+	// Around identifies a string such as an image or a URL by its parts before and after the secrets in it.
+	Around *[2]Affix `json:"around,omitempty"`
 	// Fields and Items describe an object or list that has such parts.
 	Fields map[string]Pattern `json:"fields,omitempty"`
 	Items  []Pattern          `json:"items,omitempty"`
@@ -26,7 +28,8 @@ func patternOf(v Value, redact Redactor) Pattern {
 	var p Pattern
 	switch {
 	case open(v):
-		p.Any = true
+		p.Around = aroundSecrets(v, redact)
+		p.Any = p.Around == nil
 	case !v.contains(open):
 		p.Digest = digestOf(v)
 	case v.fields != nil:
@@ -51,6 +54,8 @@ func (p Pattern) matches(v Value) bool {
 	switch {
 	case p.Any:
 		return true
+	case p.Around != nil:
+		return matchesAround(*p.Around, v)
 	case p.Fields != nil:
 		return v.objectOrNull() && p.matchesFields(v.fields)
 	case p.Items != nil:
