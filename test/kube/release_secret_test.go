@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -85,4 +86,59 @@ func TestReleaseWithEncryptedValues(t *testing.T) {
 	r.contains(plan, "x: readable")
 	r.contains(r.value("app", "hash")+" "+r.value("app", "metadata"), hash+" false")
 	r.lacks(plan+r.everythingInGit(), secret, hash)
+}
+
+func TestReleaseHidesWhatLookupReads(t *testing.T) {
+	const password, pin = "lookup-canary-4711", "q7z9"
+	r := newRepository(t)
+	r.kubectlApply(bare("Secret", "name: db, namespace: NS") + "stringData: {password: " + password + ", pin: " + pin + "}\n")
+	read := `{{ $db := (lookup "v1" "Secret" .Release.Namespace "db").data }}` + "\n"
+	r.shopChart(read + configMap("app", "x: '"+tagValue+"', url: 'db://{{ b64dec $db.password }}@host', pin: '{{ b64dec $db.pin }}', loud: '{{ b64dec $db.password | upper }}'"))
+	r.shop("values: {tag: one}")
+	seen := r.reviewed()
+	r.contains(seen, "x: one")
+	r.contains(r.value("app", "url")+r.value("app", "pin"), password, pin)
+
+	r.shopChart(read + `{{ fail (printf "%s is wrong" (b64dec $db.pin)) }}`)
+	seen += r.preview(1)
+	r.shopChart(read + bare("ConfigMap", "name: app, labels: {x: '{{ b64dec $db.password | upper }}!'}"))
+	seen += r.preview(1)
+	r.contains(seen, "*** is wrong", "metadata.labels")
+	r.shopChart(tagged("app"))
+	seen += r.reviewed()
+	r.contains(seen, "-  url: '*** (before)'")
+	r.lacks(seen+r.everythingInGit(), password, strings.ToUpper(password), pin)
+}
+
+func TestTakeoverHidesEarlierValues(t *testing.T) {
+	const password = "earlier-canary"
+	r := newRepository(t)
+	r.shopChart(configMap("app", "x: '"+tagValue+"', zone: '{{ .Values.zone }}', url: 'db://{{ .Values.login }}@host'"))
+	r.helm("install", "shop", filepath.Join(r.dir, "chart"), "--set", "tag=version-one,zone=eu-north,login="+password)
+	r.shop("values: {tag: version-two, zone: eu-north}")
+	plan := r.reviewed()
+	r.contains(plan, "-  url: db://***@host", "-  x: version-one", "zone: eu-north")
+	r.lacks(plan, password)
+	r.contains(r.value("app", "url"), "db://@host")
+}
+
+// SOPS encrypts every value by default, so the image's name and a setting of the chart count as secrets.
+func TestEverydayWordsKeepAnImageReviewed(t *testing.T) {
+	t.Setenv("TEAM_AGE", ageKey)
+	r := repositoryOn(connect(t))
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r.shopChart(`{{ if not (has .Values.stage (list "production" "test")) }}{{ fail "unknown stage" }}{{ end }}` + "\n" + web(tagValue, "", ""))
+	r.writeEncrypted("secrets.yaml", "stage: production\nuser: example\n")
+	declare := func(tag string) {
+		r.shop("wait: false, valuesFiles: [../secrets.yaml], secretEnv: {SOPS_AGE_KEY: TEAM_AGE}, values: {tag: " + tag + "}")
+	}
+	declare("one")
+	r.converge(0)
+	declare("two")
+	r.preview(0, "--out", file)
+	declare("unreviewed")
+	r.contains(r.converge(1, "--reviewed", file), "unreviewed value for spec/template/spec/containers/0/image")
+	declare("two")
+	r.converge(0, "--reviewed", file)
+	r.wantWeb("two", 1)
 }

@@ -12,7 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
 )
+
+// A loader reads the chart and the values of a Unit.
+type loader struct {
+	unit   driver.Unit
+	spec   spec
+	charts *chartrepo.Client
+}
 
 // A chartID is "NAME-VERSION@DIGEST" for a published chart, and "source@DIGEST" for the chart at source.path.
 type chartID string
@@ -40,14 +48,14 @@ func (p publishedChart) matches(id chartID) bool {
 }
 
 // fetchChart downloads the published chart and checks that its version still means the same archive.
-func (o *operation) fetchChart(ctx context.Context) (*loadedChart, error) {
-	wanted := *o.spec.Chart
-	archives, err := o.charts.Fetch(ctx, o.unit.Log, chart.Dependency{Name: wanted.Name, Version: wanted.Version, Repository: wanted.Repository})
+func (l *loader) fetchChart(ctx context.Context, h history) (*loadedChart, error) {
+	wanted := *l.spec.Chart
+	archives, err := l.charts.Fetch(ctx, l.unit.Log, chart.Dependency{Name: wanted.Name, Version: wanted.Version, Repository: wanted.Repository})
 	if err != nil {
 		return nil, err
 	}
 	id := chartID(archives[0].String())
-	if pinned := o.pinnedDigest(); pinned != "" && pinned != id.digest() {
+	if pinned := l.pinnedDigest(h); pinned != "" && pinned != id.digest() {
 		return nil, &driver.Error{Op: "fetch the chart " + id.version(), Pointer: "/chart",
 			Detail: fmt.Sprintf("its archive has the digest %s, but is pinned to %s", id.digest(), pinned),
 			Fix:    "find out why it differs; to accept it, set chart.digest to " + id.digest()}
@@ -56,16 +64,16 @@ func (o *operation) fetchChart(ctx context.Context) (*loadedChart, error) {
 }
 
 // pinnedDigest returns the digest of the spec, or else the one with which the version was deployed before, or "".
-func (o *operation) pinnedDigest() string {
-	if o.spec.Chart.Digest != "" {
-		return o.spec.Chart.Digest
+func (l *loader) pinnedDigest(h history) string {
+	if l.spec.Chart.Digest != "" {
+		return l.spec.Chart.Digest
 	}
-	deployed := []chartID{document.As[result](o.unit.Previous).Release.Chart}
-	for _, revision := range o.history {
+	deployed := []chartID{document.As[result](l.unit.Previous).Release.Chart}
+	for _, revision := range h {
 		deployed = append(deployed, chartOf(revision))
 	}
 	for _, id := range deployed {
-		if o.spec.Chart.matches(id) {
+		if l.spec.Chart.matches(id) {
 			return id.digest()
 		}
 	}
@@ -73,14 +81,14 @@ func (o *operation) pinnedDigest() string {
 }
 
 // readChart loads the chart at source.path, and downloads the dependencies that it lacks.
-func (o *operation) readChart(ctx context.Context) (*loadedChart, error) {
-	source, err := o.source()
+func (l *loader) readChart(ctx context.Context) (*loadedChart, error) {
+	source, err := l.source()
 	if err != nil {
 		return nil, err
 	}
 	loaded, err := source.Load()
 	if missing, ok := errors.AsType[*chart.MissingError](err); ok {
-		archives, fetchErr := o.charts.Fetch(ctx, o.unit.Log, missing.Charts...)
+		archives, fetchErr := l.charts.Fetch(ctx, l.unit.Log, missing.Charts...)
 		if fetchErr != nil {
 			return nil, fetchErr
 		}
@@ -90,21 +98,21 @@ func (o *operation) readChart(ctx context.Context) (*loadedChart, error) {
 		loaded, err = source.Load()
 	}
 	if err != nil {
-		return nil, &driver.Error{Op: "load the chart " + o.spec.Source.Path, Pointer: "/source/path",
+		return nil, &driver.Error{Op: "load the chart " + l.spec.Source.Path, Pointer: "/source/path",
 			Detail: strings.ReplaceAll(err.Error(), source.Root+string(filepath.Separator), ""), Err: err}
 	}
 	return &loadedChart{id: chartID("source@" + chart.Digest(loaded)), load: source.Load}, nil
 }
 
 // source locates source.path in the checkout.
-func (o *operation) source() (chart.Request, error) {
-	root, err := filepath.EvalSymlinks(o.unit.SourceDir)
+func (l *loader) source() (chart.Request, error) {
+	root, err := filepath.EvalSymlinks(l.unit.SourceDir)
 	if err != nil {
 		return chart.Request{}, err
 	}
-	dir, err := filepath.EvalSymlinks(filepath.Join(root, filepath.FromSlash(o.spec.Source.Path)))
+	dir, err := filepath.EvalSymlinks(filepath.Join(root, filepath.FromSlash(l.spec.Source.Path)))
 	if err != nil {
-		return chart.Request{}, driver.Invalid("/source/path", o.spec.Source.Path+" is not a directory", "name the directory of the chart or its values files")
+		return chart.Request{}, driver.Invalid("/source/path", l.spec.Source.Path+" is not a directory", "name the directory of the chart or its values files")
 	}
 	return chart.Request{Root: root, Dir: dir, Charts: map[chart.Dependency][]byte{}}, nil
 }

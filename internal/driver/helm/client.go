@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"helm.sh/helm/v4/pkg/storage"
 	helmstorage "helm.sh/helm/v4/pkg/storage/driver"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -76,6 +78,38 @@ func (c *client) history(name string) (history, error) {
 	}
 	releaseutil.Reverse(revisions, releaseutil.SortByRevision)
 	return revisions, nil
+}
+
+// dryRunPatch returns the result of a client-side apply. Unlike Helm, it compares a custom resource with the live one too.
+func (c *client) dryRunPatch(original, body *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	targets, err := build(c.dryRun, body)
+	if err != nil {
+		return nil, err
+	}
+	from := *targets[0]
+	from.Object = original
+	_, err = c.dryRun.Update(kube.ResourceList{&from}, targets,
+		kube.ClientUpdateOptionServerSideApply(false, false), kube.ClientUpdateOptionThreeWayMergeForUnstructured(true))
+	if err != nil {
+		return nil, err
+	}
+	if patched, ok := targets[0].Object.(*unstructured.Unstructured); ok {
+		return patched, nil
+	}
+	return nil, fmt.Errorf("the server returned a %T", targets[0].Object)
+}
+
+// build converts manifests to the form that Helm's client takes.
+func build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceList, error) {
+	var text bytes.Buffer
+	for _, body := range bodies {
+		data, err := body.MarshalJSON()
+		if err != nil {
+			return nil, err
+		}
+		text.Write(data)
+	}
+	return c.Build(&text, false)
 }
 
 // capabilitiesOf returns what Helm would discover, from the cached types.

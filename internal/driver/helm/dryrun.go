@@ -1,59 +1,69 @@
 package helm
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"fmt"
+	"reflect"
 	"slices"
 
-	"helm.sh/helm/v4/pkg/kube"
-	release "helm.sh/helm/v4/pkg/release/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 )
 
 // drifted reports whether applying the stored manifest would change the live object.
-func (o *operation) drifted(ctx context.Context, in *intent, e *effect) bool {
-	if holds(e.live.Object, o.spec.owned(e.stored.Body()).Object) {
+func (c *comparer) drifted(ctx context.Context, e *effect) bool {
+	w := c.prepare(ctx, e, e.stored)
+	if !w.inherits && managed.Holds(e.live.Object, w.body.Object) {
 		return false
 	}
-	restored, err := o.dryRun(ctx, in, e, e.stored, true)
-	return err != nil || diff.Between(e.ID, e.live, restored).Action != diff.None
+	restored, err := c.dryRun(ctx, e, w)
+	if err != nil {
+		restored = c.predict(e, w)
+	}
+	return diff.Between(e.ID, e.live, restored.Object).Action != diff.None
 }
 
 // compareLive sets the change from the live object to the result of a dry run.
-func (o *operation) compareLive(ctx context.Context, in *intent, e *effect) error {
-	after, err := o.dryRun(ctx, in, e, e.next, false)
-	if conflicts := cluster.Conflicts(err); conflicts != nil {
-		if !o.forces(in, *e) {
-			e.conflict = conflictError(e, conflicts)
-		}
-		after, err = o.dryRun(ctx, in, e, e.next, true)
+func (c *comparer) compareLive(ctx context.Context, e *effect) {
+	w := c.prepare(ctx, e, e.next)
+	result, err := c.dryRun(ctx, e, w)
+	if len(result.Conflicts) > 0 && !c.forces(e) {
+		e.conflict = conflictError(e, result.Conflicts)
 	}
 	if err != nil { // Helm may still succeed, for example after a hook or with a new definition
-		o.warn("%s may differ from the release, but its dry run failed, so only manifests are compared: %v", e, err)
-		e.compareManifests()
-		return ctx.Err()
+		if !cluster.IsDenied(err) {
+			c.out.warn("the dry run of %s failed: %v", e, err)
+		}
+		result = c.predict(e, w)
 	}
-	switch e.Change = diff.Between(e.ID, e.live, after); {
+	switch e.Change = diff.Between(e.ID, e.live, result.Object); {
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
 		e.Notes = []string{"differs from the deployed revision"}
 	}
-	return nil
+}
+
+// prepare returns the write that brings an object to one of its manifests.
+func (c *comparer) prepare(ctx context.Context, e *effect, b *object) write {
+	switch {
+	case e.live == nil:
+		return write{body: c.spec.owned(b.Body())}
+	case e.shared:
+		return c.in.writer.prepareShared(ctx, b.Body(), e.live)
+	}
+	return c.in.writer.prepare(ctx, c.spec.owned(b.Body()), e.live)
 }
 
 // forces reports whether conflicts with other field managers are overridden for an object.
-func (o *operation) forces(in *intent, e effect) bool {
-	return o.spec.ForceConflicts || o.unit.Reapply || e.foreign && !e.shared || e.shared && in.step == upgrade
+func (c *comparer) forces(e *effect) bool {
+	return c.force || e.foreign && !e.shared || e.shared && c.in.step == upgrade
 }
 
 func conflictError(e *effect, conflicts []cluster.Conflict) error {
@@ -68,47 +78,41 @@ func conflictError(e *effect, conflicts []cluster.Conflict) error {
 	return &driver.Error{Op: "apply " + e.String(), Detail: wording.Some(fields, 5), Fix: fix}
 }
 
-// serverSide reports whether Helm will use server-side apply. It keeps the method of a release, so those of Helm 3 do not.
-func (o *operation) serverSide(in *intent) bool {
-	revision := o.history.last()
-	if in.target != nil {
-		revision = in.target
+// dryRun returns the result of a forced write, and the conflicts that need the force.
+func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.Outcome, err error) {
+	if w.original != nil {
+		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
+		return result, err
 	}
-	return in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply)
-}
-
-// dryRun returns the object that applying a manifest would give.
-func (o *operation) dryRun(ctx context.Context, in *intent, e *effect, b *object, force bool) (*unstructured.Unstructured, error) {
-	body := b.Body()
-	if !e.shared {
-		body = o.spec.owned(body)
-	}
-	if e.shared || e.live == nil || o.serverSide(in) {
-		return o.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: fieldManager, Force: force, DryRun: []string{metav1.DryRunAll}})
-	}
-	build := func(body *unstructured.Unstructured) (kube.ResourceList, error) {
-		data, err := body.MarshalJSON()
-		if err != nil {
-			return nil, err
-		}
-		return o.helm.dryRun.Build(bytes.NewReader(data), false)
-	}
-	original := body
-	if e.stored != nil {
-		original = e.stored.Body()
-	}
-	originals, originalErr := build(original)
-	targets, err := build(body)
-	if err = errors.Join(originalErr, err); err == nil {
-		_, err = o.helm.dryRun.Update(originals, targets, kube.ClientUpdateOptionServerSideApply(false, false))
+	body, options := w.takeover.DryRunBody(w.body), metav1.ApplyOptions{FieldManager: fieldManager, DryRun: []string{metav1.DryRunAll}}
+	result.Object, err = c.cluster.Apply(ctx, body, options)
+	if conflicts := cluster.Conflicts(err); conflicts != nil {
+		result.Conflicts, options.Force = slices.DeleteFunc(conflicts, w.takeover.Resolves), true
+		result.Object, err = c.cluster.Apply(ctx, body, options)
 	}
 	if err != nil {
-		return nil, err
+		return result, err
 	}
-	if patched, ok := targets[0].Object.(*unstructured.Unstructured); ok {
-		return patched, nil
+	result.Object, err = w.takeover.Preview(ctx, c.cluster, result.Object)
+	return result, err
+}
+
+// predict takes the place of a dry run that failed or that the credentials cannot send. The fields of the field manager helm count
+// as applied where the write repeats the deployed revision.
+func (c *comparer) predict(e *effect, w write) managed.Outcome {
+	own, applied, dropped := managed.Fields(e.live, fieldManager), fieldpath.NewSet(), fieldpath.NewSet()
+	if e.stored != nil && c.spec.owns(e.live) {
+		stored := e.stored.Body()
+		dropped = managed.Declared(stored, own)
+		dropped.Iterate(func(path fieldpath.Path) {
+			if reflect.DeepEqual(managed.FieldAt(stored.Object, path), managed.FieldAt(w.body.Object, path)) {
+				applied.Insert(path.Copy())
+			}
+		})
 	}
-	return nil, fmt.Errorf("the server returned a %T", targets[0].Object)
+	after := managed.Predict(w.body, e.live, applied)
+	managed.RemoveFields(after.Object, dropped, managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, []string{fieldManager})))
+	return managed.Outcome{Object: after}
 }
 
 // conflicts returns the conflicts that would fail the step after it has begun.
@@ -122,27 +126,26 @@ func (in *intent) conflicts() error {
 
 // validate sends the changed objects of a plan as dry runs. A rejection is only a warning if something that happens first
 // may remove its cause.
-func (o *operation) validate(ctx context.Context, in *intent) error {
-	prepares := slices.ContainsFunc(in.effects, func(e effect) bool { return e.IsCRD() })
-	hooks := len(in.rendering.hooksOf(in.step)) > 0
-	return cluster.Each(ctx, in.effects, func(candidate effect) error {
+func (c *comparer) validate(ctx context.Context) error {
+	prepares := slices.ContainsFunc(c.in.effects, func(e effect) bool { return e.IsCRD() })
+	hooks := len(c.in.rendering.hooksOf(c.in.step)) > 0
+	return cluster.Each(ctx, c.in.effects, func(candidate effect) error {
 		e := &candidate
 		if e.next == nil || e.next.hook != "" || e.shared {
 			return nil
 		}
 		builtIn := scheme.Scheme.Recognizes(e.GVK())
-		_, err := o.dryRun(ctx, in, e, e.next, o.forces(in, *e))
-		switch conflicts := cluster.Conflicts(err); {
+		switch result, err := c.dryRun(ctx, e, c.prepare(ctx, e, e.next)); {
+		case len(result.Conflicts) > 0 && !c.forces(e):
+			return conflictError(e, result.Conflicts)
 		case err == nil:
-		case conflicts != nil:
-			return conflictError(e, conflicts)
-		case cluster.IsNamespaceMissing(err) && o.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && prepares:
+		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && prepares:
 		case cluster.IsDenied(err):
-			o.warn("the objects were not validated, because these credentials cannot send dry runs")
+			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
 		case cluster.IsInvalid(err) && len(e.next.unknown) == 0 && (!prepares || builtIn) && (!hooks || !cluster.IsImmutable(err)):
-			return &driver.Error{Op: "apply " + e.String(), Detail: o.secrets.redact(err.Error()), Fix: "correct the values or the chart", Err: err}
+			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error(), Fix: "correct the values or the chart", Err: err}
 		default:
-			o.warn("the dry run of %s failed: %v", e, err)
+			c.out.warn("the dry run of %s failed: %v", e, err)
 		}
 		return nil
 	})

@@ -2,7 +2,6 @@ package helm
 
 import (
 	"context"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -34,20 +33,30 @@ type effect struct {
 	conflict error
 }
 
-// effectsOf compares the objects of an intent with the release and with the cluster.
-func (o *operation) effectsOf(ctx context.Context, in *intent) ([]effect, error) {
-	all, err := o.candidates(in)
+// A comparer finds the effects of an intent.
+type comparer struct {
+	*site
+	in     *intent
+	parser *parser
+	out    *transcript
+	// rolledBack is set while the Unit deploys a rollback, and force if it overrides conflicts with other field managers.
+	rolledBack, force bool
+}
+
+// effects compares the objects of the intent with the release and with the cluster.
+func (c *comparer) effects(ctx context.Context) ([]effect, error) {
+	all, err := c.candidates()
 	if err != nil {
 		return nil, err
 	}
-	if o.cluster != nil {
+	if c.cluster != nil {
 		err = cluster.Each(ctx, all, func(e *effect) (err error) {
 			if e.next == nil || e.next.hook == "" || e.IsVolume() || e.IsNamespace() {
-				if e.live, err = o.cluster.Get(ctx, e.ID); err != nil {
+				if e.live, err = c.cluster.Get(ctx, e.ID); err != nil {
 					return err
 				}
 			}
-			return o.compare(ctx, in, e)
+			return c.compare(ctx, e)
 		})
 	} else {
 		for _, e := range all {
@@ -64,7 +73,7 @@ func (o *operation) effectsOf(ctx context.Context, in *intent) ([]effect, error)
 }
 
 // candidates lists every object that the step may touch.
-func (o *operation) candidates(in *intent) (all []*effect, _ error) {
+func (c *comparer) candidates() (all []*effect, _ error) {
 	byKey := map[manifest.Key]*effect{}
 	add := func(objects []object, shared bool) {
 		for _, b := range objects {
@@ -74,25 +83,28 @@ func (o *operation) candidates(in *intent) (all []*effect, _ error) {
 			}
 		}
 	}
-	if in.step == install && o.spec.CreateNamespace {
-		namespace, err := o.objectsOf("{apiVersion: v1, kind: Namespace, metadata: {name: '" + o.spec.Namespace + "'}}")
+	if c.in.step == install && c.spec.CreateNamespace {
+		namespace, err := c.parser.objectsOf("{apiVersion: v1, kind: Namespace, metadata: {name: '" + c.spec.Namespace + "'}}")
 		if err != nil {
 			return nil, err
 		}
 		add(namespace, true)
 	}
-	if o.appliesCRDs(in.step) {
-		add(in.rendering.crds, true)
-	}
-	add(in.rendering.objects, false)
-	add(in.rendering.hooksOf(in.step), false)
-	for _, revision := range slices.Backward(o.history.live()) {
-		stored, err := o.read(revision)
+	add(c.definitions(), true)
+	add(c.in.rendering.objects, false)
+	add(c.in.rendering.hooksOf(c.in.step), false)
+	for _, revision := range slices.Backward(c.history.traceable()) {
+		stored, err := c.parser.read(revision)
 		if err != nil {
 			return nil, err
 		}
+		live, current := slices.Contains(c.history.live(), revision), revision == c.history.current()
+		c.in.writer.remember(stored.objects, current)
 		for _, b := range stored.objects {
 			e := byKey[b.Key()]
+			if e == nil && !live {
+				continue
+			}
 			if e == nil {
 				e = &effect{Change: diff.Change{ID: b.ID}}
 				all, byKey[b.Key()] = append(all, e), e
@@ -100,7 +112,7 @@ func (o *operation) candidates(in *intent) (all []*effect, _ error) {
 			if e.sensitive = slices.Concat(e.sensitive, b.sensitive); e.next == nil {
 				e.Before = b.Body()
 			}
-			if revision == o.history.current() {
+			if current {
 				e.stored = &b
 			}
 		}
@@ -125,18 +137,23 @@ func (e *effect) compareManifests() {
 // remove deletes the object, unless the given state of it has the resource policy keep.
 func (e *effect) remove(state *unstructured.Unstructured) {
 	switch e.Action = diff.Destroy; {
-	case strings.EqualFold(strings.TrimSpace(state.GetAnnotations()[kube.ResourcePolicyAnno]), kube.KeepPolicy):
+	case kept(state):
 		e.Action, e.Notes = diff.Forget, []string{kube.ResourcePolicyAnno + ": keep"}
 	case e.Cascades():
 		e.Notes = []string{"with all its objects"}
 	}
 }
 
+// kept reports whether an object has the resource policy keep.
+func kept(o *unstructured.Unstructured) bool {
+	return strings.EqualFold(strings.TrimSpace(o.GetAnnotations()[kube.ResourcePolicyAnno]), kube.KeepPolicy)
+}
+
 // compare sets the change to an object whose live state is known.
-func (o *operation) compare(ctx context.Context, in *intent, e *effect) error {
+func (c *comparer) compare(ctx context.Context, e *effect) error {
 	switch {
 	case e.next == nil:
-		o.compareRemoval(in, e)
+		c.compareRemoval(e)
 		return nil
 	case e.next.hook != "":
 		if e.compareManifests(); e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {
@@ -144,53 +161,38 @@ func (o *operation) compare(ctx context.Context, in *intent, e *effect) error {
 		}
 		return nil
 	case e.live == nil:
-		if in.step != restore || !manifest.SelfDeleting(e.next.Content) {
+		if c.in.step != restore || !manifest.SelfDeleting(e.next.Content) {
 			e.Change = diff.Between(e.ID, nil, e.next.Body())
 		}
 		return nil
-	case e.shared && (e.IsNamespace() || holds(e.live.Object, e.next.Body().Object)):
+	case e.shared && (e.IsNamespace() || !c.replacesDefinition(e)):
 		return nil
 	}
-	if e.foreign = e.stored == nil && !o.spec.owns(e.live); e.foreign && !e.shared && !o.spec.TakeOwnership {
-		return &driver.Error{Op: "deploy " + e.String(), Detail: "it exists and does not belong to " + o.spec.String(),
+	if e.foreign = e.stored == nil && !c.spec.owns(e.live); e.foreign && !e.shared && !c.spec.TakeOwnership {
+		return &driver.Error{Op: "deploy " + e.String(), Detail: "it exists and does not belong to " + c.spec.String(),
 			Fix: "remove it from its current owner, or set takeOwnership to true to adopt it"}
 	}
-	if e.stored != nil && !o.drifted(ctx, in, e) {
+	if e.stored == nil || c.drifted(ctx, e) {
+		c.compareLive(ctx, e)
+	} else {
 		e.compareManifests()
-		return nil
 	}
-	return o.compareLive(ctx, in, e)
+	if e.Action != diff.None {
+		for _, ceded := range c.prepare(ctx, e, e.next).Ceded {
+			e.Notes = append(e.Notes, "left to a controller: "+ceded.String())
+		}
+	}
+	return ctx.Err()
 }
 
 // compareRemoval follows Helm: an upgrade reads the resource policy from the live object and deletes whoever owns it now; an
 // uninstallation reads it from the manifest, and leaves the objects of others.
-func (o *operation) compareRemoval(in *intent, e *effect) {
+func (c *comparer) compareRemoval(e *effect) {
 	switch {
-	case e.live == nil, !o.spec.owns(e.live) && (in.step == uninstall || e.stored == nil):
-	case in.step == uninstall:
+	case e.live == nil, !c.spec.owns(e.live) && (c.in.step == uninstall || e.stored == nil):
+	case c.in.step == uninstall:
 		e.remove(e.Before)
 	default:
 		e.remove(e.live)
 	}
-}
-
-// holds reports whether a live value has everything that a manifest sets. The server drops empty values. It also rewrites
-// some, such as quantities, so false proves nothing.
-func holds(live, wanted any) bool {
-	switch wanted := wanted.(type) {
-	case nil:
-		return true
-	case tree:
-		fields, _ := live.(tree)
-		for key, value := range wanted {
-			if !holds(fields[key], value) {
-				return false
-			}
-		}
-		return true
-	case []any:
-		items, _ := live.([]any)
-		return slices.EqualFunc(items, wanted, holds)
-	}
-	return live == wanted || live == nil && reflect.ValueOf(wanted).IsZero()
 }

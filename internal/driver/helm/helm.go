@@ -7,9 +7,8 @@ package helm
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"log/slog"
-	"slices"
 	"sync"
 
 	"github.com/go-logr/logr"
@@ -101,26 +100,7 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	return run(ctx, d, u, (*operation).planTeardown)
 }
 
-// An operation is one driver call.
-type operation struct {
-	*Driver
-	unit    driver.Unit
-	spec    spec
-	parser  parser
-	secrets generatedSecrets
-	// unattended is set for a deployment without a review, which need not find the generated fields.
-	unattended bool
-
-	// These are set by connect.
-	cluster  *cluster.Cluster
-	identity cluster.Identity
-	helm     *client
-	history  history
-
-	mu       sync.Mutex
-	warnings []string
-}
-
+// run makes one driver call, and redacts its error.
 func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operation, context.Context) (T, error)) (none T, _ error) {
 	if len(u.Env) > 0 { // such a Unit shares no cached credentials with others
 		options := d.options
@@ -129,47 +109,13 @@ func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operatio
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	o := &operation{Driver: d, unit: u, spec: decodeSpec(u.Spec)}
+	o := newOperation(d, u)
 	if err := o.spec.check(u.Spec); err != nil {
 		return none, err
 	}
-	return do(o, ctx)
-}
-
-// connect identifies the cluster and reads the release's history.
-func (o *operation) connect(ctx context.Context) error {
-	c, err := o.clusters.Open(o.unit, clusterPointer)
-	if err != nil {
-		return err
+	result, err := do(o, ctx)
+	if failure, ok := errors.AsType[*driver.Error](err); ok {
+		failure.Detail = o.out.secrets.redactError(failure.Detail)
 	}
-	if o.identity, err = c.Identify(ctx); err == nil {
-		o.helm, err = newClient(ctx, c, o.spec.Namespace, o.unit.Log)
-	}
-	if err != nil {
-		return cluster.Error("connect to the cluster "+o.spec.Cluster.Name(), err)
-	}
-	if o.history, err = o.helm.history(o.spec.ReleaseName); err != nil {
-		failure := cluster.Error("read the history of "+o.spec.String(), err)
-		if cluster.IsDenied(err) {
-			failure.Fix = "allow these credentials to list Secrets in " + o.spec.Namespace + ", where Helm stores its releases"
-		}
-		return failure
-	}
-	o.cluster = c
-	return nil
-}
-
-func (o *operation) log(format string, args ...any) {
-	_, _ = fmt.Fprintf(o.unit.Log, format+"\n", args...) // a full transcript must not stop the release
-}
-
-// warn adds a warning to the result and to the transcript. It is safe for concurrent use.
-func (o *operation) warn(format string, args ...any) {
-	text := o.secrets.redact(fmt.Sprintf(format, args...))
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if !slices.Contains(o.warnings, text) {
-		o.log("WARN    %s", text)
-		o.warnings = append(o.warnings, text)
-	}
+	return result, err
 }

@@ -1,14 +1,12 @@
 package helm
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"sync"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -23,18 +21,22 @@ type object struct {
 
 // A parser caches the documents of one operation, because most are the same in every rendering and revision.
 type parser struct {
+	site    *site
+	secrets *redactor
+
 	mu    sync.Mutex
 	known map[string]func() (manifest.Objects, error)
 }
 
 const sourceComment = "\n---\n# Source: "
 
+// parse keeps the whitespace at the end of each document, which may belong to a block scalar. manifest.Read adds a line feed.
 func (p *parser) parse(text string) (all manifest.Objects, _ error) {
-	for i, part := range strings.Split("\n"+text, sourceComment) {
+	for i, part := range strings.Split("\n"+strings.TrimSuffix(text, "\n"), sourceComment) {
 		if i > 0 {
 			part = sourceComment + part
 		}
-		objects, err := p.reader(strings.TrimSpace(part))()
+		objects, err := p.reader(strings.TrimPrefix(part, "\n"))()
 		if err != nil {
 			return nil, err
 		}
@@ -58,13 +60,13 @@ func (p *parser) reader(text string) func() (manifest.Objects, error) {
 }
 
 // objectsOf parses manifests, and registers the values of their Secrets.
-func (o *operation) objectsOf(text string) ([]object, error) {
-	parsed, err := o.parser.parse(text)
-	o.secrets.add(parsed.SecretValues())
+func (p *parser) objectsOf(text string) ([]object, error) {
+	parsed, err := p.parse(text)
+	p.secrets.add(minGenerated, parsed.SecretValues()...)
 	var objects []object
-	for _, p := range parsed {
-		p.ID = o.place(p.ID)
-		objects = append(objects, object{Object: p})
+	for _, b := range parsed {
+		b.ID = p.site.place(b.ID)
+		objects = append(objects, object{Object: b})
 	}
 	return objects, err
 }
@@ -76,8 +78,8 @@ type rendering struct {
 }
 
 // read parses a revision.
-func (o *operation) read(revision *release.Release) (*rendering, error) {
-	objects, err := o.objectsOf(revision.Manifest)
+func (p *parser) read(revision *release.Release) (*rendering, error) {
+	objects, err := p.objectsOf(revision.Manifest)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +88,7 @@ func (o *operation) read(revision *release.Release) (*rendering, error) {
 		if slices.Equal(hook.Events, []release.HookEvent{release.HookTest}) {
 			continue
 		}
-		hooks, err := o.objectsOf("---\n# Source: " + hook.Path + "\n" + hook.Manifest)
+		hooks, err := p.objectsOf("---\n# Source: " + hook.Path + "\n" + hook.Manifest)
 		if err != nil {
 			return nil, err
 		}
@@ -95,6 +97,7 @@ func (o *operation) read(revision *release.Release) (*rendering, error) {
 	secrets := secrecyOf(revision)
 	secrets.mark(r.objects)
 	secrets.mark(r.hooks)
+	p.secrets.addDerived(r)
 	return r, nil
 }
 
@@ -108,52 +111,3 @@ func (r *rendering) hooksOf(s step) (hooks []object) {
 	}
 	return hooks
 }
-
-// clusterScoped are the built-in kinds without a namespace that charts commonly have, for plans without a cluster.
-var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "IngressClass",
-	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
-	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
-
-func (o *operation) place(id manifest.ID) manifest.ID {
-	if o.cluster != nil {
-		return o.cluster.Place(id, o.spec.Namespace)
-	}
-	if id.Namespace = cmp.Or(id.Namespace, o.spec.Namespace); slices.Contains(clusterScoped, id.Kind) {
-		id.Namespace = ""
-	}
-	return id
-}
-
-// generatedSecrets redacts the values of a release's Secrets from its own plan and errors. They stay out of the run's Masker,
-// because charts also put host names and whole configuration files into Secrets. It is safe for concurrent use.
-type generatedSecrets struct {
-	mu    sync.Mutex
-	forms []string
-}
-
-// minGenerated is the length of the shortest passwords that common charts generate. Shorter values are mostly user names.
-const minGenerated = 10
-
-func (g *generatedSecrets) add(values []string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for _, value := range values {
-		if len(value) >= minGenerated {
-			g.forms = append(g.forms, driver.SecretForms(value)...)
-		}
-	}
-}
-
-func (g *generatedSecrets) replacer() *strings.Replacer {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	slices.SortFunc(g.forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) }) // the first match wins
-	g.forms = slices.Compact(g.forms)
-	var pairs []string
-	for _, form := range g.forms {
-		pairs = append(pairs, form, "***")
-	}
-	return strings.NewReplacer(pairs...)
-}
-
-func (g *generatedSecrets) redact(text string) string { return g.replacer().Replace(text) }

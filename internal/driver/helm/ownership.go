@@ -52,28 +52,32 @@ func (h history) owner() owner {
 	return owner{}
 }
 
-func (o *operation) self() owner { return ownerOf(o.unit.Environment, o.unit.QualifiedName) }
+// An ownerGuard keeps two Units from working on one release.
+type ownerGuard struct {
+	*site
+	unit driver.Unit
+}
 
-// checkOwner refuses a release that belongs to another Unit, or that another Unit of the environment declares too.
-func (o *operation) checkOwner(ctx context.Context) error {
-	current := o.history.owner()
-	if current == o.self() {
+// check refuses a release that belongs to another Unit, or that another Unit of the environment declares too.
+func (g *ownerGuard) check(ctx context.Context) error {
+	current := g.history.owner()
+	if current == g.self {
 		return nil
 	}
 	refuse := func(detail, fix string) error {
-		return &driver.Error{Op: "deploy " + o.spec.String(), Pointer: "/releaseName", Detail: detail, Fix: fix}
+		return &driver.Error{Op: "deploy " + g.spec.String(), Pointer: "/releaseName", Detail: detail, Fix: fix}
 	}
 	const moved = "give this Unit a release of its own, or set takeOwnership to true once if the release has moved to it"
-	if current.environment != "" && current.environment != o.self().environment && len(o.history.live()) > 0 && !o.spec.TakeOwnership {
+	if current.environment != "" && current.environment != g.self.environment && len(g.history.live()) > 0 && !g.spec.TakeOwnership {
 		return refuse("it belongs to "+current.String(), moved)
 	}
-	namesakes, err := o.namesakes(ctx)
+	namesakes, err := g.namesakes(ctx)
 	for _, peer := range namesakes {
 		switch {
-		case o.sameCluster(peer):
+		case g.sameCluster(peer):
 			return refuse("Unit "+peer.Name+" declares it too, and each would undo the other's work",
 				"give one of them another releaseName or namespace, or delete one; a release that another Unit declares is not uninstalled")
-		case current == ownerOf(o.unit.Environment, peer.Name) && !o.spec.TakeOwnership:
+		case current == ownerOf(g.unit.Environment, peer.Name) && !g.spec.TakeOwnership:
 			return refuse("it belongs to "+current.String(), moved)
 		}
 	}
@@ -81,35 +85,35 @@ func (o *operation) checkOwner(ctx context.Context) error {
 }
 
 // namesakes returns the environment's other Units with the same release name and namespace, in any cluster.
-func (o *operation) namesakes(ctx context.Context) ([]driver.Peer, error) {
-	if o.unit.Ownership == nil {
+func (g *ownerGuard) namesakes(ctx context.Context) ([]driver.Peer, error) {
+	if g.unit.Ownership == nil {
 		return nil, nil
 	}
-	ownership, err := o.unit.Ownership(ctx)
+	ownership, err := g.unit.Ownership(ctx)
 	return slices.DeleteFunc(ownership.Peers, func(peer driver.Peer) bool {
 		theirs := decodeSpec(peer.Spec)
-		return peer.Deleting || theirs.ReleaseName != o.spec.ReleaseName || theirs.Namespace != o.spec.Namespace && theirs.Namespace != ""
+		return peer.Deleting || theirs.ReleaseName != g.spec.ReleaseName || theirs.Namespace != g.spec.Namespace && theirs.Namespace != ""
 	}), err
 }
 
 // sameCluster reports whether the documents alone show that a peer's release is in this cluster and namespace.
-func (o *operation) sameCluster(peer driver.Peer) bool {
+func (g *ownerGuard) sameCluster(peer driver.Peer) bool {
 	theirs := decodeSpec(peer.Spec)
-	sameKubeconfig := o.spec.Cluster.KubeContext == "" ||
-		document.Equal(peer.Spec.Path("env", "KUBECONFIG"), o.unit.Spec.Path("env", "KUBECONFIG")) &&
-			document.Equal(peer.Spec.Path("secretEnv", "KUBECONFIG"), o.unit.Spec.Path("secretEnv", "KUBECONFIG"))
-	return sameKubeconfig && theirs.Cluster.Name() == o.spec.Cluster.Name() && theirs.Namespace == o.spec.Namespace &&
-		!cluster.MayChange(o.unit, clusterPointer)
+	sameKubeconfig := g.spec.Cluster.KubeContext == "" ||
+		document.Equal(peer.Spec.Path("env", "KUBECONFIG"), g.unit.Spec.Path("env", "KUBECONFIG")) &&
+			document.Equal(peer.Spec.Path("secretEnv", "KUBECONFIG"), g.unit.Spec.Path("secretEnv", "KUBECONFIG"))
+	return sameKubeconfig && theirs.Cluster.Name() == g.spec.Cluster.Name() && theirs.Namespace == g.spec.Namespace &&
+		!cluster.MayChange(g.unit, clusterPointer)
 }
 
 // claim labels the newest revision as this Unit's. Upgrades do that themselves, but a rollback copies the labels of its target.
-func (o *operation) claim() error {
-	revisions, err := o.helm.history(o.spec.ReleaseName)
-	if err != nil || len(revisions) == 0 || revisions.owner() == o.self() {
+func (s *site) claim() error {
+	revisions, err := s.helm.history(s.spec.ReleaseName)
+	if err != nil || len(revisions) == 0 || revisions.owner() == s.self {
 		return err
 	}
-	maps.Copy(revisions.last().Labels, o.self().labels())
-	return o.helm.config.Releases.Update(revisions.last())
+	maps.Copy(revisions.last().Labels, s.self.labels())
+	return s.helm.config.Releases.Update(revisions.last())
 }
 
 // The metadata by which Helm recognizes the objects of a release.

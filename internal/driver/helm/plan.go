@@ -10,7 +10,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -22,20 +21,20 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
 	}
 	inexact, newCluster := "", cluster.MayChange(o.unit, clusterPointer)
-	switch err := o.connect(ctx); {
+	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
 	case err != nil && newCluster && o.unit.Previous == nil:
-		o.log("the cluster does not exist yet, so the chart is rendered without lookups")
+		o.out.log("the cluster does not exist yet, so the chart is rendered without lookups")
 	case err != nil:
-		o.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
+		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
 		inexact = "it was planned without access to the cluster"
 	}
-	if err := o.checkOwner(ctx); err != nil {
+	if err := o.owners.check(ctx); err != nil {
 		return driver.Plan{}, err
 	}
-	if err := o.checkUnfinished(ctx); err != nil {
-		o.warn("%v", err)
+	if err := o.checkUnfinished(ctx, o.unit); err != nil {
+		o.out.warn("%v", err)
 	}
 	in, err := o.decide(ctx)
 	if err != nil {
@@ -48,7 +47,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	switch {
 	case err != nil && in.rendering == nil && o.mayRenderLater(ctx, in, err):
-		o.warn("the objects cannot be shown yet: %v", err)
+		o.out.warn("the objects cannot be shown yet: %v", err)
 		if in.step != install {
 			inexact = "the chart cannot be rendered yet"
 		}
@@ -58,21 +57,21 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		if err := in.conflicts(); err != nil {
 			return driver.Plan{}, err
 		}
-		if err := o.validate(ctx, in); err != nil {
+		if err := o.comparer(in).validate(ctx); err != nil {
 			return driver.Plan{}, err
 		}
-		o.warnAboutCRDs(ctx, in)
+		o.comparer(in).warnAboutCRDs(ctx)
 	}
 	o.warnAboutLeftovers(in)
 	var also []diff.Change
 	if newCluster && in.step != install {
-		o.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
-		also = append(also, o.installation(in))
+		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
+		also = append(also, in.installation(o.spec))
 	}
-	changes := o.changes(in)
-	plan := o.report(changes)
+	changes := in.changes(o.site, o.out.secrets)
+	plan := o.out.plan(changes)
 	plan.Inexact = inexact
-	return plan, o.review(ctx, in, changes, also...)
+	return plan, in.review(ctx, o.site, o.unit.Reviewer, changes, also...)
 }
 
 // mayRenderLater reports whether a chart that fails in a plan may work at the apply: it may check for a type that another Unit
@@ -96,7 +95,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	deployed := &release.Release{Info: &release.Info{Status: status.StatusDeployed,
 		Description: describedAs + string(document.As[result](o.unit.Previous).Release.Chart)}}
 	o.history, in.step = history{deployed}, upgrade
-	next, err := o.render(ctx, install, in.chart, in.values)
+	next, err := o.renderer.render(ctx, install, in.chart, in.values)
 	if err != nil {
 		return err
 	}
@@ -105,9 +104,9 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	}
 	var previous *intent
 	err = o.unit.WithPrevious(ctx, func(u driver.Unit) (err error) {
-		earlier := &operation{Driver: o.Driver, unit: u, spec: decodeSpec(u.Spec)}
+		earlier := newOperation(o.driver, u)
 		if previous, err = earlier.decide(ctx); err == nil {
-			previous.rendering, err = earlier.render(ctx, install, previous.chart, previous.values)
+			previous.rendering, err = earlier.renderer.render(ctx, install, previous.chart, previous.values)
 		}
 		return err
 	})
@@ -122,26 +121,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	if err := previous.rendering.annotate(deployed.Chart, previous.values); err != nil {
 		return err
 	}
-	in.effects, err = o.effectsOf(ctx, in)
-	return err
-}
-
-// warnAboutCRDs names the definitions that an upgrade leaves behind the chart.
-func (o *operation) warnAboutCRDs(ctx context.Context, in *intent) {
-	if in.step != upgrade || o.spec.CRDs != "" {
-		return
-	}
-	var outdated []string
-	for _, crd := range in.rendering.crds {
-		live, err := o.cluster.Get(ctx, crd.ID)
-		if err == nil && (live == nil || !holds(live.Object["spec"], crd.Content.Object["spec"])) {
-			outdated = append(outdated, crd.Name)
-		}
-	}
-	if len(outdated) > 0 {
-		o.warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
-			"or to install to keep the definitions", wording.Some(outdated, 5))
-	}
+	return o.compare(ctx, in)
 }
 
 // warnAboutLeftovers names what a step loses or leaves behind, although its changes look harmless.
@@ -149,34 +129,14 @@ func (o *operation) warnAboutLeftovers(in *intent) {
 	last := document.As[result](o.unit.Previous).Release
 	switch {
 	case last.Name != "" && (last.Name != o.spec.ReleaseName || last.Namespace != o.spec.Namespace):
-		o.warn("the release %s/%s is no longer managed and stays installed; remove it with helm uninstall %[2]s --namespace %[1]s", last.Namespace, last.Name)
-	case o.inOtherCluster():
-		o.warn("this is not the cluster of the last deployment; if that still exists, the release stays installed there")
+		o.out.warn("the release %s/%s is no longer managed and stays installed; remove it with helm uninstall %[2]s --namespace %[1]s", last.Namespace, last.Name)
+	case o.inOtherCluster(o.unit):
+		o.out.warn("this is not the cluster of the last deployment; if that still exists, the release stays installed there")
 	}
 	for _, e := range in.effects {
 		generated := func(pointer string) bool { return strings.HasPrefix(pointer, "/data") }
 		if o.cluster != nil && e.IsSecret() && e.stored != nil && e.next != nil && len(in.values.unknown) == 0 && slices.ContainsFunc(e.next.unknown, generated) {
-			o.warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
+			o.out.warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
 		}
 	}
-}
-
-func (o *operation) inOtherCluster() bool {
-	return o.cluster != nil && o.unit.PreviousState != "" && !o.identity.Same(cluster.Identity(o.unit.PreviousState))
-}
-
-// verify reports drift. It renders nothing while the deployed revision is the Unit's, so generated values are no drift.
-func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
-	if err := o.connect(ctx); err != nil {
-		return driver.Drift{}, err
-	}
-	in, err := o.decide(ctx)
-	if err == nil {
-		err = o.preview(ctx, in)
-	}
-	if err != nil {
-		return driver.Drift{}, err
-	}
-	plan := o.report(o.changes(in))
-	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
 }

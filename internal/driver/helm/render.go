@@ -8,13 +8,12 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"text/template"
 	"time"
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
-	helmchart "helm.sh/helm/v4/pkg/chart/v2"
-	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	kubefake "helm.sh/helm/v4/pkg/kube/fake"
 	releaser "helm.sh/helm/v4/pkg/release"
 	status "helm.sh/helm/v4/pkg/release/common"
@@ -26,8 +25,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
+
+// A renderer runs Helm's actions as dry runs.
+type renderer struct {
+	*site
+	parser *parser
+	out    *transcript
+	// rolledBack is set while the Unit deploys a rollback.
+	rolledBack bool
+	// unattended is set for a deployment without a review, which need not find the generated fields.
+	unattended bool
+	// foundSecret is set once the chart has read a Secret with lookup.
+	foundSecret atomic.Bool
+}
 
 // A variant is one dry run. Comparing variants shows which fields depend on what, whatever the templates do with it.
 type variant struct {
@@ -36,45 +47,55 @@ type variant struct {
 	later bool
 	// lenient skips the values schema, which placeholders and varied values need not satisfy.
 	lenient bool
+	// otherSecrets changes the data of the Secrets that lookup finds.
+	otherSecrets bool
 }
 
 // render previews an installation or upgrade. It marks the fields that are generated or depend on unknown values, and those
-// that depend on secret values.
-func (o *operation) render(ctx context.Context, s step, c *loadedChart, v values) (*rendering, error) {
-	variants := []variant{{values: v.copy(), lenient: len(v.unknown) > 0}}
-	if !o.unattended || len(v.secret) > 0 {
-		variants = append(variants, variant{values: v.varied(v.unknown), later: true, lenient: true})
+// that depend on secrets.
+func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values) (*rendering, error) {
+	var (
+		r, later, varied, lookedUp  *rendering
+		err, variedErr, lookedUpErr error
+		group                       sync.WaitGroup
+	)
+	if !rd.unattended || len(v.secret) > 0 {
+		group.Go(func() {
+			var err error
+			if later, err = rd.renderVariant(ctx, s, c, variant{values: v.varied(v.unknown), later: true, lenient: true}); err != nil {
+				later, _ = rd.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true}) // the chart checks its values
+			}
+		})
 	}
 	if len(v.secret) > 0 {
-		variants = append(variants, variant{values: v.varied(v.secret), lenient: true})
+		group.Go(func() {
+			varied, variedErr = rd.renderVariant(ctx, s, c, variant{values: v.varied(c.withoutKeywords(v)), lenient: true})
+		})
 	}
-	results, failures := make([]*rendering, len(variants)), make([]error, len(variants))
-	var group sync.WaitGroup
-	for i := range variants {
-		group.Go(func() { results[i], failures[i] = o.renderVariant(ctx, s, c, variants[i]) })
+	r, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: len(v.unknown) > 0})
+	if rd.foundSecret.Load() {
+		lookedUp, lookedUpErr = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: true, otherSecrets: true})
 	}
-	if group.Wait(); failures[0] != nil {
-		return nil, &driver.Error{Op: "render the chart", Detail: o.secrets.redact(failures[0].Error()), Err: failures[0]}
+	if group.Wait(); err != nil {
+		return nil, &driver.Error{Op: "render the chart", Detail: redactDiffering(redactDiffering(err.Error(), variedErr), lookedUpErr), Err: err}
 	}
-	if len(variants) == 1 {
-		return results[0], nil
+	r.compare(later, func(b *object, pointers []string) { b.unknown = pointers })
+	if len(v.secret) > 0 {
+		rd.markSensitive(r, varied)
 	}
-	if failures[1] != nil { // the chart checks its values
-		results[1], _ = o.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true}) // nil marks nothing
-	}
-	results[0].compare(results[1], func(b *object, pointers []string) { b.unknown = pointers })
-	if len(results) > 2 {
-		o.markSensitive(results[0], results[2])
-	}
-	return results[0], nil
+	r.compare(lookedUp, (*object).addSensitive) // a chart that parses such a Secret marks nothing, and its data is redacted only
+	rd.out.secrets.addDerived(r)
+	return r, nil
+}
+
+func (b *object) addSensitive(pointers []string) {
+	b.sensitive = append(b.sensitive, slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })...)
 }
 
 // markSensitive marks the fields that differ in a rendering with other secret values. Where that rendering failed or lacks an
 // object, any field may come from a secret.
-func (o *operation) markSensitive(r, varied *rendering) {
-	absent := r.compare(varied, func(b *object, pointers []string) {
-		b.sensitive = slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })
-	})
+func (rd *renderer) markSensitive(r, varied *rendering) {
+	absent := r.compare(varied, (*object).addSensitive)
 	for _, b := range absent {
 		b.sensitive = []string{"/metadata/annotations"}
 		for _, key := range slices.Sorted(maps.Keys(b.Body().Object)) {
@@ -83,8 +104,8 @@ func (o *operation) markSensitive(r, varied *rendering) {
 			}
 		}
 	}
-	if len(absent) > 0 && !o.unattended {
-		o.warn("the content of %s is hidden and is not compared in a review, because the chart parses or checks a secret value; "+
+	if len(absent) > 0 && !rd.unattended {
+		rd.out.warn("the content of %s is hidden and is not compared in a review, because the chart parses or checks a secret value; "+
 			"pass each secret as a value of its own, and encrypt no other settings", wording.Count(len(absent), "object"))
 	}
 }
@@ -122,41 +143,45 @@ func (r *rendering) compare(other *rendering, mark func(*object, []string)) (abs
 
 // renderVariant runs Helm's action as a dry run. Only lookup reaches the cluster: the objects are checked later, because their
 // types and namespace may not exist yet.
-func (o *operation) renderVariant(ctx context.Context, s step, c *loadedChart, v variant) (*rendering, error) {
+func (rd *renderer) renderVariant(ctx context.Context, s step, c *loadedChart, v variant) (*rendering, error) {
 	loaded, err := c.load()
 	if err != nil {
 		return nil, err
 	}
 	config := action.NewConfiguration()
 	config.KubeClient, config.Releases = &kubefake.PrintingKubeClient{Out: io.Discard}, storage.Init(helmstorage.NewMemory())
-	if config.Capabilities, err = o.capabilities(); err != nil {
+	if config.Capabilities, err = rd.capabilities(); err != nil {
 		return nil, err
 	}
-	if o.cluster != nil {
-		config.RESTClientGetter = o.helm.config.RESTClientGetter
+	config.CustomTemplateFuncs = template.FuncMap{}
+	if rd.cluster != nil {
+		config.RESTClientGetter = rd.helm.config.RESTClientGetter
+		if config.CustomTemplateFuncs["lookup"], err = rd.lookup(v.otherSecrets); err != nil {
+			return nil, err
+		}
 	}
-	revision := o.history.nextRevision() - 1
+	revision := rd.history.nextRevision() - 1
 	if v.later {
 		const shift = 400*24*time.Hour + time.Hour + time.Minute + time.Second // changes every part of a date
-		revision, config.CustomTemplateFuncs = revision+1, template.FuncMap{"now": func() time.Time { return time.Now().Add(shift) }}
+		revision, config.CustomTemplateFuncs["now"] = revision+1, func() time.Time { return time.Now().Add(shift) }
 	}
-	crds, err := o.crdsOf(c, loaded, v.values)
+	crds, err := rd.crdsOf(c, loaded, v.values)
 	if err != nil {
 		return nil, err
 	}
-	if o.appliesCRDs(s) {
+	if rd.spec.appliesCRDs(s, rd.rolledBack) {
 		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(crds)...)
 	}
 	var rendered releaser.Releaser
 	if s == install {
-		dry := o.installAction(config)
+		dry := newInstall(config, rd.spec, rd.self)
 		dry.DryRunStrategy, dry.SkipSchemaValidation = action.DryRunServer, v.lenient
 		rendered, err = dry.RunWithContext(ctx, loaded, v.values)
-	} else if err = config.Releases.Create(&release.Release{Name: o.spec.ReleaseName, Namespace: o.spec.Namespace, Version: revision,
+	} else if err = config.Releases.Create(&release.Release{Name: rd.spec.ReleaseName, Namespace: rd.spec.Namespace, Version: revision,
 		Info: &release.Info{Status: status.StatusDeployed}}); err == nil {
-		dry := o.upgradeAction(config)
+		dry := newUpgrade(config, rd.spec, rd.self)
 		dry.DryRunStrategy, dry.SkipSchemaValidation = action.DryRunServer, v.lenient
-		rendered, err = dry.RunWithContext(ctx, o.spec.ReleaseName, loaded, v.values)
+		rendered, err = dry.RunWithContext(ctx, rd.spec.ReleaseName, loaded, v.values)
 	}
 	if err != nil {
 		return nil, err
@@ -165,16 +190,16 @@ func (o *operation) renderVariant(ctx context.Context, s step, c *loadedChart, v
 	if !ok {
 		return nil, fmt.Errorf("the release has the unsupported format %T", rendered)
 	}
-	r, err := o.read(next)
+	r, err := rd.parser.read(next)
 	if err == nil {
 		r.crds = crds
 	}
 	return r, err
 }
 
-func (o *operation) capabilities() (*common.Capabilities, error) {
-	if o.cluster != nil {
-		return o.helm.capabilities()
+func (rd *renderer) capabilities() (*common.Capabilities, error) {
+	if rd.cluster != nil {
+		return rd.helm.capabilities()
 	}
 	version, err := common.ParseKubeVersion(chart.KubeVersion)
 	if err != nil {
@@ -183,43 +208,4 @@ func (o *operation) capabilities() (*common.Capabilities, error) {
 	capabilities := common.DefaultCapabilities.Copy()
 	capabilities.KubeVersion, capabilities.APIVersions = *version, slices.Clone(capabilities.APIVersions)
 	return capabilities, nil
-}
-
-// appliesCRDs reports whether a step applies the crds/ directory. A rollback never downgrades it.
-func (o *operation) appliesCRDs(s step) bool {
-	return s == install && o.spec.CRDs != skipCRDs || s == upgrade && o.spec.CRDs == upgradeCRDs && !o.unit.RolledBack
-}
-
-// crdsOf returns the crds/ directories of a chart and of the dependencies that the values enable.
-func (o *operation) crdsOf(c *loadedChart, loaded *helmchart.Chart, v tree) (crds []object, err error) {
-	if o.spec.CRDs == skipCRDs || len(loaded.CRDObjects()) == 0 {
-		return nil, nil
-	}
-	if len(loaded.Dependencies()) > 0 { // Helm cannot process the same copy twice
-		if loaded, err = c.load(); err != nil {
-			return nil, err
-		}
-		if err := chartutil.ProcessDependencies(loaded, values{tree: v}.copy()); err != nil {
-			return nil, err
-		}
-	}
-	for _, file := range loaded.CRDObjects() {
-		objects, err := o.objectsOf(string(file.File.Data))
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file.Filename, err)
-		}
-		crds = append(crds, objects...)
-	}
-	return crds, nil
-}
-
-// servedBy returns the entries that definitions add to .Capabilities.APIVersions.
-func servedBy(crds []object) (versions []string) {
-	for _, crd := range crds {
-		kind := manifest.DefinedKind(crd.Content)
-		for _, version := range manifest.ServedVersions(crd.Content) {
-			versions = append(versions, kind.Group+"/"+version, kind.Group+"/"+version+"/"+kind.Kind)
-		}
-	}
-	return versions
 }

@@ -14,11 +14,11 @@ import (
 )
 
 // changes returns the change of the release and those of its objects, without secrets.
-func (o *operation) changes(in *intent) (changes []diff.Change) {
-	if release := o.releaseChange(in); release.Action != diff.None {
+func (in *intent) changes(s *site, r *redactor) (changes []diff.Change) {
+	if release := in.releaseChange(s); release.Action != diff.None {
 		changes = append(changes, release)
 	}
-	secrets := o.secrets.replacer()
+	secrets := r.replacer()
 	for _, e := range in.effects {
 		c := e.Change
 		if e.next != nil {
@@ -41,30 +41,30 @@ func (o *operation) changes(in *intent) (changes []diff.Change) {
 	return changes
 }
 
-func (o *operation) releaseID() manifest.ID {
-	return manifest.ID{APIVersion: "helm.sh/v1", Kind: "Release", Namespace: o.spec.Namespace, Name: o.spec.ReleaseName}
+func (s spec) releaseID() manifest.ID {
+	return manifest.ID{APIVersion: "helm.sh/v1", Kind: "Release", Namespace: s.Namespace, Name: s.ReleaseName}
 }
 
 // releaseChange describes the step itself.
-func (o *operation) releaseChange(in *intent) diff.Change {
-	c := diff.Change{ID: o.releaseID(), Action: diff.Update, Notes: []string{"helm " + string(in.step)}}
+func (in *intent) releaseChange(s *site) diff.Change {
+	c := diff.Change{ID: s.spec.releaseID(), Action: diff.Update, Notes: []string{in.step.command()}}
 	// The files of a path chart are reviewed by their effects, so that two pull requests can be deployed together.
 	published := func(id chartID) *unstructured.Unstructured {
-		if id == "" || o.spec.Chart == nil {
+		if id == "" || s.spec.Chart == nil {
 			return &unstructured.Unstructured{Object: tree{}}
 		}
 		return &unstructured.Unstructured{Object: tree{"chart": string(id)}}
 	}
 	switch in.step {
 	case install:
-		return o.installation(in)
+		return in.installation(s.spec)
 	case restore:
 		c.Action = diff.None
 	case uninstall:
-		c.Action, c.Notes = diff.Destroy, []string{"helm uninstall"}
+		c.Action = diff.Destroy
 	case upgrade, rollback:
-		c.Before, c.After = published(chartOf(o.history.current())), published(in.chartID)
-		if o.cluster != nil && o.history.owner() != o.self() {
+		c.Before, c.After = published(chartOf(s.history.current())), published(in.chartID)
+		if s.cluster != nil && s.history.owner() != s.self {
 			c.Notes = append(c.Notes, "takes over the existing release")
 		}
 	}
@@ -72,8 +72,8 @@ func (o *operation) releaseChange(in *intent) diff.Change {
 }
 
 // installation describes a new release by its inputs.
-func (o *operation) installation(in *intent) diff.Change {
-	c := diff.Change{ID: o.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
+func (in *intent) installation(s spec) diff.Change {
+	c := diff.Change{ID: s.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
 		After: &unstructured.Unstructured{Object: tree{"chart": string(in.chartID), "values": in.values.copy()}}}
 	var unknown []string
 	for _, pointer := range in.values.unknown {
@@ -91,8 +91,8 @@ func (o *operation) installation(in *intent) diff.Change {
 // An installation is reviewed by its chart and values instead of its new objects. These depend on the cluster's version and
 // types, which a plan cannot know if the same pull request creates the cluster or installs a definition. also are further
 // outcomes that a plan allows.
-func (o *operation) review(ctx context.Context, in *intent, changes []diff.Change, also ...diff.Change) error {
-	if o.unit.Reviewer == nil {
+func (in *intent) review(ctx context.Context, s *site, reviewer driver.Reviewer, changes []diff.Change, also ...diff.Change) error {
+	if reviewer == nil {
 		return nil
 	}
 	proposal, err := diff.Proposal(changes)
@@ -100,7 +100,7 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 		return err
 	}
 	if in.step == install {
-		existing := map[string]bool{o.releaseID().String(): true}
+		existing := map[string]bool{s.spec.releaseID().String(): true}
 		for _, e := range in.effects {
 			existing[e.String()] = e.foreign
 		}
@@ -116,15 +116,5 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 		return err
 	}
 	proposal.Resources = append(proposal.Resources, alternatives.Resources...)
-	return o.unit.Reviewer.Review(ctx, proposal)
-}
-
-// report prints a plan to the transcript and returns it.
-func (o *operation) report(changes []diff.Change) driver.Plan {
-	plan := diff.Plan(changes)
-	if plan.Text != "" {
-		o.log("%s", strings.TrimSuffix(plan.Text, "\n"))
-	}
-	plan.Warnings = o.warnings
-	return plan
+	return reviewer.Review(ctx, proposal)
 }

@@ -2,6 +2,7 @@ package helm
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
@@ -25,9 +26,6 @@ func (b object) hasGeneratedName() bool { return slices.Contains(b.unknown, "/me
 
 // annotate records the secrets of a rendering in the chart that is about to be deployed.
 func (r *rendering) annotate(c *helmchart.Chart, v values) error {
-	if len(v.secret) == 0 {
-		return nil
-	}
 	s := secrecy{Values: v.secret, Fields: map[string][]string{}}
 	for _, b := range slices.Concat(r.objects, r.hooks) {
 		if b.hasGeneratedName() {
@@ -36,6 +34,9 @@ func (r *rendering) annotate(c *helmchart.Chart, v values) error {
 		if len(b.sensitive) > 0 {
 			s.Fields[b.String()] = append(s.Fields[b.String()], b.sensitive...)
 		}
+	}
+	if len(s.Values)+len(s.Fields) == 0 {
+		return nil
 	}
 	data, err := json.Marshal(s)
 	if c.Metadata.Annotations == nil {
@@ -61,10 +62,36 @@ func (s secrecy) mark(objects []object) {
 	}
 }
 
-// maskStoredValues redacts the earlier values of secrets, which the stored manifests still contain. pointers are those of the
-// present secrets, which a revision that was deployed with helm probably has too.
-func (o *operation) maskStoredValues(pointers []string) {
-	for _, revision := range o.history.live() {
-		o.options.Mask.Add(stringsBelow(revision.Config, slices.Concat(pointers, secrecyOf(revision).Values))...)
+// withoutKeywords returns the pointers of the secret values, except those that the templates compare with a literal. SOPS also encrypts
+// settings such as "production". They are no secret, and varying them would hide whole parts of the objects.
+func (c *loadedChart) withoutKeywords(v values) []string {
+	loaded, err := c.load()
+	if err != nil { // rendering reports it
+		return v.secret
 	}
+	keywords := keywordsOf(loaded)
+	return slices.DeleteFunc(slices.Clone(v.secret), func(pointer string) bool {
+		found := stringsBelow(v.tree, []string{pointer})
+		return len(found) == 1 && slices.Contains(keywords, found[0])
+	})
+}
+
+var (
+	comparison = regexp.MustCompile(`[({ ](eq|ne|has|list) [^}]*`)
+	quotedWord = regexp.MustCompile(`"([\w.-]+)"`)
+)
+
+// keywordsOf returns the words with which the templates of a chart and of its dependencies compare.
+func keywordsOf(c *helmchart.Chart) (words []string) {
+	for _, file := range c.Templates {
+		for _, arguments := range comparison.FindAll(file.Data, -1) {
+			for _, match := range quotedWord.FindAllSubmatch(arguments, -1) {
+				words = append(words, string(match[1]))
+			}
+		}
+	}
+	for _, dependency := range c.Dependencies() {
+		words = append(words, keywordsOf(dependency)...)
+	}
+	return words
 }

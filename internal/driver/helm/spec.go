@@ -12,6 +12,7 @@ import (
 	"time"
 
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	"helm.sh/helm/v4/pkg/kube"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -81,6 +82,13 @@ func (s spec) String() string { return "the release " + s.Namespace + "/" + s.Re
 
 func (s spec) timeout() time.Duration {
 	return time.Duration(cmp.Or(s.TimeoutSeconds, 300)) * time.Second
+}
+
+func (s spec) waitStrategy() kube.WaitStrategy {
+	if s.Wait {
+		return kube.StatusWatcherStrategy
+	}
+	return kube.HookOnlyStrategy
 }
 
 // Analyze implements driver.Driver.

@@ -27,27 +27,27 @@ type values struct {
 }
 
 // loadValues merges the values files in order, then the inline values, then the secret values.
-func (o *operation) loadValues(ctx context.Context) (values, error) {
+func (l *loader) loadValues(ctx context.Context) (values, error) {
 	v := values{tree: tree{}}
-	for i, name := range o.spec.ValuesFiles {
-		if err := o.mergeFile(ctx, &v, name); err != nil {
+	for i, name := range l.spec.ValuesFiles {
+		if err := l.mergeFile(ctx, &v, name); err != nil {
 			return v, &driver.Error{Op: "read the values file " + name, Pointer: fmt.Sprintf("/valuesFiles/%d", i), Err: err}
 		}
 	}
-	if o.spec.Values != nil {
+	if l.spec.Values != nil {
 		var inline tree // not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers
-		if err := json.Unmarshal(document.CanonicalJSON(o.spec.Values), &inline); err != nil {
+		if err := json.Unmarshal(document.CanonicalJSON(l.spec.Values), &inline); err != nil {
 			return v, driver.Invalid("/values", err.Error(), "")
 		}
-		v.tree, v.unknown = chartloader.MergeMaps(v.tree, inline), expression.Placeholders(o.spec.Values)
+		v.tree, v.unknown = chartloader.MergeMaps(v.tree, inline), expression.Placeholders(l.spec.Values)
 	}
-	for _, pointer := range o.unit.Unknown {
+	for _, pointer := range l.unit.Unknown {
 		if below, ok := strings.CutPrefix(pointer, "/values/"); ok {
 			v.unknown = append(v.unknown, "/"+below)
 		}
 	}
-	for _, entry := range o.spec.SecretValues {
-		secret := o.unit.Secrets[entry.Value]
+	for _, entry := range l.spec.SecretValues {
+		secret := l.unit.Secrets[entry.Value]
 		var value any
 		if secret.Value == nil || json.Unmarshal(document.CanonicalJSON(secret.Value), &value) != nil || !setAt(v.tree, entry.Name, value) {
 			return v, driver.Invalid("/secretValues/"+document.PointerToken(entry.Name), "cannot be set",
@@ -64,8 +64,8 @@ func (o *operation) loadValues(ctx context.Context) (values, error) {
 }
 
 // mergeFile adds a values file. In a SOPS file, the values that were encrypted are secret.
-func (o *operation) mergeFile(ctx context.Context, v *values, name string) error {
-	source, err := o.source()
+func (l *loader) mergeFile(ctx context.Context, v *values, name string) error {
+	source, err := l.source()
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (o *operation) mergeFile(ctx context.Context, v *values, name string) error
 	if err != nil {
 		return err
 	}
-	plain, err := o.unit.Decrypt(ctx, name, data)
+	plain, err := l.unit.Decrypt(ctx, name, data)
 	if err != nil {
 		return err
 	}

@@ -113,12 +113,23 @@ func Extract(node any, fields *fieldpath.Set) any {
 		extracted := []any{}
 		for _, item := range node {
 			if e, found := elementOf(fields, item); found {
-				extracted = append(extracted, Extract(item, fields.WithPrefix(e)))
+				extracted = append(extracted, Extract(item, withKeys(fields.WithPrefix(e), e)))
 			}
 		}
 		return extracted
 	}
 	return node
+}
+
+// withKeys adds the keys of a list item to its fields.
+func withKeys(fields *fieldpath.Set, item fieldpath.PathElement) *fieldpath.Set {
+	keys := fieldpath.NewSet()
+	if item.Key != nil {
+		for _, key := range *item.Key {
+			keys.Insert(fieldpath.MakePathOrDie(key.Name))
+		}
+	}
+	return fields.Union(keys)
 }
 
 // elementOf returns the path element by which a set names a list item.

@@ -10,11 +10,11 @@ import (
 
 // Predict returns the result of a forced apply without a dry run, for credentials that can only read. It does not predict removals.
 //
-// The server and admission webhooks rewrite some values, such as quantities and images. Whoever changes a field later becomes its
-// owner, so a value that still belongs to one of the deployers counts as the manifest's.
-func Predict(body, live *unstructured.Unstructured, deployers ...string) *unstructured.Unstructured {
+// The server and admission webhooks rewrite some values, such as quantities and images. applied are the fields that have the
+// manifest's value in such a form: the deployer has set them, and still owns them. Whoever changes a field becomes its owner.
+func Predict(body, live *unstructured.Unstructured, applied *fieldpath.Set) *unstructured.Unstructured {
 	after := live.DeepCopy()
-	overlay(after.Object, body.DeepCopy().Object, Fields(live, deployers...), FieldsOfOthers(live, nil))
+	overlay(after.Object, body.DeepCopy().Object, applied, FieldsOfOthers(live, nil))
 	return after
 }
 
@@ -22,7 +22,8 @@ func Predict(body, live *unstructured.Unstructured, deployers ...string) *unstru
 // the keys of lists.
 func overlay(live, wanted any, own, all *fieldpath.Set) any {
 	below := func(e fieldpath.PathElement, live, wanted any) any {
-		if Holds(live, wanted) || own.Members.Has(e) && all.WithPrefix(e).Empty() {
+		emptied := reflect.DeepEqual(live, map[string]any{}) // a struct keeps its owner when its last field is removed
+		if Holds(live, wanted) || own.Members.Has(e) && all.WithPrefix(e).Empty() && !emptied {
 			return live
 		}
 		return overlay(live, wanted, own.WithPrefix(e), all.WithPrefix(e))

@@ -126,7 +126,7 @@ func (v *previewer) dryRunUpdate(ctx context.Context, w *write, p purpose) (mana
 	if p == forVerify && cluster.IsDenied(err) {
 		body := w.object.Body()
 		result = v.arbiter.Settle(ctx, body, w.live, &w.takeover)
-		result.Object = managed.Predict(body, w.live, v.manager)
+		result.Object = managed.Predict(body, w.live, managed.Fields(w.live, v.manager))
 		return result, nil
 	}
 	if err != nil {

@@ -1,0 +1,148 @@
+package helm
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	"helm.sh/helm/v4/pkg/kube"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// appliesCRDs reports whether a step applies the crds/ directory. A rollback never downgrades it.
+func (s spec) appliesCRDs(next step, rolledBack bool) bool {
+	return next == install && s.CRDs != skipCRDs || next == upgrade && s.CRDs == upgradeCRDs && !rolledBack
+}
+
+// crdsOf returns the crds/ directories of a chart and of the dependencies that the values enable.
+func (rd *renderer) crdsOf(c *loadedChart, loaded *helmchart.Chart, v tree) (crds []object, err error) {
+	if rd.spec.CRDs == skipCRDs || len(loaded.CRDObjects()) == 0 {
+		return nil, nil
+	}
+	if len(loaded.Dependencies()) > 0 { // Helm cannot process the same copy twice
+		if loaded, err = c.load(); err != nil {
+			return nil, err
+		}
+		if err := chartutil.ProcessDependencies(loaded, values{tree: v}.copy()); err != nil {
+			return nil, err
+		}
+	}
+	for _, file := range loaded.CRDObjects() {
+		objects, err := rd.parser.objectsOf(string(file.File.Data))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file.Filename, err)
+		}
+		for _, b := range objects { // dependencies often repeat each other, and the last one wins
+			crds = append(slices.DeleteFunc(crds, func(other object) bool { return other.ID == b.ID }), b)
+		}
+	}
+	return crds, nil
+}
+
+// servedBy returns the entries that definitions add to .Capabilities.APIVersions.
+func servedBy(crds []object) (versions []string) {
+	for _, crd := range crds {
+		kind := manifest.DefinedKind(crd.Content)
+		for _, version := range manifest.ServedVersions(crd.Content) {
+			versions = append(versions, kind.Group+"/"+version, kind.Group+"/"+version+"/"+kind.Kind)
+		}
+	}
+	return versions
+}
+
+// definitions returns the objects of crds/ that the step considers. Every upgrade restores a deleted definition that its objects need.
+func (c *comparer) definitions() []object {
+	r := c.in.rendering
+	if c.spec.appliesCRDs(c.in.step, c.rolledBack) {
+		return r.crds
+	}
+	return slices.DeleteFunc(slices.Clone(r.crds), func(crd object) bool {
+		return !slices.ContainsFunc(r.objects, func(b object) bool {
+			return b.Key().GroupKind == manifest.DefinedKind(crd.Content) && c.lacksType(b.ID)
+		})
+	})
+}
+
+// replacesDefinition reports whether the step applies an object of crds/ over the live one, which other releases may use.
+func (c *comparer) replacesDefinition(e *effect) bool {
+	versions := func(crd *unstructured.Unstructured) any {
+		found, _, _ := unstructured.NestedFieldNoCopy(crd.Object, "spec", "versions")
+		return found
+	}
+	next := e.next.Content
+	if c.spec.CRDs != upgradeCRDs || c.rolledBack || managed.Holds(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
+		return false
+	}
+	if added, lost := diff.DefinedFields(e.live, next); c.in.step == install && len(lost) > 0 && len(added) == 0 {
+		c.out.warn("%s stays as it is, because the chart's definition lacks %s", e, wording.Some(lost, 5))
+		return false
+	}
+	return true
+}
+
+// warnAboutCRDs names the definitions that the step leaves behind the chart.
+func (c *comparer) warnAboutCRDs(ctx context.Context) {
+	if c.spec.CRDs != "" {
+		return
+	}
+	var outdated []string
+	for _, crd := range c.in.rendering.crds {
+		if slices.ContainsFunc(c.in.effects, func(e effect) bool { return e.ID == crd.ID }) {
+			continue
+		}
+		live, err := c.cluster.Get(ctx, crd.ID)
+		if err == nil && (live == nil || !managed.Holds(live.Object["spec"], crd.Content.Object["spec"])) {
+			outdated = append(outdated, crd.Name)
+		}
+	}
+	if len(outdated) > 0 {
+		c.out.warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
+			"or to install to keep the definitions", wording.Some(outdated, 5))
+	}
+}
+
+// applyCRDs applies the planned objects of crds/, and waits until they are served. Helm would apply all of them at an
+// installation, over those of other releases, and none at an upgrade.
+func (d *deployer) applyCRDs(ctx context.Context) error {
+	var bodies []*unstructured.Unstructured
+	for _, e := range d.in.effects {
+		if !e.shared || e.ID == d.spec.namespaceID() {
+			continue
+		}
+		live, err := d.cluster.Get(ctx, e.ID)
+		switch {
+		case err != nil:
+			return err
+		case live == nil:
+			bodies = append(bodies, e.next.Body())
+		case e.live != nil: // otherwise another Unit has created it since the preview
+			bodies = append(bodies, d.in.writer.prepareShared(ctx, e.next.Body(), live).body)
+		}
+	}
+	if len(bodies) == 0 {
+		return nil
+	}
+	client := d.helm.objects
+	crds, err := build(client, bodies...)
+	if err != nil {
+		return err
+	}
+	if _, err := client.Create(crds, kube.ClientCreateOptionServerSideApply(true, true)); err != nil {
+		return err
+	}
+	if err := client.SetWaiterWithOptions(kube.StatusWatcherStrategy, kube.WithWaitContext(ctx)); err != nil {
+		return err
+	}
+	if err := client.Wait(crds, d.spec.timeout()); err != nil {
+		return err
+	}
+	return d.cluster.Discover()
+}

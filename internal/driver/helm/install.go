@@ -1,0 +1,42 @@
+package helm
+
+import (
+	"context"
+
+	"helm.sh/helm/v4/pkg/action"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
+	"helm.sh/helm/v4/pkg/kube"
+	releaser "helm.sh/helm/v4/pkg/release"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// install creates the release. It runs until a revision has succeeded, because an upgrade would skip the install hooks.
+func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
+	a := newInstall(d.helm.config, d.spec, d.self)
+	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	if d.spec.CreateNamespace { // Helm would apply an existing one too, and so remove the labels that another release has set
+		namespace, err := d.cluster.Get(ctx, d.spec.namespaceID())
+		if err != nil {
+			return nil, err
+		}
+		a.CreateNamespace = namespace == nil
+	}
+	return a.Run(c, d.in.values.copy())
+}
+
+// newInstall returns the action with the settings that its dry run shares.
+func newInstall(config *action.Configuration, s spec, self owner) *action.Install {
+	a := action.NewInstall(config)
+	a.ReleaseName, a.Namespace = s.ReleaseName, s.Namespace
+	a.Timeout, a.WaitStrategy, a.WaitForJobs = s.timeout(), s.waitStrategy(), s.WaitForJobs
+	a.Labels, a.TakeOwnership = self.labels(), s.TakeOwnership
+	a.SkipCRDs = true                 // see applyCRDs
+	a.Replace = true                  // a failed installation keeps its name
+	a.DisableOpenAPIValidation = true // Helm would download the schemas only to learn that the server validates
+	return a
+}
+
+func (s spec) namespaceID() manifest.ID {
+	return manifest.ID{APIVersion: "v1", Kind: "Namespace", Name: s.Namespace}
+}

@@ -1,0 +1,48 @@
+package helm
+
+import (
+	"bytes"
+	"encoding/base64"
+
+	"helm.sh/helm/v4/pkg/engine"
+)
+
+// lookup returns Helm's template function of that name, which also registers the data of the Secrets that it finds. With vary, it
+// returns other data of the same form.
+func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name string) (tree, error), error) {
+	config, err := rd.helm.config.RESTClientGetter.ToRESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	read := engine.NewLookupFunction(config)
+	return func(apiVersion, kind, namespace, name string) (tree, error) {
+		found, err := read(apiVersion, kind, namespace, name)
+		if err != nil || kind != "Secret" {
+			return found, err
+		}
+		items, _ := found["items"].([]any)
+		for _, item := range append([]any{found}, items...) {
+			secret, _ := item.(tree)
+			if secret["type"] == releaseSecretType {
+				continue
+			}
+			eachLeaf("", secret["data"], func(_ string, value any) any {
+				encoded, _ := value.(string)
+				plain, err := base64.StdEncoding.DecodeString(encoded)
+				if err != nil || len(plain) == 0 {
+					return value
+				}
+				rd.foundSecret.Store(true)
+				rd.out.secrets.add(minGenerated, string(plain))
+				if !vary {
+					return value
+				}
+				return base64.StdEncoding.EncodeToString(bytes.Map(nextOfClass, plain))
+			})
+		}
+		return found, nil
+	}, nil
+}
+
+// releaseSecretType marks the Secrets in which Helm stores revisions. They are large, and no chart decodes them.
+const releaseSecretType = "helm.sh/release.v1"

@@ -1,0 +1,122 @@
+package helm
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A site is a release in its cluster.
+type site struct {
+	spec spec
+	// self is the Unit that works on the release.
+	self owner
+
+	// These are set by connect. cluster is nil in a plan without access to it.
+	cluster  *cluster.Cluster
+	identity cluster.Identity
+	helm     *client
+	history  history
+}
+
+// connect identifies the cluster and reads the release's history.
+func (s *site) connect(ctx context.Context, clusters *cluster.Connector, u driver.Unit) error {
+	c, err := clusters.Open(u, clusterPointer)
+	if err != nil {
+		return err
+	}
+	if s.identity, err = c.Identify(ctx); err == nil {
+		s.helm, err = newClient(ctx, c, s.spec.Namespace, u.Log)
+	}
+	if err != nil {
+		return cluster.Error("connect to the cluster "+s.spec.Cluster.Name(), err)
+	}
+	if s.history, err = s.helm.history(s.spec.ReleaseName); err != nil {
+		failure := cluster.Error("read the history of "+s.spec.String(), err)
+		if cluster.IsDenied(err) {
+			failure.Fix = "allow these credentials to list Secrets in " + s.spec.Namespace + ", where Helm stores its releases"
+		}
+		return failure
+	}
+	s.cluster = c
+	return nil
+}
+
+// inOtherCluster reports whether the Unit was last deployed to another cluster.
+func (s *site) inOtherCluster(u driver.Unit) bool {
+	return s.cluster != nil && u.PreviousState != "" && !s.identity.Same(cluster.Identity(u.PreviousState))
+}
+
+// lacksType reports whether the cluster is known not to serve an object's type in its API version.
+func (s *site) lacksType(id manifest.ID) bool {
+	if s.cluster == nil {
+		return false
+	}
+	_, err := s.cluster.Resource(id)
+	return meta.IsNoMatchError(err)
+}
+
+// clusterScoped are the built-in kinds without a namespace that charts commonly have, for plans without a cluster.
+var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "IngressClass",
+	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
+	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
+
+// place returns the ID that an object has in the cluster.
+func (s *site) place(id manifest.ID) manifest.ID {
+	if s.cluster != nil {
+		return s.cluster.Place(id, s.spec.Namespace)
+	}
+	if id.Namespace = cmp.Or(id.Namespace, s.spec.Namespace); slices.Contains(clusterScoped, id.Kind) {
+		id.Namespace = ""
+	}
+	return id
+}
+
+// attemptEntry names a revision in the journal, before it is created.
+func (s *site) attemptEntry(revision int) string {
+	return fmt.Sprintf("%s %s/%s %d", s.identity, s.spec.Namespace, s.spec.ReleaseName, revision)
+}
+
+// checkUnfinished refuses a release on which another program may still be working. A revision that this Unit began is
+// abandoned, because its runs exclude each other; any other is once it has had time for both hook phases and the wait.
+func (s *site) checkUnfinished(ctx context.Context, u driver.Unit) error {
+	last := s.history.last()
+	if !unfinished(last) {
+		return nil
+	}
+	attempted, err := u.AttemptedInventory(ctx)
+	if err != nil {
+		return err
+	}
+	began := last.Info.LastDeployed
+	if last.Info.Deleted.After(began) {
+		began = last.Info.Deleted
+	}
+	abandoned := began.Add(3 * s.spec.timeout())
+	if slices.Contains(attempted, s.attemptEntry(last.Version)) || time.Now().After(abandoned) {
+		return nil
+	}
+	return &driver.Error{Op: "change " + s.spec.String(),
+		Detail: fmt.Sprintf("its revision %d is %s, and another program may still be working on it", last.Version, last.Info.Status),
+		Fix:    "run again when that has finished, or after " + abandoned.UTC().Format(time.RFC3339) + ", when it counts as abandoned"}
+}
+
+// failUnfinished records an abandoned revision as failed. Helm refuses every upgrade until then.
+func (s *site) failUnfinished(out *transcript) error {
+	last := s.history.last()
+	if !unfinished(last) {
+		return nil
+	}
+	out.warn("revision %d was left %s by an interrupted run, and is now recorded as failed", last.Version, last.Info.Status)
+	last.SetStatus(status.StatusFailed, "Interrupted while "+last.Info.Status.String())
+	return s.helm.config.Releases.Update(last)
+}

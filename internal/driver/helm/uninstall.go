@@ -1,0 +1,18 @@
+package helm
+
+import (
+	"context"
+
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/kube"
+)
+
+// uninstall deletes the release's objects and its history.
+func (d *deployer) uninstall(ctx context.Context) error {
+	d.out.log("HELM    uninstall %s", d.spec)
+	a := action.NewUninstall(d.helm.config)
+	a.Timeout, a.WaitStrategy, a.WaitOptions = d.spec.timeout(), d.spec.waitStrategy(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.DeletionPropagation = "background"
+	_, err := a.Run(d.spec.ReleaseName)
+	return err
+}

@@ -1,0 +1,23 @@
+package helm
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// verify reports drift. It renders nothing while the deployed revision is the Unit's, so generated values are no drift.
+func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
+	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
+		return driver.Drift{}, err
+	}
+	in, err := o.decide(ctx)
+	if err != nil {
+		return driver.Drift{}, err
+	}
+	if err := o.preview(ctx, in); err != nil {
+		return driver.Drift{}, err
+	}
+	plan := o.out.plan(in.changes(o.site, o.out.secrets))
+	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
+}
