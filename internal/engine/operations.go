@@ -86,7 +86,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.deletions = &deletion.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
-	e.rollbacks = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner,
+	e.rollbacks = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
 		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t Target, candidate string, restored []string) (Outcome, error) {
 			return e.Plan(ctx, PlanRequest{ApplyRequest: ApplyRequest{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}

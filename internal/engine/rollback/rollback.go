@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -27,6 +28,7 @@ type Service struct {
 	Apply        *apply.Service
 	Rollbacks    Builder
 	Runner       *runner.Executor
+	Analyzer     *ownership.Analyzer
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	// Plan plans the unpublished commit of a rollback.
@@ -78,6 +80,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	var b *Candidate
 	var c *publish.Change
 	var restored *observed.State
+	var older olderSecrets
 	build := func() (_ *publish.Change, err error) {
 		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
@@ -88,7 +91,8 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if restored, err = b.preview(ctx, view, c); err != nil {
 			return nil, err
 		}
-		c.Review = b.review(publish.Units(b.Head, c.Edits), restored)
+		older = svc.findOlderSecrets(ctx, b)
+		c.Review = b.review(publish.Units(b.Head, c.Edits), restored, older)
 		return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
 	}
 	outcome := operation.Outcome{}
@@ -110,6 +114,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)
 		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
 		svc.Report.PinnedInputs(restored, outcome.Run.Units)
+		svc.warnAboutSecrets(older, outcome.Run.Units)
 		return operation.Outcome{Run: outcome.Run}, err
 	}
 	if !r.Dry {
@@ -136,6 +141,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	apply.MarkPlanned(run.Units, state, units)
 	svc.Report.PinnedInputs(restored, run.Units)
+	svc.warnAboutSecrets(older, run.Units)
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, nil

@@ -43,7 +43,7 @@ func (b *Candidate) message() string {
 }
 
 // review returns the pull request.
-func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State) *forge.PullRequest {
+func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
 	proof, requested := b.proof, strings.Join(b.requested(), ", ")
 	if proof == "" {
 		proof = "none: its Units have no Receipts"
@@ -51,10 +51,10 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 	if len(b.request.Units) == 0 {
 		requested = "all"
 	}
-	var pinned []report.Fact
+	warnings := older.facts()
 	for _, name := range b.materialized {
 		for _, in := range restored.OutdatedInputs(name, observed.LiftHold) {
-			pinned = append(pinned, report.Fact{Name: "Restored value that is not live", Value: name + ": " + in.Change})
+			warnings = append(warnings, report.Fact{Name: "Restored value that is not live", Value: name + ": " + in.Change})
 		}
 	}
 	return &forge.PullRequest{
@@ -68,7 +68,7 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 				{Name: "Present revision", Value: b.Head.Revision()},
 				{Name: "Requested Units", Value: requested},
 				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
-			}, pinned...),
+			}, warnings...),
 			Units:   units,
 			Warning: "These Units did not exist at the target revision, and stay as they are.", Warned: b.staying,
 			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",

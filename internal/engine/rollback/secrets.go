@@ -1,0 +1,94 @@
+package rollback
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// olderSecrets lists, by Unit, the SOPS files of which a rollback restores another version. Their secrets may have been revoked.
+type olderSecrets map[string][]string
+
+func (svc *Service) findOlderSecrets(ctx context.Context, b *Candidate) olderSecrets {
+	found := olderSecrets{}
+	for _, name := range b.materialized {
+		if files := svc.changedSopsFiles(ctx, b.historic.Unit(name), b.current.Unit(name)); len(files) > 0 {
+			found[name] = files
+		}
+	}
+	return found
+}
+
+// changedSopsFiles returns the encrypted files of the restored Unit that differ in the present one's source. It returns none if a
+// source cannot be read, which must not stop a rollback.
+func (svc *Service) changedSopsFiles(ctx context.Context, restored, present *observed.Unit) []string {
+	if present == nil || present.Source() == nil || restored.Source() == nil || present.Source().Revision == restored.Source().Revision {
+		return nil
+	}
+	then, err := svc.Analyzer.Index(ctx, restored.Source().Revision)
+	if err != nil {
+		return nil
+	}
+	now, err := svc.Analyzer.Index(ctx, present.Source().Revision)
+	if err != nil {
+		return nil
+	}
+	tree := then.FileSystem()
+	analysis := svc.Runner.Drivers.Analyze(restored.Kind, driver.Subject{Spec: restored.Spec, Tree: tree})
+	return slices.DeleteFunc(namedFiles(restored, analysis, tree), func(file string) bool {
+		data, err := tree.ReadFile(file)
+		return err != nil || then.ID(file) == now.ID(file) || driver.SopsFormatOf(file, data) == ""
+	})
+}
+
+// namedFiles returns the paths that a Unit may read by name, sorted. Its directory may also hold the files of other environments.
+func namedFiles(u *observed.Unit, analysis driver.Analysis, tree driver.Tree) []string {
+	dir, files := path.Clean(u.Source().Path), map[string]bool{}
+	var visit func(n *document.Node)
+	visit = func(n *document.Node) {
+		files[path.Join(dir, n.Str())] = true
+		for _, item := range n.Items() {
+			visit(item)
+		}
+		for _, field := range n.Fields() {
+			visit(field.Value)
+		}
+	}
+	visit(u.Spec.Without("source"))
+	for _, part := range analysis.ExternalInputs() {
+		files[part.Path] = true
+	}
+	entries, _ := tree.ReadDir(dir) // the Unit's run reports a missing directory
+	for _, entry := range entries {
+		if analysis.Loads != nil && analysis.Loads(entry.Name()) {
+			files[path.Join(dir, entry.Name())] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(files))
+}
+
+// facts lists the files for a pull request.
+func (s olderSecrets) facts() (facts []report.Fact) {
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		facts = append(facts, report.Fact{Name: "Restores older SOPS secrets", Value: name + ": " + wording.List(s[name])})
+	}
+	return facts
+}
+
+// warnAboutSecrets adds a warning to the result of each Unit that gets older secrets.
+func (svc *Service) warnAboutSecrets(older olderSecrets, results []report.UnitResult) {
+	for i := range results {
+		if r := &results[i]; len(older[r.Unit]) > 0 {
+			text := "the rollback restores older SOPS secrets from " + wording.List(older[r.Unit]) + "; check that they are still valid"
+			r.Warnings = append(r.Warnings, text)
+			svc.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
+		}
+	}
+}
