@@ -130,6 +130,8 @@ type Result struct {
 // A Drift is the outcome of a Verify.
 type Drift struct {
 	Drifted bool
+	// Unchecked says why nothing was compared, or is "".
+	Unchecked string
 	Changes Changes
 	// Text is the tool's own description of the drift, sensitive values hidden.
 	Text string

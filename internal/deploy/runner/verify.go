@@ -34,6 +34,8 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
 	case drift.Drifted:
 		result.Outcome, result.Reason = report.Drifted, "live infrastructure differs: "+result.Changes.String()
+	case drift.Unchecked != "":
+		result.Outcome, result.Reason = report.Waiting, "not verified: "+drift.Unchecked
 	default: // reads are not drift
 		result.Outcome, result.Changes, result.PlanText = report.Verified, driver.Changes{}, ""
 	}

@@ -141,7 +141,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		return driver.Drift{}, driver.ErrUnsupported
 	}
 	if s.skipsRollback(u) { // the earlier files would report the later changes as drift, and a repair would apply them
-		return driver.Drift{Warnings: []string{skippedByRollback}}, nil
+		return driver.Drift{Unchecked: "rollbackPolicy is skip, and the rollback's hold lasts", Warnings: []string{skippedByRollback}}, nil
 	}
 	run, err := d.newRun(u, s, "verify", s.Commands.Verify)
 	if err != nil {

@@ -55,6 +55,9 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	for _, l := range spec.Locals {
 		drift.Warnings = append(drift.Warnings, fmt.Sprintf("the image in %s is not verified: only registries are checked", l))
 	}
+	if len(found) == 0 {
+		drift.Unchecked = "it publishes to no registry"
+	}
 	drift.Text = s.redact(text.String())
 	return drift, nil
 }

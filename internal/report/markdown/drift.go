@@ -29,6 +29,9 @@ func DriftIssue(run report.Run, o CommentOptions, facts DriftFacts) string {
 	results := slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Drifted })
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(planRank(a), planRank(b)) })
 	head := "The last check found no drift in " + codeSpan(run.Environment) + ".\n"
+	if len(facts.unchecked(run).parts) > 0 {
+		head = "The last check of " + codeSpan(run.Environment) + " was incomplete.\n"
+	}
 	if len(results) > 0 {
 		head = "**" + plural(len(results), "unit has", "units have") + " drifted in " + codeSpan(run.Environment) + ".** " +
 			"Reapply to restore the desired state, or update the source to keep the change.\n" + p.losses(results)
