@@ -53,6 +53,8 @@ var helmRelease = UnitKind{
 func helmFields(str, values, cluster *shape.Shape) []shape.Field {
 	return []shape.Field{
 		shape.Omitted("chart", helmChart(str), "A published chart. Default: the chart at source.path."),
+		shape.Omitted("chartLogins", shape.Table("", helmLoginHost, helmLogin),
+			"Logins for the repositories and registries of the chart and its dependencies, by host."),
 		shape.Required("releaseName", str, "Name of the release."),
 		shape.Required("namespace", str, "Namespace of the release."),
 		shape.Omitted("createNamespace", shape.AnyFlag, "Create the namespace at the installation. It is never deleted."),
@@ -81,5 +83,11 @@ func helmChart(str *shape.Shape) *shape.Shape {
 		shape.Required("version", str, "Exact version."),
 		shape.Omitted("digest", str, "sha256:… of the chart's archive. Default: the digest that this Unit first deployed for the version."))
 }
+
+var helmLogin = shape.Object("A login with basic authentication.",
+	shape.Required("username", shape.Text(nonEmpty), "The user name."),
+	shape.Required("password", secretSource, "The password or token."))
+
+var helmLoginHost = shape.Pattern(`^[A-Za-z0-9.-]+(:[0-9]+)?$`, "a host such as charts.example.com or localhost:5000")
 
 var helmValuePointer = shape.Pattern(`^(/([^/~]|~[01])+)+$`, "a JSON Pointer such as /auth/password")

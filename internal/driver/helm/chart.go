@@ -10,9 +10,11 @@ import (
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // A loader reads the chart and the values of a Unit.
@@ -20,6 +22,28 @@ type loader struct {
 	unit   driver.Unit
 	spec   spec
 	charts *chartrepo.Client
+}
+
+func newLoader(u driver.Unit, s spec, charts *chartrepo.Client) *loader {
+	var logins []registry.Login
+	for _, entry := range s.ChartLogins {
+		logins = append(logins, registry.Login{Registry: entry.Name, Source: "the Unit's chartLogins",
+			Username: entry.Value.Username, Password: strings.TrimSpace(u.Secrets[entry.Value.Password].Text())})
+	}
+	return &loader{unit: u, spec: s, charts: charts.WithLogins(logins)}
+}
+
+// chartUnknown reports whether a plan lacks the chart's name or a password for it, because another Unit has yet to produce it.
+func (l *loader) chartUnknown() bool {
+	if n := l.unit.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
+		return true
+	}
+	for _, entry := range l.spec.ChartLogins {
+		if l.unit.Secrets[entry.Value.Password].Text() == expression.Placeholder {
+			return true
+		}
+	}
+	return false
 }
 
 // A chartID is "NAME-VERSION@DIGEST" for a published chart, and "source@DIGEST" for the chart at source.path.

@@ -30,7 +30,7 @@ func newOperation(d *Driver, u driver.Unit) *operation {
 	out := &transcript{output: u.Log, secrets: &redactor{}}
 	p := &parser{site: s, secrets: out.secrets}
 	return &operation{site: s, driver: d, unit: u, out: out, parser: p,
-		loader:   &loader{unit: u, spec: s.spec, charts: d.charts},
+		loader:   newLoader(u, s.spec, d.charts),
 		renderer: &renderer{site: s, parser: p, out: out, rolledBack: u.RolledBack},
 		owners:   &ownerGuard{site: s, unit: u}}
 }

@@ -9,7 +9,6 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -17,7 +16,7 @@ import (
 
 // plan previews reconcile. Without access to the cluster, as is common in pull requests, it compares renderings.
 func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
-	if n := o.unit.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
+	if o.loader.chartUnknown() {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
 	}
 	inexact, newCluster := "", cluster.MayChange(o.unit, clusterPointer)

@@ -30,6 +30,7 @@ type spec struct {
 	resource.Settings
 	Source          *resource.Source                      `json:"source"`
 	Chart           *publishedChart                       `json:"chart"`
+	ChartLogins     document.Table[chartLogin]            `json:"chartLogins"`
 	ReleaseName     string                                `json:"releaseName"`
 	Namespace       string                                `json:"namespace"`
 	CreateNamespace bool                                  `json:"createNamespace"`
@@ -51,6 +52,11 @@ type publishedChart struct {
 	Name       string `json:"name"`
 	Version    string `json:"version"`
 	Digest     string `json:"digest"`
+}
+
+type chartLogin struct {
+	Username string                `json:"username"`
+	Password resource.SecretSource `json:"password"`
 }
 
 // A crdPolicy says when a chart's crds/ directory is applied. Helm does so only at the installation.
@@ -128,7 +134,7 @@ var textRules = []struct {
 	{"/namespace", func(s string) bool { return len(validation.IsDNS1123Label(s)) == 0 },
 		"is not a namespace", "use at most 63 lowercase letters, digits and hyphens"},
 	{"/chart/repository", isRepository, "is not the URL of a repository, or has credentials",
-		"write https://HOST/PATH or oci://REGISTRY/PATH, and log in with helm repo add or docker login"},
+		"write https://HOST/PATH or oci://REGISTRY/PATH, and put the credentials into chartLogins"},
 	{"/chart/name", func(s string) bool { return s != "" }, "is empty", "give it a value"},
 	{"/chart/version", chart.IsExactVersion, "is not an exact version", "write one such as 1.4.0, so that a commit always means the same chart"},
 	{"/chart/digest", digestPattern.MatchString, "is not a digest", "write sha256: and 64 hexadecimal digits"},

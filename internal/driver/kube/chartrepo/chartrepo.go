@@ -5,10 +5,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -25,9 +28,36 @@ type Client struct {
 	known map[chart.Dependency][]byte
 }
 
-// New returns a Client. The environment also locates Helm's repositories.yaml.
+// New returns a Client. The environment also locates the logins of helm repo add and helm registry login.
 func New(o registry.Options) *Client {
+	o.ToolConfig = configFile(o.Env, "HELM_REGISTRY_CONFIG", "registry/config.json")
 	return &Client{options: o, registry: registry.New(o), known: map[chart.Dependency][]byte{}}
+}
+
+// WithLogins returns a Client that prefers a Unit's own logins. With any, it shares no archives with other Units.
+func (c *Client) WithLogins(logins []registry.Login) *Client {
+	if len(logins) == 0 {
+		return c
+	}
+	options := c.options
+	options.Preferred = logins
+	return New(options)
+}
+
+// configFile returns the path of one of Helm's configuration files, which a variable may override.
+func configFile(env []string, variable, name string) string {
+	look := func(name string) string { value, _ := driver.Lookup(env, name); return value }
+	switch {
+	case look(variable) != "":
+		return look(variable)
+	case look("HELM_CONFIG_HOME") != "":
+		return filepath.Join(look("HELM_CONFIG_HOME"), name)
+	case look("XDG_CONFIG_HOME") != "":
+		return filepath.Join(look("XDG_CONFIG_HOME"), "helm", name)
+	case runtime.GOOS == "darwin":
+		return filepath.Join(look("HOME"), "Library", "Preferences", "helm", name)
+	}
+	return filepath.Join(look("HOME"), ".config", "helm", name)
 }
 
 // An Archive is a packaged chart.
@@ -46,7 +76,7 @@ func (a Archive) String() string { return a.Name + "-" + a.Version + "@" + a.Dig
 func (c *Client) Fetch(ctx context.Context, log io.Writer, wanted ...chart.Dependency) ([]Archive, error) {
 	c.mu.Lock() // Units of one template need the same charts
 	defer c.mu.Unlock()
-	repositories := newRepositories(c.options.Env, c.options.Mask)
+	repositories := newRepositories(c.options)
 	var found []Archive
 	for _, w := range wanted {
 		data, known := c.known[w]

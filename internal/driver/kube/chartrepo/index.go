@@ -13,7 +13,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -22,11 +21,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // repositories downloads charts from HTTP repositories.
 type repositories struct {
 	mask    *driver.Masker
+	logins  []registry.Login
 	file    string // repositories.yaml, where "helm repo add" keeps credentials
 	entries []repositoryEntry
 	indexes map[string]*repositoryIndex // by URL
@@ -54,19 +55,9 @@ type repositoryIndex struct {
 	} `json:"entries"`
 }
 
-func newRepositories(env []string, mask *driver.Masker) *repositories {
-	r := &repositories{mask: mask, indexes: map[string]*repositoryIndex{}}
-	look := func(name string) string { value, _ := driver.Lookup(env, name); return value }
-	switch {
-	case look("HELM_REPOSITORY_CONFIG") != "":
-		r.file = look("HELM_REPOSITORY_CONFIG")
-	case look("HELM_CONFIG_HOME") != "":
-		r.file = filepath.Join(look("HELM_CONFIG_HOME"), "repositories.yaml")
-	case look("XDG_CONFIG_HOME") != "":
-		r.file = filepath.Join(look("XDG_CONFIG_HOME"), "helm", "repositories.yaml")
-	default:
-		r.file = filepath.Join(look("HOME"), ".config", "helm", "repositories.yaml")
-	}
+func newRepositories(o registry.Options) *repositories {
+	r := &repositories{mask: o.Mask, logins: o.Preferred, indexes: map[string]*repositoryIndex{},
+		file: configFile(o.Env, "HELM_REPOSITORY_CONFIG", "repositories.yaml")}
 	text, err := os.ReadFile(r.file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return r
@@ -84,7 +75,7 @@ func newRepositories(env []string, mask *driver.Masker) *repositories {
 	r.entries = config.Repositories
 	for _, e := range r.entries {
 		if e.Password != "" {
-			mask.Add(e.Password, e.Username+":"+e.Password)
+			r.mask.Add(e.Password, e.Username+":"+e.Password)
 		}
 	}
 	return r
@@ -152,7 +143,7 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	return index, nil
 }
 
-// get sends one request. Credentials go to the repository's own server only, unless its entry says otherwise.
+// get sends one request. Credentials go only to the server that they are for, unless the repository's entry says otherwise.
 func (r *repositories) get(ctx context.Context, op string, repository, at *url.URL) ([]byte, error) {
 	entry := r.entry(repository)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), http.NoBody)
@@ -161,7 +152,10 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 	}
 	request.Header.Set("User-Agent", "gitopsctr")
 	access := "no credentials"
-	if at.Scheme == repository.Scheme && at.Host == repository.Host || entry.PassCredentialsAll {
+	if login, ok := registry.LoginFor(r.logins, at.Host); ok && (at.Scheme == "https" || repository.Scheme == "http") {
+		request.SetBasicAuth(login.Username, login.Password)
+		access = login.Source
+	} else if at.Scheme == repository.Scheme && at.Host == repository.Host || entry.PassCredentialsAll {
 		switch password, given := repository.User.Password(); {
 		case entry.Username != "" && entry.Password != "":
 			request.SetBasicAuth(entry.Username, entry.Password)
@@ -190,7 +184,9 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return nil, &driver.Error{Op: op, Detail: fmt.Sprintf("%s: the server answered %s (access with: %s)", shown,
-			response.Status, access), Fix: "log in with helm repo add --username, or name its file in HELM_REPOSITORY_CONFIG"}
+			response.Status, access),
+			Fix: "set chartLogins of a HelmRelease, or log in with helm repo add --username; " +
+				"the container Action needs HELM_CONFIG_HOME in the workspace for that"}
 	default:
 		return nil, &driver.Error{Op: op, Detail: shown + ": the server answered " + response.Status,
 			Fix: "correct the repository's URL, or run again when the server has recovered"}

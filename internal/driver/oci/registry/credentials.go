@@ -21,17 +21,17 @@ type login struct {
 type keychain struct {
 	client *Client
 	// ecr reports that all credentials come from AWS.
-	ecr    bool
-	byHost map[string]login // of AWS
-	config *dockerConfig
+	ecr     bool
+	byHost  map[string]login // of AWS
+	configs []*dockerConfig
 }
 
 func (c *Client) keychain(ecr bool) *keychain {
 	return &keychain{client: c, ecr: ecr, byHost: map[string]login{}}
 }
 
-// login returns the first credentials that apply: from AWS if the Unit selects it, the Docker configuration, Options.Logins, or a
-// Google service account. Otherwise access is anonymous.
+// login returns the first credentials that apply: from AWS if the Unit selects it, Options.Preferred, the configuration
+// files, Options.Logins, or a Google service account. Otherwise access is anonymous.
 func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 	if _, isECR := ECRRegion(r.Host); k.ecr && isECR { // a base image or the original of a copy may be elsewhere
 		if l, ok := k.byHost[r.Host]; ok {
@@ -43,22 +43,20 @@ func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 		}
 		return l, err
 	}
-	if k.config == nil {
-		config, err := readDockerConfig(k.client.options.Env)
-		if err != nil {
-			return login{}, err
-		}
-		k.config = config
-		k.client.options.Mask.Add(config.secrets()...)
+	options := k.client.options
+	if given, ok := LoginFor(options.Preferred, r.Host); ok {
+		return basicLogin(given.Username, given.Password, given.Source), nil
 	}
-	l, ok, err := k.config.login(ctx, k.client.options.Env, r)
-	if ok || err != nil {
-		return l, err
+	if err := k.readConfigs(); err != nil {
+		return login{}, err
 	}
-	for _, given := range k.client.options.Logins {
-		if given.Registry == r.Host && given.Password != "" {
-			return basicLogin(given.Username, given.Password, given.Source), nil
+	for _, config := range k.configs {
+		if l, ok, err := config.login(ctx, options.Env, r); ok || err != nil {
+			return l, err
 		}
+	}
+	if given, ok := LoginFor(options.Logins, r.Host); ok {
+		return basicLogin(given.Username, given.Password, given.Source), nil
 	}
 	if googleRegistry(r.Host) {
 		if l, ok, err := googleLogin(k.client.options.Env, r.Host); ok || err != nil {
@@ -66,6 +64,34 @@ func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 		}
 	}
 	return login{auth: authn.Anonymous, source: "no credentials, so anonymous"}, nil
+}
+
+// readConfigs reads Options.ToolConfig and the Docker configuration once, and redacts their secrets.
+func (k *keychain) readConfigs() error {
+	if k.configs != nil {
+		return nil
+	}
+	var configs []*dockerConfig
+	for _, paths := range [][]string{{k.client.options.ToolConfig}, configPaths(k.client.options.Env)} {
+		config, err := readDockerConfig(paths)
+		if err != nil {
+			return err
+		}
+		k.client.options.Mask.Add(config.secrets()...)
+		configs = append(configs, config)
+	}
+	k.configs = configs
+	return nil
+}
+
+// LoginFor returns the first login that has a password for a host.
+func LoginFor(logins []Login, host string) (Login, bool) {
+	for _, l := range logins {
+		if hubHost(l.Registry) == hubHost(host) && l.Password != "" {
+			return l, true
+		}
+	}
+	return Login{}, false
 }
 
 func basicLogin(username, password, source string) login {

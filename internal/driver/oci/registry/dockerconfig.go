@@ -25,9 +25,9 @@ type dockerConfig struct {
 	CredsStore  string                      `json:"credsStore"`
 }
 
-// readDockerConfig reads Docker's configuration, or else Podman's. A missing one is empty.
-func readDockerConfig(env []string) (*dockerConfig, error) {
-	for _, path := range configPaths(env) {
+// readDockerConfig reads the first of the files that exists. Without one, the configuration is empty.
+func readDockerConfig(paths []string) (*dockerConfig, error) {
+	for _, path := range paths {
 		data, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -54,6 +54,7 @@ func (c *dockerConfig) secrets() []string {
 	return secrets
 }
 
+// configPaths returns the places of Docker's configuration, and then of Podman's.
 func configPaths(env []string) []string {
 	var paths []string
 	add := func(variable string, elements ...string) {

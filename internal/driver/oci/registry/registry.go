@@ -19,6 +19,10 @@ import (
 type Options struct {
 	// Env is the filtered environment of credential helpers. Its DOCKER_CONFIG and HOME locate the Docker configuration.
 	Env []string
+	// Preferred are used before any other source of credentials.
+	Preferred []Login
+	// ToolConfig is a further file in the format of the Docker configuration, which is searched before that, or "".
+	ToolConfig string
 	// Logins are used where the Docker configuration has no credentials.
 	Logins []Login
 	// AWS returns the SDK's configuration for a region; nil is the SDK's default chain.
