@@ -267,4 +267,8 @@ func TestDriftIssue(t *testing.T) {
 	if got := DriftIssue(report.Run{Environment: "dev"}, CommentOptions{}, DriftFacts{}); got != "The last check found no drift in `dev`.\n" {
 		t.Errorf("without drift: got %q", got)
 	}
+	failed := report.Run{Environment: "dev", Units: []report.UnitResult{{Unit: "app", Outcome: report.Failed}}}
+	if got := DriftIssue(failed, CommentOptions{}, DriftFacts{}); !strings.HasPrefix(got, "The last check of `dev` was incomplete.\n") {
+		t.Errorf("with a failed check: got %q", got)
+	}
 }
