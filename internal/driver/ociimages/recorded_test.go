@@ -172,3 +172,12 @@ func TestVerifyAsksOncePerTarget(t *testing.T) {
 		})
 	}
 }
+
+func TestVerifyWithoutRegistry(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, nil)
+	drift, err := ociimages.New(f.Options).Verify(t.Context(), f.with("{app: {type: kind, cluster: dev}}"))
+	if err != nil || drift.Unchecked == "" {
+		t.Errorf("want an unchecked Unit, got %+v, %v", drift, err)
+	}
+}
