@@ -132,7 +132,7 @@ type Drift struct {
 	Drifted bool
 	// Unchecked says why nothing was compared, or is "".
 	Unchecked string
-	Changes Changes
+	Changes   Changes
 	// Text is the tool's own description of the drift, sensitive values hidden.
 	Text string
 	// Warnings are reported even without drift.
