@@ -1,8 +1,9 @@
 package gitstate
 
 import (
-	"bufio"
 	"context"
+	"crypto/sha1"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,7 +15,6 @@ import (
 	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/format/index"
 )
 
 // An Exporter writes Git directories for checkouts, so that tools can run Git there. Each borrows the objects of the clone and of
@@ -52,7 +52,7 @@ func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDi
 			return err
 		}
 	}
-	return writeIndex(commit, worktree, filepath.Join(gitDir, "index"))
+	return os.WriteFile(filepath.Join(gitDir, "index"), encodeIndex(commit, worktree), 0o600)
 }
 
 func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[string]string, error) {
@@ -159,23 +159,30 @@ func (d *diskObjects) inClone(id plumbing.Hash) bool {
 	return err == nil
 }
 
-// writeIndex records the files of a commit as they are in the worktree, so that Git finds it clean without reading them. Those that
-// the worktree omits are marked as in a sparse checkout.
-func writeIndex(commit *Snapshot, worktree, file string) error {
-	staged := &index.Index{Version: 2}
+// encodeIndex returns a Git index (gitformat-index, version 3) with the files of a commit as they are in the worktree, so that Git
+// finds it clean without reading them. Those that the worktree omits are marked as in a sparse checkout. go-git's encoder is not
+// used because it is slow, and every Command needs an index.
+func encodeIndex(commit *Snapshot, worktree string) []byte {
+	const maxNameLength, extended, skipWorktree = 0xfff, 0x4000, 0x4000
+	out := binary.BigEndian.AppendUint32([]byte("DIRC\x00\x00\x00\x03"), uint32(commit.root.count()))
 	commit.root.walk("", func(path string, e entry) {
-		item := &index.Entry{Name: path, Hash: e.id, Mode: e.mode}
-		if info, err := os.Lstat(filepath.Join(worktree, path)); err == nil {
-			item.ModifiedAt, item.Size = info.ModTime(), uint32(info.Size())
+		start, flags := len(out), []uint16{uint16(min(len(path), maxNameLength))}
+		var modified, size uint32
+		if info, err := os.Lstat(worktree + "/" + path); err == nil {
+			modified, size = uint32(info.ModTime().Unix()), uint32(info.Size())
 		} else {
-			item.SkipWorktree, staged.Version = true, 3
+			flags = []uint16{flags[0] | extended, skipWorktree}
 		}
-		staged.Entries = append(staged.Entries, item)
+		for _, field := range [10]uint32{2: modified, 6: uint32(e.mode), 9: size} { // Git is configured to ignore the others
+			out = binary.BigEndian.AppendUint32(out, field)
+		}
+		out = append(out, e.id[:]...)
+		for _, field := range flags {
+			out = binary.BigEndian.AppendUint16(out, field)
+		}
+		out = append(out, path...)
+		out = append(out, make([]byte, 8-(len(out)-start)%8)...)
 	})
-	out, err := os.Create(file)
-	if err != nil {
-		return err
-	}
-	buffered := bufio.NewWriter(out)
-	return errors.Join(index.NewEncoder(buffered).Encode(staged), buffered.Flush(), out.Close())
+	sum := sha1.Sum(out)
+	return append(out, sum[:]...)
 }
