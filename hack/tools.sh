@@ -18,6 +18,10 @@ TERRAFORM_VERSION=1.15.5
 TERRAGRUNT_VERSION=1.0.6
 VERSITYGW_VERSION=v1.8.0
 
+# As in README's build and in releases, so that they share compiled packages. With cgo, Kustomize's plugin support keeps the linker
+# from removing unused code.
+export CGO_ENABLED=0
+
 tools_dir=${XDG_CACHE_HOME:-$HOME/.cache}/gitopsctr/tools
 
 as_root() {

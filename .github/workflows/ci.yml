@@ -31,7 +31,7 @@ jobs:
 
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
         with:
@@ -41,6 +41,7 @@ jobs:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@v2
       - run: bash hack/test.sh
+      - run: bash hack/test.sh --all
         env:
           GITOPSCTR_TEST_DOCKER: "1"
 

@@ -35,14 +35,14 @@ jobs:
               . hack/tools.sh
               need_newest terraform
               need_newest terragrunt
-              bash hack/test.sh ./internal/driver/terraform/... ./test/scripts
+              bash hack/test.sh --all ./internal/driver/terraform/... ./test/scripts
           - name: newest-tofu
             run: |
               . hack/tools.sh
               sudo rm -f "$(command -v terraform)"
               need_newest opentofu
               need_newest terragrunt
-              bash hack/test.sh ./internal/driver/terraform/... ./test/scripts
+              bash hack/test.sh --all ./internal/driver/terraform/... ./test/scripts
           - name: first-converge
             run: go test -v -run - -bench FirstConverge -benchtime 1x -timeout 80m ./test/bench
           - name: estate

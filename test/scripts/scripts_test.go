@@ -37,7 +37,20 @@ func defaultSignals() {
 // TestScripts drives the program against a real bare remote, real git and real terraform. Each script shows one behaviour.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	testscript.Run(t, scriptParams(t))
+	params := scriptParams(t)
+	if testing.Short() {
+		params.Dir = ""
+		for _, name := range coreScripts {
+			params.Files = append(params.Files, filepath.Join("testdata", name+".txtar"))
+		}
+	}
+	testscript.Run(t, params)
+}
+
+// coreScripts are the scripts of a short run. Together they use every operation, and need only Git and Terraform or OpenTofu.
+var coreScripts = []string{
+	"converge_cascade", "delete_removed", "describe", "drift_repair", "examples_look", "gate_chain", "lease_killed_run",
+	"promote_environments", "reconcile", "reviewed_file", "rollback_units", "stack_chain",
 }
 
 func scriptParams(t *testing.T) testscript.Params {
