@@ -274,6 +274,9 @@ func TestPagesAreRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if len(blocks) == 0 {
+		t.Fatal("found no code block in the manual")
+	}
 	skipped := 0
 	for _, b := range blocks {
 		used := slices.ContainsFunc(uses, func(u use) bool { return b.covers(u.page, u.start) })

@@ -55,6 +55,7 @@ var (
 // Every command line in the manual parses.
 func TestPagesCallCommandsThatExist(t *testing.T) {
 	t.Parallel()
+	checked := 0
 	for name, page := range pagesOf(t) {
 		var calls []string
 		for _, m := range fence.FindAllStringSubmatch(page, -1) {
@@ -73,10 +74,14 @@ func TestPagesCallCommandsThatExist(t *testing.T) {
 			if !isCall.MatchString(call) {
 				continue
 			}
+			checked++
 			if err := callable(call); err != nil {
 				t.Errorf("%s: gitopsctr %s: %v", name, call, err)
 			}
 		}
+	}
+	if checked == 0 {
+		t.Error("found no command line in the manual")
 	}
 }
 
@@ -140,14 +145,19 @@ func words(line string) []string {
 func TestPagesShowDocumentsThatAreRight(t *testing.T) {
 	t.Parallel()
 	placeholders := strings.NewReplacer("sha256:…", "sha256:"+strings.Repeat("0", 64), "PREVIEW", "pr-123")
+	checked := 0
 	for name, page := range pagesOf(t) {
 		for _, m := range yamlBlock.FindAllStringSubmatch(page, -1) {
 			for text := range strings.SplitSeq("\n"+placeholders.Replace(m[3]), "\n---\n") {
+				checked++
 				if err := rightYAML(text, m[1], m[2]); err != nil {
 					t.Errorf("%s: %v in:\n%s", name, err, text)
 				}
 			}
 		}
+	}
+	if checked == 0 {
+		t.Error("found no YAML block in the manual")
 	}
 }
 
