@@ -103,6 +103,8 @@ func TestEvidence(t *testing.T) {
 	const (
 		host  = `{"fromReceipt":{"unit":"net","pointer":"/outputs/host","dryFallback":"f"}}`
 		image = `{"fromArtifact":{` + imageRef + `,"pointer":"/images/app/uri","dryFallback":"f"}}`
+
+		mismatch = "artifact does not match its descriptor"
 	)
 	remove := func(path string) func(testing.TB, *setting) {
 		return func(_ testing.TB, s *setting) { delete(s.observed, path) }
@@ -210,6 +212,12 @@ func TestEvidence(t *testing.T) {
 				case tt.err != "" && (!dry || tt.hardened):
 					if err == nil || !strings.Contains(err.Error(), tt.err) {
 						t.Errorf("dry %v: want an error with %q, got %v, value %s, wait %q", dry, tt.err, err, got, wait)
+					}
+					continue
+				case dry && strings.HasPrefix(tt.wait, mismatch): // no fallback hides invalid evidence
+					_, detail, _ := strings.Cut(strings.TrimSuffix(tt.wait, ")"), " (")
+					if err == nil || !strings.Contains(err.Error(), "is invalid: "+detail) {
+						t.Errorf("dry: want an error with %q, got %v, value %s, wait %q", detail, err, got, wait)
 					}
 					continue
 				case err != nil:
