@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -74,7 +75,10 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
-	r.Authored = r.Authored && !a.Documents.StacksOnly
+	var unpromoted []report.Problem
+	if r.Authored && a.Documents.StacksOnly {
+		unpromoted, r.Authored = svc.Apply.Builder.ReportUnpromotedTemplates(ctx, view, r.ApplyRequest), false
+	}
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
@@ -82,7 +86,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Problems = append(run.Problems, notices...)
+	run.Problems = slices.Concat(run.Problems, notices, unpromoted)
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
