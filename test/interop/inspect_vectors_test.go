@@ -32,6 +32,8 @@ var deviations = map[string]struct {
 		why: "the last document of a YAML project is found too, and explained (H 6)", stderr: "deviation-status.stderr"},
 	"mixed-states/status-unit": {
 		why: "as above", stderr: "deviation-status-unit.stderr"},
+	"mixed-states/validate": {
+		why: "a Terraform root without a Unit gets a warning", stderr: "deviation-validate.stderr"},
 	"stack-deleting/status": {
 		why: "a deleting Unit of a Stack is shown once, by its address, and NEXT says what ends a deletion (H 6)", stderr: "deviation-status.stderr"},
 	"stack-deleting/status-unit": {

@@ -65,7 +65,8 @@ type Unavailable struct {
 	Detail string
 	// Hint is an optional remedy for reports. It is not stored.
 	Hint string
-	// Invalid reports that the evidence exists but contradicts its producer. A deployment waits for the repair, and a dry run fails.
+	// Invalid reports that the evidence exists but contradicts its producer. The reference waits for the repair. A dry run that
+	// would use its fallback fails instead.
 	Invalid bool
 
 	partial bool // see Evidence.KeepPartial
@@ -151,7 +152,7 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 	switch {
 	case err == nil:
 		return value, nil
-	case errors.As(err, &wait) && wait.Invalid && r.dry && !r.draft:
+	case errors.As(err, &wait) && wait.Invalid && r.dry && !r.draft && ref.Fallback != nil:
 		return nil, errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved, because the Receipt or an Artifact of %s is invalid: %s",
 			ref, ref.Unit, wait.Detail), "restore it on the observed branch, or deploy the producer again with gitopsctr reconcile --reapply")
 	case wait != nil:

@@ -12,6 +12,9 @@ import (
 // coverage warns about the parts of a Terraform repository that the Units do not follow, such as a new directory. It reads all
 // environments, and reports on the Units of the selected ones. A Project without Terraform Units gets no warning.
 func (v *validation) coverage(selected []string) {
+	if v.result.Errors > 0 { // an invalid document may be the one that covers a directory
+		return
+	}
 	c := adopt.Coverage{Project: v.project.Project}
 	names, _ := environment.Names(v.tree, v.project) // reported where the environments are listed
 	for _, env := range names {

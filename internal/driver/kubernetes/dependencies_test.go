@@ -111,7 +111,7 @@ func TestChartsOfRepository(t *testing.T) {
 		"version is gone":       {version: "2.0.2", fails: "fetch the chart cache 2.0.2 from https://SERVER/charts: the repository's index does not have it"},
 		"another digest":        {digest: strings.Repeat("0", 64), fails: "cache.tgz has the digest sha256:" + digest + ", but the repository's index says sha256:000"},
 		"credentials":           {secret: password, known: password},
-		"no credentials":        {secret: password, fails: "index.yaml: the server answered 401 Unauthorized (access with: no credentials); log in with helm repo add"},
+		"no credentials":        {secret: password, fails: "index.yaml: the server answered 401 Unauthorized (access with: no credentials); set chartLogins of a HelmRelease, or log in with helm repo add"},
 		"wrong credentials":     {secret: password, known: "canary-of-others", fails: "(access with: the login of HOME/repositories.yaml)"},
 	} {
 		t.Run(title, func(t *testing.T) {

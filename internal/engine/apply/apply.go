@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -71,7 +72,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	svc.Inspect.ReportInvalid(run.Units)
 	svc.ReportLineage(ctx, &run, view.Desired)
 	run.Duration = svc.Report.Now().Sub(start)
-	err = Unstorable(&run, candidate)
+	err = cmp.Or(Unstorable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: publication}, err
 }

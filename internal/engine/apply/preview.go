@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -23,6 +24,16 @@ func (a *Applier) preview(ctx context.Context, view *environment.View, c *desire
 	results, err := a.Results(&next, c)
 	MarkPlanned(results, after, ProposedUnits(view.Desired, c))
 	return results, err
+}
+
+// InvalidInPreview fails a dry run that has found an invalid Receipt or Artifact, as a plan does.
+func (a *Applier) InvalidInPreview(run *report.Run) error {
+	units := inspect.InvalidUnits(run.Units)
+	if !a.Builder.Request.Dry || len(units) == 0 {
+		return nil
+	}
+	run.Result = report.RunFailed
+	return &inspect.InvalidEvidenceError{Units: units}
 }
 
 // MarkPlanned notes in the results of a dry run which Units it would change. A Unit that fails, or waits for a value, keeps that

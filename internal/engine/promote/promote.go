@@ -2,6 +2,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -131,7 +132,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if !r.Dry {
 		svc.Apply.ReportLineage(ctx, &run, view.Desired)
 	}
-	refused := apply.Unstorable(&run, candidate)
+	refused := cmp.Or(apply.Unstorable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, refused

@@ -87,8 +87,15 @@ func (c Coverage) rootsWithoutUnit(a *adoption) (dirs []string) {
 		dir := c.dirOf(spec)
 		deployed[dir], converted[dir] = true, converted[dir] || dir != "" && spec.Has("terraform") && !usesTerragrunt(spec)
 	}
-	if a.findRoots() != nil {
-		return nil // the Units report an unreadable repository
+	misplaced := slices.ContainsFunc(c.Units, func(u CoveredUnit) bool {
+		if source := u.Unit.Source(); source != nil && source.Revision == "" && u.Unit.Kind == "Terraform" {
+			_, exists := c.Tree.Real(path.Clean(source.Path))
+			return !exists
+		}
+		return false
+	})
+	if misplaced || a.findRoots() != nil {
+		return nil // the Units report a misspelt source.path, or an unreadable repository
 	}
 	for _, r := range a.roots {
 		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || a.terragruntReader.FilteredBy(r.home) != "")
