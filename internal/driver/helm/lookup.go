@@ -23,7 +23,7 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 		items, _ := found["items"].([]any)
 		for _, item := range append([]any{found}, items...) {
 			secret, _ := item.(tree)
-			if secret["type"] == releaseSecretType {
+			if secret["type"] == releaseRecordType {
 				continue
 			}
 			eachLeaf("", secret["data"], func(_ string, value any) any {
@@ -44,5 +44,5 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 	}, nil
 }
 
-// releaseSecretType marks the Secrets in which Helm stores revisions. They are large, and no chart decodes them.
-const releaseSecretType = "helm.sh/release.v1"
+// releaseRecordType marks the Secrets in which Helm stores revisions. They are large, and no chart decodes them.
+const releaseRecordType = "helm.sh/release.v1"
