@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // An inspector reads the remote with Git's plumbing and finds what must never be there (specification, invariants.md). It
@@ -186,6 +187,14 @@ func (i *inspector) readable(ref, file, text string) error {
 		}
 	case file == ".gitopsctr/transition-blocks.json":
 		_, err = resource.DecodeTransitionBlocks(file, data)
+	case references.IsPath(file):
+		var record struct {
+			Kind       string
+			References map[string]json.RawMessage
+		}
+		if err = json.Unmarshal(data, &record); err == nil && (record.Kind != "UnitReferences" || len(record.References) == 0) {
+			err = fmt.Errorf("%s is not a reference record", file)
+		}
 	case strings.HasPrefix(file, "units/"):
 		var u *resource.Unit
 		if u, err = resource.DecodeUnit(file, data); err == nil {
