@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -52,16 +51,17 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 		return err
 	}
 	remedy := "Run `" + string(c.tool.Product) + " providers lock` for this platform to use the cache."
-	err := cache.Install(ctx, providercache.Installation{
+	installation := providercache.Installation{
 		Unverifiable: func(address string) {
 			c.note("The lock file cannot verify a cached " + address + ", so every run downloads it. " + remedy)
 		},
-		Dir: c.dir, Private: filepath.Join(c.unit.TempDir, "provider-links"), Init: init,
+		Dir: c.dir, Private: c.unit.TempDir, Init: init,
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
-	})
+	}
+	err := cache.Install(ctx, installation)
 	if err != nil && cache != nil && ctx.Err() == nil && providercache.Rejected(output.String()) {
 		c.note("The lock file has no checksum for a cached provider, so this Unit downloads its own copy. " + remedy)
-		err = providercache.Bypass(filepath.Join(c.unit.TempDir, "providers"), init)
+		err = cache.Bypass(installation)
 	}
 	for line := range strings.Lines(output.String()) {
 		_, _ = io.WriteString(c.unit.Log, line)

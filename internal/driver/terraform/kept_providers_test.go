@@ -16,9 +16,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/mod/sumdb/dirhash"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -29,7 +31,7 @@ type networkMirror struct {
 	env  []string
 	size int64
 	sent atomic.Int64
-	// lock has the checksums of the archive and of its files, and foreignLock only the first, as if another platform wrote it.
+	// lock has the checksums of the archive and of its files, and foreignLock those of the archive and of another platform's files.
 	lock, foreignLock string
 }
 
@@ -53,7 +55,7 @@ func newNetworkMirror(t *testing.T) *networkMirror {
 	lock := func(more string) string {
 		return fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [%s\"zh:%x\"]\n}\n", provider, version, more, sha256.Sum256(archive.Bytes()))
 	}
-	m := &networkMirror{size: int64(archive.Len()), lock: lock(`"` + hash + `", `), foreignLock: lock("")}
+	m := &networkMirror{size: int64(archive.Len()), lock: lock(`"` + hash + `", `), foreignLock: lock(`"h1:` + strings.Repeat("A", 43) + `=", `)}
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		switch path.Base(r.URL.Path) {
@@ -77,47 +79,83 @@ func newNetworkMirror(t *testing.T) *networkMirror {
 	return m
 }
 
+// jobs returns a function that plans one Unit for each lock file with a new driver, and checks the number of downloads.
+func (m *networkMirror) jobs(t *testing.T, tool, kept string) func(name string, downloads int64, locks ...string) {
+	t.Helper()
+	return func(name string, downloads int64, locks ...string) {
+		t.Helper()
+		d := newDriver(t, func(o *terraform.Options) {
+			o.Tool, o.PluginCacheDir, o.Cache, o.Env = tool, t.TempDir(), cache.Dir(kept), append(o.Env, m.env...)
+		})
+		var log string
+		for i, lock := range locks {
+			files := map[string]string{"main.tf": backendBlock + requireProvider("null") + `resource "null_resource" "a" {}`}
+			if lock != "" {
+				files[".terraform.lock.hcl"] = lock
+			}
+			f := newFixture(t, files)
+			unit := f.with(plainSpec)
+			unit.Spec = unit.Spec.WithAt("/source/revision", document.NewString(fmt.Sprintf("%040d", i))) // one commit has one lock file
+			if plan, err := d.Plan(t.Context(), unit); err != nil || plan.Changes.Create != 1 {
+				t.Fatalf("%s: want one resource, got %v, %v:\n%s", name, plan.Changes, err, f.Log)
+			}
+			log += f.Log.String()
+		}
+		if sent := m.sent.Swap(0); sent != downloads*m.size {
+			t.Errorf("%s: want %d bytes of providers, got %d:\n%s", name, downloads*m.size, sent, log)
+		}
+	}
+}
+
+// onlyFile returns the one file that matches a pattern.
+func onlyFile(t *testing.T, pattern ...string) string {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(pattern...))
+	if len(files) != 1 {
+		t.Fatalf("want one file for %q, got %q", pattern, files)
+	}
+	return files[0]
+}
+
 func TestProvidersAreKeptBetweenJobs(t *testing.T) {
 	t.Parallel()
 	withEachTool(t, func(t *testing.T, tool string) {
 		mirror, kept := newNetworkMirror(t), t.TempDir()
-		// job plans one Unit for each lock file, with a driver of its own.
-		job := func(name string, downloads int64, locks ...string) (log string) {
-			t.Helper()
-			d := newDriver(t, func(o *terraform.Options) {
-				o.Tool, o.PluginCacheDir, o.Cache, o.Env = tool, t.TempDir(), cache.Dir(kept), append(o.Env, mirror.env...)
-			})
-			for _, lock := range locks {
-				files := map[string]string{"main.tf": backendBlock + requireProvider("null") + `resource "null_resource" "a" {}`}
-				if lock != "" {
-					files[".terraform.lock.hcl"] = lock
-				}
-				f := newFixture(t, files)
-				if plan, err := d.Plan(t.Context(), f.with(plainSpec)); err != nil || plan.Changes.Create != 1 {
-					t.Fatalf("%s: want one resource, got %v, %v:\n%s", name, plan.Changes, err, f.Log)
-				}
-				log += f.Log.String()
-			}
-			if sent := mirror.sent.Swap(0); sent != downloads*mirror.size {
-				t.Errorf("%s: want %d bytes of providers, got %d:\n%s", name, downloads*mirror.size, sent, log)
-			}
-			return log
-		}
+		job := mirror.jobs(t, tool, kept)
 		job("the first job", 1, mirror.lock)
 		job("a second job", 0, mirror.lock, mirror.lock)
 
-		programs, _ := filepath.Glob(filepath.Join(kept, "*", "terraform-provider-*"))
-		if len(programs) != 1 {
-			t.Fatalf("want one kept program, got %q", programs)
-		}
 		ran := filepath.Join(t.TempDir(), "ran")
-		gittest.Program(t, programs[0], "#!/bin/sh\ntouch "+ran+"\n")
+		gittest.Program(t, onlyFile(t, kept, "*", "terraform-provider-*"), "#!/bin/sh\ntouch "+ran+"\n")
 		job("without a lock file", 1, "")
-		if log := job("with the lock file of another platform", 1, mirror.foreignLock); !strings.Contains(log, "providers lock`") {
-			t.Errorf("the log has no remedy:\n%s", log)
-		}
 		job("with a changed entry", 1, mirror.lock, "")
 		job("after its replacement", 0, mirror.lock)
+		if fileExists(ran) {
+			t.Error("the changed provider ran")
+		}
+
+		job("with lock files of both platforms", 1, mirror.lock, mirror.foreignLock, mirror.foreignLock)
+		job("with both again", 0, mirror.lock, mirror.foreignLock)
+	})
+}
+
+func TestProvidersAreKeptWithTheLockFileOfAnotherPlatform(t *testing.T) {
+	t.Parallel()
+	withEachTool(t, func(t *testing.T, tool string) {
+		mirror, kept := newNetworkMirror(t), t.TempDir()
+		job := mirror.jobs(t, tool, kept)
+		job("the first job", 1, mirror.foreignLock, mirror.foreignLock)
+		job("a second job", 0, mirror.foreignLock, mirror.foreignLock)
+
+		entry, ran := onlyFile(t, kept, "*", "*.zip"), filepath.Join(t.TempDir(), "ran")
+		var changed bytes.Buffer
+		w := zip.NewWriter(&changed)
+		program := fstest.MapFS{"terraform-provider-null": {Data: []byte("#!/bin/sh\ntouch " + ran + "\n"), Mode: 0o755}}
+		if err := errors.Join(w.AddFS(program), w.Close(), os.WriteFile(entry, changed.Bytes(), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		job("with a changed archive", 1, mirror.foreignLock, "")
+		job("after its replacement", 0, mirror.foreignLock)
 		if fileExists(ran) {
 			t.Error("the changed provider ran")
 		}

@@ -15,28 +15,39 @@ import (
 // fill runs an init that may download into the cache, and exchanges packages with earlier and later runs. Every Unit of this run
 // may use a package in the cache, so only one that the lock file verifies gets there from an earlier run. The caller holds filling.
 func (c *Cache) fill(in Installation) error {
-	var missing []lockedPackage
-	for _, provider := range config.ReadLockFile(filepath.Join(in.Dir, tools.LockFile)) {
-		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH
-		p := lockedPackage{provider, name, filepath.Join(c.dir, name)}
-		if c.kept == "" || c.isKept[name] || !filepath.IsLocal(name) {
-			continue
-		}
+	packages := c.locked(in, c.dir)
+	for _, p := range packages {
 		_, err := os.Lstat(p.dir)
-		if c.isKept[name] = err != nil && c.kept.Restore(name, p.dir, p.verified); !c.isKept[name] {
-			missing = append(missing, p)
+		if absent := err != nil; absent && c.kept.Restore(p.name, p.dir, p.verified) || c.restoreArchive(in, p, absent) {
+			c.isKept[p.name] = true
 		}
 	}
-	if err := in.Init([]string{cacheVariable + "=" + c.dir, neverOverwrite}); err != nil {
+	return c.download(in, c.dir, packages, c.isKept)
+}
+
+// download runs init with the cache in dir, and keeps its packages for later runs. It updates isKept.
+func (c *Cache) download(in Installation, dir string, packages []lockedPackage, isKept map[string]bool) error {
+	if len(packages) == 0 {
+		return c.init(in, dir)
+	}
+	temp, err := os.MkdirTemp(in.Private, "downloads-")
+	if err != nil {
 		return err
 	}
-	for _, p := range missing {
-		if info, err := os.Lstat(p.dir); err != nil || !info.IsDir() { // a link leads to an unpacked mirror
-			continue
-		}
-		if c.isKept[p.name] = p.verified(); c.isKept[p.name] {
+	defer func() { _ = os.RemoveAll(temp) }()
+	archives, err := catchArchives(temp, func(env ...string) error { return c.init(in, dir, env...) })
+	if err != nil {
+		return err
+	}
+	for _, p := range packages {
+		switch info, err := os.Lstat(p.dir); {
+		case err != nil || !info.IsDir(): // a link leads to an unpacked mirror
+		case !isKept[p.name] && p.verified():
 			c.kept.Save(p.name, p.dir)
-		} else {
+			isKept[p.name] = true
+		case c.keepArchive(p, archives): // OpenTofu downloads a cached package again if this lock file cannot verify it
+			isKept[p.name] = true
+		case !isKept[p.name]:
 			in.Unverifiable(p.Address)
 		}
 	}
@@ -47,6 +58,17 @@ func (c *Cache) fill(in Installation) error {
 type lockedPackage struct {
 	config.LockedProvider
 	name, dir string
+}
+
+// locked returns the packages of a root module that can be kept, with their places in the cache in dir.
+func (c *Cache) locked(in Installation, dir string) (packages []lockedPackage) {
+	for _, provider := range config.ReadLockFile(filepath.Join(in.Dir, tools.LockFile)) {
+		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH
+		if c.kept != "" && filepath.IsLocal(name) {
+			packages = append(packages, lockedPackage{provider, name, filepath.Join(dir, name)})
+		}
+	}
+	return packages
 }
 
 // verified reports whether the lock file has the checksum of the unpacked files.

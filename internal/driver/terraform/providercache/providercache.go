@@ -3,7 +3,9 @@ package providercache
 
 import (
 	"context"
+	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -45,6 +47,8 @@ type Cache struct {
 	warm map[string]bool
 	// packages maps the relative paths of the complete packages to absolute ones. It is replaced, never modified.
 	packages map[string]string
+	// checksums maps the checksum of each verified archive to that of its files.
+	checksums map[string]string
 }
 
 // Caches holds one cache per directory, because a Unit's env may name its own.
@@ -75,7 +79,7 @@ func (c *Caches) For(env []string) *Cache {
 	defer c.mu.Unlock()
 	if c.byDir[dir] == nil {
 		c.byDir[dir] = &Cache{dir: dir, mode: mode, filling: semaphore.NewWeighted(1), warm: map[string]bool{},
-			kept: kept, isKept: map[string]bool{}}
+			kept: kept, isKept: map[string]bool{}, checksums: map[string]string{}}
 	}
 	return c.byDir[dir]
 }
@@ -84,10 +88,11 @@ func (c *Caches) For(env []string) *Cache {
 type Installation struct {
 	Dir     string // the root module
 	ID      string // equal for the same tool, module and commit
-	Private string // a directory that no other Unit uses
+	Private string // an existing directory that no other Unit uses
 	// Init runs the tool with additional environment variables.
 	Init func(env []string) error
-	// Unverifiable reports a provider that is not kept for later runs, because the lock file has no checksum of its files.
+	// Unverifiable reports a provider that is not kept for later runs, because the lock file has no checksum of its files and
+	// its archive was not seen.
 	Unverifiable func(address string)
 }
 
@@ -101,14 +106,14 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	}
 	keys := []string{in.ID, lockDigest(in.Dir)}
 	if packages, warm := c.lookup(keys); warm {
-		return initWithPrivateCache(in.Private, packages, in.Init)
+		return c.initWithLinks(in, packages)
 	}
 	if err := c.filling.Acquire(ctx, 1); err != nil {
 		return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
 	}
 	if packages, warm := c.lookup(keys); warm {
 		c.filling.Release(1)
-		return initWithPrivateCache(in.Private, packages, in.Init)
+		return c.initWithLinks(in, packages)
 	}
 	defer c.filling.Release(1)
 	if err := c.fill(in); err != nil {
@@ -147,23 +152,37 @@ func (c *Cache) markWarm(keys []string) {
 // Rejected reports whether the output of a failed init says that the lock file has no checksum for a cached package.
 func Rejected(output string) bool { return checksumMismatch.MatchString(output) }
 
-// Bypass runs init with an empty cache in dir, so that it downloads its own packages.
-func Bypass(dir string, init func(env []string) error) error {
-	return initWithPrivateCache(dir, nil, init)
+// Bypass runs init with an empty cache, so that it downloads its own packages.
+func (c *Cache) Bypass(in Installation) error {
+	dir := filepath.Join(in.Private, "providers")
+	return c.download(in, dir, c.locked(in, dir), map[string]bool{})
 }
 
-// initWithPrivateCache runs init with a new cache in dir that links to packages.
-func initWithPrivateCache(dir string, packages map[string]string, init func(env []string) error) error {
-	if err := os.MkdirAll(dir, privateDir); err != nil {
-		return &driver.Error{Op: "create the provider cache", Err: err}
-	}
+// initWithLinks runs init with a private cache that links to packages.
+func (c *Cache) initWithLinks(in Installation, packages map[string]string) error {
+	dir := filepath.Join(in.Private, "provider-links")
 	for name, target := range packages {
 		link := filepath.Join(dir, name)
 		if os.MkdirAll(filepath.Dir(link), privateDir) == nil {
 			_ = os.Symlink(target, link) // without the link, init downloads the package
 		}
 	}
-	return init([]string{cacheVariable + "=" + dir, neverOverwrite})
+	return c.init(in, dir)
+}
+
+// init runs the tool with the cache in dir.
+func (c *Cache) init(in Installation, dir string, env ...string) error {
+	if err := errors.Join(os.MkdirAll(dir, privateDir), c.completeLockFile(in.Dir)); err != nil {
+		return &driver.Error{Op: "prepare the provider cache", Err: err}
+	}
+	return in.Init(append(env, cacheVariable+"="+dir, neverOverwrite))
+}
+
+// archives returns a copy of checksums.
+func (c *Cache) archives() map[string]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.checksums)
 }
 
 // lockDigest identifies the lock file in dir. It returns "" if there is none.

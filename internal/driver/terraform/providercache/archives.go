@@ -1,0 +1,137 @@
+package providercache
+
+import (
+	"archive/zip"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/mod/sumdb/dirhash"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
+)
+
+// A lock file has the checksums of all platforms' archives (zh:), but that of the unpacked files (h1:) only for the platforms on which
+// init has run. The tool needs the second to accept a cached package. If it is missing, the archive is kept instead of the files, and
+// the checksum of its files is added to the checkout's lock file, as init does after a download.
+
+const (
+	archiveFile   = "package.zip"
+	catchInterval = 5 * time.Millisecond
+)
+
+// catchArchives runs init with its temporary files below dir, and returns a directory for each with a hard link named archiveFile.
+// The tool deletes an archive once it is unpacked, and has no option to keep it. Missing one costs a download in the next run.
+func catchArchives(dir string, init func(env ...string) error) (archives []string, err error) {
+	temp := filepath.Join(dir, "tmp")
+	if err := os.Mkdir(temp, privateDir); err != nil {
+		return nil, err
+	}
+	catch := func() {
+		entries, _ := os.ReadDir(temp)
+		for _, e := range entries {
+			to := filepath.Join(dir, "caught-"+e.Name())
+			if e.Type().IsRegular() && os.Mkdir(to, privateDir) == nil && os.Link(filepath.Join(temp, e.Name()), filepath.Join(to, archiveFile)) == nil {
+				archives = append(archives, to)
+			}
+		}
+	}
+	running, stop := context.WithCancel(context.Background())
+	var catcher sync.WaitGroup
+	catcher.Go(func() {
+		for ; running.Err() == nil; time.Sleep(catchInterval) {
+			catch()
+		}
+	})
+	err = init("TMPDIR="+temp, "TMP="+temp)
+	stop()
+	catcher.Wait()
+	return archives, err
+}
+
+// keepArchive saves the archive of a package for later runs, and reports whether it is in one of the directories.
+func (c *Cache) keepArchive(p lockedPackage, dirs []string) bool {
+	i := slices.IndexFunc(dirs, func(dir string) bool { return c.verifyArchive(p, dir) })
+	if i >= 0 {
+		c.kept.Save(p.name+".zip", dirs[i])
+	}
+	return i >= 0
+}
+
+// restoreArchive reports whether the lock file verifies the kept archive of a package, and unpacks it if asked.
+func (c *Cache) restoreArchive(in Installation, p lockedPackage, unpack bool) bool {
+	known := slices.ContainsFunc(p.Hashes, func(hash string) bool { return c.archives()[hash] != "" })
+	if known && !unpack {
+		return true
+	}
+	dir := filepath.Join(in.Private, "kept-archive")
+	defer func() { _ = os.RemoveAll(dir) }()
+	return c.kept.Restore(p.name+".zip", dir, func() bool {
+		return c.verifyArchive(p, dir) && (!unpack || unzip(filepath.Join(dir, archiveFile), p.dir) == nil)
+	})
+}
+
+// verifyArchive reports whether the lock file has the checksum of the archive in dir. If so, it records the checksum of its files.
+func (c *Cache) verifyArchive(p lockedPackage, dir string) bool {
+	file := filepath.Join(dir, archiveFile)
+	packed, err := archiveChecksum(file)
+	if err != nil || !slices.Contains(p.Hashes, packed) {
+		return false
+	}
+	unpacked, err := dirhash.HashZip(file, dirhash.Hash1)
+	if err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.checksums[packed] = unpacked
+	}
+	return err == nil
+}
+
+func archiveChecksum(file string) (string, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return "", err
+	}
+	hash := sha256.New()
+	_, err = io.Copy(hash, f)
+	return fmt.Sprintf("zh:%x", hash.Sum(nil)), errors.Join(err, f.Close())
+}
+
+// unzip unpacks an archive into a new directory, which it removes after an error.
+func unzip(file, dir string) error {
+	archive, err := zip.OpenReader(file)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(os.CopyFS(dir, archive), archive.Close()); err != nil {
+		_ = os.RemoveAll(dir)
+	}
+	return err
+}
+
+// completeLockFile adds the checksums of unpacked files to the lock file in dir, for each verified archive that it lists.
+func (c *Cache) completeLockFile(dir string) error {
+	file := filepath.Join(dir, tools.LockFile)
+	data, _ := os.ReadFile(file) // a module need not have one
+	text := string(data)
+	for packed, unpacked := range c.archives() {
+		if !strings.Contains(text, unpacked) {
+			text = strings.ReplaceAll(text, `"`+packed+`"`, `"`+unpacked+`", "`+packed+`"`)
+		}
+	}
+	if text == string(data) {
+		return nil
+	}
+	if err := os.Remove(file); err != nil { // it may be a link to the file of other modules
+		return err
+	}
+	return os.WriteFile(file, []byte(text), 0o644)
+}
