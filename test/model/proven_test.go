@@ -39,6 +39,7 @@ func TestProvenPromotions(t *testing.T) {
 			t.Parallel()
 			p := newPipeline(t, seed)
 			p.everywhere()
+			p.setTemplate(p.next("t"))
 			p.edit("net", "a")
 			p.everywhere()
 			for range 2 * *actions {
@@ -94,7 +95,7 @@ func newPipeline(t *testing.T, seed uint64) *pipeline {
 }
 
 func (p *pipeline) setTemplate(text string) {
-	units := "db: " + unit("", text, "") + ", web: " + unit("", text, "db")
+	units := "db: " + unit("", text, "net") + ", web: " + unit("", text, "db")
 	p.extra[templateFile] = template(strings.ReplaceAll(units, "path: module", "path: {fromParameter: {name: version}}"))
 }
 
@@ -133,10 +134,7 @@ func (p *pipeline) act() {
 	case 10, 11, 12:
 		p.rollBack(choose(p, stages...), service)
 	default:
-		p.t.Log("lift the holds")
-		for _, env := range stages {
-			p.must(liftHold(env))
-		}
+		p.liftHolds()
 	}
 }
 
@@ -174,6 +172,12 @@ func (p *pipeline) converge(env string, f fault) operation.Outcome {
 			}
 		}
 	}
+	held := slices.ContainsFunc(j.outcome.Run.Problems, func(problem report.Problem) bool { return strings.Contains(problem.Fix, "lift-hold") })
+	for _, u := range j.outcome.Run.Units {
+		if j.err == nil && !held && j.outcome.Publication.CandidateRef == "" && strings.Contains(u.Reason, "inputs are outdated") {
+			p.t.Fatalf("%s of %s does not get its producer's value: %s", u.Unit, env, u.Reason)
+		}
+	}
 	if j.outcome.Run.Result == report.RunClean {
 		p.deployed[env] = append(p.deployed[env], p.head(desiredRef(env)).Revision())
 	}
@@ -207,7 +211,7 @@ func (p *pipeline) promote(r promote.Request) {
 		return
 	}
 	released := func(unit string) bool {
-		return r.Units == nil || services[unit] == r.Units[0] || unit == "net" && r.Units[0] == "app"
+		return r.Units == nil || services[unit] == r.Units[0] || unit == "net" && r.Units[0] != "cron"
 	}
 	for unit := range services {
 		if released(unit) {
@@ -308,10 +312,20 @@ func (p *pipeline) everywhere() {
 	}
 }
 
-// recover lifts the holds and releases the head of main.
+// recover lifts the holds, and releases first a producer and then all of main.
 func (p *pipeline) recover() {
+	p.liftHolds()
+	p.edit("net") // its new value must reach the Units that are still rolled back
+	p.converge("dev", fault{})
+	for _, to := range stages[1:] {
+		p.promote(promote.Request{To: to, Units: []string{"net"}})
+	}
+	p.everywhere()
+}
+
+func (p *pipeline) liftHolds() {
+	p.t.Log("lift the holds")
 	for _, env := range stages {
 		p.must(liftHold(env))
 	}
-	p.everywhere()
 }

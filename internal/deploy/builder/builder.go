@@ -205,6 +205,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Previous:          b.cache.last,
 		Predictions:       values,
 	}
+	if b.Documents.byPromotion {
+		b.addFollowers(ctx, view, &input)
+	}
 	var candidate *desired.Candidate
 	if b.Documents.StacksOnly && view.Hold != nil {
 		candidate, err = b.buildFrozen(ctx, view, input)

@@ -45,9 +45,9 @@ type Documents struct {
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
 	// StacksOnly is set if the Stacks on the desired branch are expanded again instead of reading documents; stacksOf limits them
-	// to a partition. The documents are then at most the consumers of the last promotion.
-	StacksOnly bool
-	stacksOf   string
+	// to a partition. The documents are then at most the consumers of the last promotion, if the environment changes byPromotion.
+	StacksOnly, byPromotion bool
+	stacksOf                string
 	// followed is the blob of the record of promoted Units by which the documents were chosen, if they were.
 	followed string
 	// partial is set if the documents are a selection. selected are its Units; see Builder.Restrict.

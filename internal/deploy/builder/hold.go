@@ -56,17 +56,16 @@ func (g *Guards) Lifts(view *environment.View) bool {
 // outside Stacks stop waiting, because the documents that made them wait are not applied, and take the new values of restored
 // producers.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
-	in.Frozen = stalled(view)
 	for _, name := range view.State.Names() {
-		u := view.State.Unit(name)
-		undeclared := u.Metadata.Owner == nil && !b.Documents.Given[name] || in.Projection.Retains(name)
-		if undeclared && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0 {
-			in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit, Owner: u.Metadata.Owner})
-			in.Frozen = append(in.Frozen, name)
-		} else if b.stays(ctx, view, u) {
+		switch u := view.State.Unit(name); {
+		case slices.Contains(in.Frozen, name):
+		case b.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
+			freeze(&in, u)
+		case b.stays(ctx, view, u):
 			in.Frozen = append(in.Frozen, name)
 		}
 	}
+	in.Frozen = append(in.Frozen, stalled(view)...)
 	for {
 		candidate, err := desired.Build(ctx, in)
 		if err != nil {

@@ -31,7 +31,8 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 			return nil, err
 		}
 	}
-	b.Documents.StacksOnly, b.Documents.stacksOf, b.Documents.partial = true, q.Partition, len(stalled(view)) == 0
+	b.Documents.StacksOnly, b.Documents.byPromotion = true, true
+	b.Documents.stacksOf, b.Documents.partial = q.Partition, len(stalled(view)) == 0
 	return b, nil
 }
 

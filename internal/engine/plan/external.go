@@ -41,9 +41,8 @@ func (p *planning) planExternal(ctx context.Context) error {
 	covered := set.Covered()
 	read, needed := map[string][]string{}, map[string][]string{} // by environment
 	producers := map[string][]string{}
-	for _, name := range p.view.State.Names() { // a Unit reads its secrets even if the run has no document for it
-		u := p.view.State.Unit(name)
-		producers[name] = slices.DeleteFunc(resource.OutputProducers(u.Kind, u.Spec), func(name string) bool { return !resource.IsExternal(name) })
+	for _, name := range p.view.State.Names() { // a Unit reads its secrets, and may follow its values, even without a document
+		producers[name] = p.view.State.Unit(name).ExternalProducers()
 	}
 	for _, d := range p.applier.Documents.Declarations {
 		if d.Unit != nil {

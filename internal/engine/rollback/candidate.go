@@ -51,6 +51,8 @@ type Candidate struct {
 	owned   map[string][]string // the present Units by Stack, see members
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
+	// derived are the encoded reference records that the target lacks for them.
+	derived map[string][]byte
 	// staying are the Units that the rollback would cover if they had existed at the target, sorted. They keep their documents.
 	staying []string
 	// grown is set in a full rollback if Stacks, templates or Units of Stacks were added since the target, or Units were renamed.
@@ -98,7 +100,10 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 	if err := b.prove(ctx, view); err != nil {
 		return nil, err
 	}
-	return b, b.checkSources(ctx)
+	if err := b.checkSources(ctx); err != nil {
+		return nil, err
+	}
+	return b, b.deriveRecords(ctx, view)
 }
 
 // Replay returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
@@ -126,6 +131,9 @@ func (b *Candidate) replay(ctx context.Context, view *environment.View) (variant
 		return nil, err
 	}
 	if err := b.prove(ctx, view); err != nil {
+		return nil, err
+	}
+	if err := b.deriveRecords(ctx, view); err != nil {
 		return nil, err
 	}
 	for _, b.keepWaiting = range []bool{false, true} {

@@ -1,11 +1,15 @@
 package rollback
 
 import (
+	"context"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // restorePromoted gives the restored Units the commits that they were promoted with at the target. A run without documents would
@@ -21,9 +25,33 @@ func (b *Candidate) restorePromoted(t tree) error {
 		return err
 	}
 	record.Restore(earlier, b.materialized)
+	for name, data := range b.derived {
+		t.write(references.Path(name), data)
+	}
 	data, err := record.Encode()
 	t[promoted.Path] = treeFile{blob: document.BlobID(data), content: data}
 	return err
+}
+
+// deriveRecords makes the reference records that the target lacks. Under promote: proven, a restored Unit has no other way to get
+// new values before its next promotion.
+func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (err error) {
+	b.derived = map[string][]byte{}
+	if b.Head.BlobID(promoted.Path) == "" {
+		return nil
+	}
+	for _, name := range b.materialized {
+		u := b.historic.Unit(name)
+		if b.files.BlobID(references.Path(name)) != "" || len(u.Producers())+len(u.ExternalProducers()) == 0 {
+			continue
+		}
+		if record := view.ExactReferences(ctx, b.proven, u); record != nil {
+			if b.derived[name], err = record.Encode(u.Spec); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // onlyFilesDiffer reports whether a Stack still declares a restored Unit as it did at the target, and the record of promoted Units

@@ -33,8 +33,10 @@ type Input struct {
 	Partition string
 	// Partial is set if Declarations are a selection of the documents. The others keep their transition blocks, and none is pruned.
 	Partial bool
-	// Frozen are Units that keep their current document and do not wait.
-	Frozen []string
+	// Frozen are Units that keep their current document and do not wait. Follows has, for some of them, the recorded references
+	// that still get new values.
+	Frozen  []string
+	Follows map[string]references.Record
 	// FinishesDeletions is set if the caller carries out deletions. The document of a marked Unit then waits instead of failing.
 	FinishesDeletions bool
 	// Runnable, if set, refuses a replacement that could not run, before the old Unit is deleted. marked reports whether the old Unit is

@@ -65,7 +65,7 @@ func touchedSincePrevious(in *Input) (touched []string, known bool) {
 func sameRequest(a, b *Input) bool {
 	return a.Project == b.Project && a.Environment == b.Environment && a.Projection == b.Projection && a.Promotion == b.Promotion &&
 		a.Source.Tree == b.Source.Tree && a.Source.Revision == b.Source.Revision && a.Partition == b.Partition &&
-		a.FinishesDeletions == b.FinishesDeletions && a.Dry == b.Dry && slices.Equal(a.Frozen, b.Frozen) &&
+		a.FinishesDeletions == b.FinishesDeletions && a.Dry == b.Dry && slices.Equal(a.Frozen, b.Frozen) && len(b.Follows) == 0 &&
 		(a.Predictions.Assumed == nil) == (b.Predictions.Assumed == nil) && (a.Predictions.Planned == nil || b.Predictions.Planned != nil) &&
 		len(a.Declarations) == len(b.Declarations) && (len(a.Declarations) == 0 || &a.Declarations[0] == &b.Declarations[0])
 }

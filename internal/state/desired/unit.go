@@ -121,6 +121,16 @@ func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 		return r.writeCanonical(in)
 	}
 	in.references = referencesOf(in.doc.Unit)
+	lookup := r.lookup(in)
+	if err := r.fill(ctx, in, lookup); err != nil || r.Predictions.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
+		return err
+	}
+	r.assume(ctx, in, assuming{lookup, r.Predictions.Assumed})
+	return nil
+}
+
+// lookup returns the evidence for a Unit's references, which in a plan includes planned results.
+func (r *resolver) lookup(in *unitInput) expression.Lookup {
 	evidence := r.evidence
 	if in.doc.Environment != nil {
 		own := *r.evidence
@@ -128,15 +138,10 @@ func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 	}
 	present := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
 		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
-	var lookup expression.Lookup = present
 	if r.Predictions.Planned != nil {
-		lookup = substituting{Lookup: present, receipt: r.Predictions.Planned}
+		return substituting{Lookup: present, receipt: r.Predictions.Planned}
 	}
-	if err := r.fill(ctx, in, lookup); err != nil || r.Predictions.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
-		return err
-	}
-	r.assume(ctx, in, assuming{lookup, r.Predictions.Assumed})
-	return nil
+	return present
 }
 
 // fill resolves the references of one Unit with a lookup.

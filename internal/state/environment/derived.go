@@ -18,6 +18,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
+// ExactReferences is deriveReferences for a Unit whose document is certain, because its Stack or its input hash identifies it.
+func (v *View) ExactReferences(ctx context.Context, restored *observed.State, u *observed.Unit) references.Record {
+	if u.Metadata.Owner == nil && u.Source() == nil || u.Metadata.Owner != nil && !stack.IsBound(restored.Roots.StackSpec(u), u.Metadata.Name) {
+		return nil
+	}
+	return v.repository.deriveReferences(ctx, v.State, u, restored.Desired.Revision)
+}
+
 // deriveReferences returns the references of a restored Unit that has no record, or nil. It reads only documents that the restored
 // desired commit names, so no later edit has an effect. Anything unreadable is skipped, and the Unit then waits.
 func (r *Repository) deriveReferences(ctx context.Context, state *observed.State, u *observed.Unit, restored string) references.Record {

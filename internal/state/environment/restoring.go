@@ -28,15 +28,16 @@ func (v *View) Restoring(ctx context.Context, name string) (bool, error) {
 }
 
 // asRestored reports whether a Unit has the document of the rollback, apart from the recorded references to restored producers.
-// The hold guarantees that for frozen Units, unless their references were derived. Later commits may edit the Units that the
-// rollback left unchanged.
+// The hold guarantees that for frozen Units, unless their references were derived or lead to other environments. Later commits may
+// edit the Units that the rollback left unchanged.
 func (v *View) asRestored(ctx context.Context, name string, known map[string]bool) bool {
 	u := v.State.Unit(name)
 	if restored, seen := known[name]; seen || u == nil || u.Metadata.Deletion != nil || !v.Hold.Restores(name) {
 		return restored
 	}
 	record := references.Read(v.Desired, name, u.Spec)
-	if known[name] = v.RolledBack(name) && (record != nil || len(u.ResolvedInputs().Get("receipts").Fields()) == 0); known[name] {
+	guaranteed := record != nil || len(u.ResolvedInputs().Get("receipts").Fields()) == 0
+	if known[name] = v.RolledBack(name) && guaranteed && len(v.unchangedExternal(ctx, u)) == 0; known[name] {
 		return true
 	}
 	then, recorded := v.restoredSpec(ctx, u)
@@ -59,6 +60,41 @@ func (v *View) asRestored(ctx context.Context, name string, known map[string]boo
 	known[name] = slices.Equal((&resource.Unit{Kind: u.Kind, Spec: then}).Producers(), u.Producers()) &&
 		(document.Equal(settings(expected), settings(u.Spec)) || document.Equal(settings(then), settings(u.Spec)))
 	return known[name]
+}
+
+// UnpinnedProducers returns the Units of other environments whose new values a held Unit may take. There are none until its
+// rollback is deployed, which must not wait for their review.
+func (v *View) UnpinnedProducers(ctx context.Context, u *observed.Unit) []string {
+	producers := v.unchangedExternal(ctx, u)
+	if len(producers) == 0 {
+		return nil
+	}
+	if deployed, _ := v.State.Deployed(u.Name, u.Blob); !deployed && v.asRestored(ctx, u.Name, map[string]bool{}) {
+		return nil
+	}
+	return producers
+}
+
+// unchangedExternal returns the Units of other environments of which a held Unit reads only values that the rollback did not change.
+func (v *View) unchangedExternal(ctx context.Context, u *observed.Unit) (producers []string) {
+	if len(u.ExternalProducers()) == 0 {
+		return nil
+	}
+	before := v.repository.UnitAt(ctx, v.Hold.From, u.Name)
+	then, _ := v.restoredSpec(ctx, u)
+	if before == nil || then == nil {
+		return nil
+	}
+	var changed []string
+	for _, ref := range references.Read(v.Desired, u.Name, u.Spec) {
+		restored, _ := then.At(ref.At)
+		if replaced, err := before.Spec.At(ref.At); err != nil || !document.Equal(restored, replaced) {
+			changed = append(changed, ref.Unit)
+		} else if resource.IsExternal(ref.Unit) {
+			producers = append(producers, ref.Unit)
+		}
+	}
+	return slices.DeleteFunc(producers, func(name string) bool { return slices.Contains(changed, name) })
 }
 
 // restoredSpec returns a Unit's spec and reference record at the target of the rollback, with the present names. The spec is nil if

@@ -1,0 +1,60 @@
+package builder
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+)
+
+// In a promoted environment, a Unit that was rolled back or left out of a promotion has no document until it is promoted again. It
+// takes its producers' values by its reference record instead (docs/spec/deployments.md, "Units without a document").
+
+// addFollowers adds those Units to a build without documents, and the references that they and the held Units follow.
+func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
+	in.Follows = map[string]references.Record{}
+	for _, name := range view.State.Names() {
+		u := view.State.Unit(name)
+		undeclared := b.undeclared(in, u) && view.State.Blocks[name] == "" && u.Metadata.Deletion == nil &&
+			(b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf)
+		if !undeclared && !view.RolledBack(name) {
+			continue
+		}
+		if record := followed(ctx, view, u); len(record) > 0 {
+			if in.Follows[name] = record; undeclared {
+				freeze(in, u)
+			}
+		}
+	}
+}
+
+// followed returns the recorded references of a Unit that a hold does not pin. Those to restored producers follow the rollback instead.
+func followed(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
+	producers := slices.Concat(u.Producers(), u.ExternalProducers()) // without the imported artifacts, which a promotion pins
+	if view.RolledBack(u.Name) {
+		producers = view.UnpinnedProducers(ctx, u)
+	} else if view.Hold != nil {
+		producers = slices.DeleteFunc(producers, view.Hold.Restores)
+	}
+	if len(producers) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(references.Read(view.Desired, u.Name, u.Spec), func(ref *expression.Reference) bool {
+		return !slices.Contains(producers, ref.Unit)
+	})
+}
+
+// undeclared reports whether a build without documents has no declaration for a Unit, apart from the Stacks that it leaves alone.
+func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
+	return u.Metadata.Owner == nil && !b.Documents.Given[u.Name] || in.Projection.Retains(u.Name)
+}
+
+// freeze declares a Unit by its desired document.
+func freeze(in *desired.Input, u *observed.Unit) {
+	in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit, Owner: u.Metadata.Owner})
+	in.Frozen = append(in.Frozen, u.Name)
+}
