@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // A comparison finds the changes that a promotion would take from its source. It compares the two desired states and builds no
@@ -26,9 +27,12 @@ type comparison struct {
 	// promotedRevision is the source's desired commit at the last promotion, or "". promoted is nil if it is not available.
 	promotedRevision string
 	promoted         *gitstate.Snapshot
-	files            sourceHistory
-	// The roots are the Stacks and StackTemplates, by kind and name.
-	sourceRoots, targetRoots, promotedRoots map[string]*observed.Root
+	// record is nil unless the Units were promoted one at a time.
+	record *promoted.Record
+	files  sourceHistory
+	// The roots are the Stacks and StackTemplates, by kind and name. promotedRoots are the source's, by desired commit.
+	sourceRoots, targetRoots map[string]*observed.Root
+	promotedRoots            map[string]map[string]*observed.Root
 }
 
 // newComparison compares with the source of the last promotion, or else the first allowed one. It returns nil without a source.
@@ -42,7 +46,16 @@ func (r *Reader) newComparison(target *environment.View, views map[string]*envir
 	if c.source == nil || c.source == target {
 		return nil
 	}
+	c.record, _ = promoted.Read(target.Desired) // a promotion reports an invalid one
 	return c
+}
+
+// promotedAt returns the source's desired commit at a Unit's last promotion, or "".
+func (c *comparison) promotedAt(unit string) string {
+	if p := c.record.Unit(unit).Promotion; p.Environment == c.source.Environment {
+		return p.DesiredRevision
+	}
+	return c.promotedRevision
 }
 
 // commits lists the commits of this repository that pending reads.
@@ -50,6 +63,9 @@ func (c *comparison) commits() []string {
 	commits := []string{c.promotedRevision}
 	for _, name := range c.target.State.Names() {
 		u := c.target.State.Unit(name)
+		if revision := c.promotedAt(name); u.Metadata.Owner != nil && !slices.Contains(commits, revision) {
+			commits = append(commits, revision)
+		}
 		if from, to, differ := c.revisions(u); differ && c.target.State.Roots.SourceRepository(u) == "." {
 			commits = append(commits, from, to)
 		}
@@ -71,7 +87,7 @@ func (c *comparison) pending(ctx context.Context, names []string) (*report.Pendi
 		case u == nil && c.isNew(name):
 			p.Changes = append(p.Changes, report.PromotedChange{Unit: name, Subject: "new Unit"})
 		case u != nil && u.Metadata.Deletion == nil:
-			p.Changes = slices.Concat(p.Changes, c.values(u), c.imports(u), c.template(u), c.sourceFiles(ctx, u))
+			p.Changes = slices.Concat(p.Changes, c.values(u), c.imports(u), c.template(ctx, u), c.sourceFiles(ctx, u))
 		}
 	}
 	stacks, err := authored.ByName(c.reader.Environments.Work, authored.StacksOf(c.target.Project.EnvironmentsPath, c.target.Environment))
@@ -87,11 +103,22 @@ func (c *comparison) pending(ctx context.Context, names []string) (*report.Pendi
 func (c *comparison) readRoots(ctx context.Context) {
 	c.sourceRoots, _ = c.source.State.Roots.All()
 	c.targetRoots, _ = c.target.State.Roots.All()
-	if c.promoted = c.reader.commit(ctx, c.promotedRevision); c.promoted != nil && len(c.targetRoots) > 0 {
-		if state, err := c.reader.Environments.LoadDesired(c.source.Scope, c.promoted); err == nil {
-			c.promotedRoots, _ = state.Roots.All()
+	c.promoted, c.promotedRoots = c.reader.commit(ctx, c.promotedRevision), map[string]map[string]*observed.Root{}
+}
+
+// rootsAt returns the roots of a desired commit of the source, or nil if it cannot be read.
+func (c *comparison) rootsAt(ctx context.Context, revision string) map[string]*observed.Root {
+	roots, known := c.promotedRoots[revision]
+	if known {
+		return roots
+	}
+	if commit := c.reader.commit(ctx, revision); commit != nil {
+		if state, err := c.reader.Environments.LoadDesired(c.source.Scope, commit); err == nil {
+			roots, _ = state.Roots.All()
 		}
 	}
+	c.promotedRoots[revision] = roots
+	return roots
 }
 
 // isNew reports whether a Unit without a desired document needs a promotion, and does not just wait for a promoted producer.
@@ -176,15 +203,15 @@ func importOf(evidence *document.Node, unit, name string) *document.Node {
 	return nil
 }
 
-// template compares a Unit's StackTemplate, if it is promoted or both environments had the same one at the last promotion.
-func (c *comparison) template(u *observed.Unit) []report.PromotedChange {
+// template compares a Unit's StackTemplate, if it is promoted or both environments had the same one at its last promotion.
+func (c *comparison) template(ctx context.Context, u *observed.Unit) []report.PromotedChange {
 	name := specOf(c.targetRoots, "Stack", resource.StackOf(u.Name)).Path("templateRef", "name").Str()
 	digest := func(roots map[string]*observed.Root) string {
 		return specOf(roots, "StackTemplate", name).Get("contentDigest").Str()
 	}
 	ours, theirs := digest(c.targetRoots), digest(c.sourceRoots)
-	promoted := !specOf(c.targetRoots, "StackTemplate", name).Path("acquisition", "requestedSource", "fromPromotion").IsNull()
-	if theirs == "" || ours == theirs || !promoted && ours != digest(c.promotedRoots) {
+	acquired := !specOf(c.targetRoots, "StackTemplate", name).Path("acquisition", "requestedSource", "fromPromotion").IsNull()
+	if theirs == "" || ours == theirs || !acquired && ours != digest(c.rootsAt(ctx, c.promotedAt(u.Name))) {
 		return nil
 	}
 	return []report.PromotedChange{{Unit: u.Name, Subject: "template " + name}}
