@@ -96,7 +96,7 @@ jobs:
     concurrency: gitopsctr-staging${{ inputs.operation && github.run_id }}
     outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
     steps:
-      - {if: "contains(needs.*.result, 'failure')", run: exit 1}
+      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
       - uses: actions/cache@v6
         with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: gitopsctr-staging-, key: "gitopsctr-staging-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/staging/**', 'deployment/stack-templates/**') }}"}
@@ -113,7 +113,7 @@ jobs:
     permissions: {contents: write, pull-requests: write, actions: read}
     concurrency: gitopsctr-production${{ inputs.operation && github.run_id }}
     steps:
-      - {if: "contains(needs.*.result, 'failure')", run: exit 1}
+      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
       - uses: actions/cache@v6
         with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: gitopsctr-production-, key: "gitopsctr-production-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/production/**', 'deployment/stack-templates/**') }}"}

@@ -3,6 +3,7 @@
 package gitea
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -87,6 +88,18 @@ func TestWorkflowAccess(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a test that timed out or was displaced", func(t *testing.T) {
+		t.Parallel()
+		w := accessWorkflow([]string{"dev"}, []string{"staging"}, []string{"production"})
+		text, err := w.YAML()
+		if err != nil {
+			t.Fatal(err)
+		}
+		text = bytes.ReplaceAll(text, []byte("needs.*.result"), []byte(`fromJSON('[\"success\", \"cancelled\"]')`)) // act cannot cancel one job
+		if diff := gocmp.Diff([]string{dev, route}, startedJobs(t, text, "push", "", "", all)); diff != "" {
+			t.Errorf("jobs (-want +got):\n%s", diff)
+		}
+	})
 	t.Run("a stage starts only its environments with work", func(t *testing.T) {
 		t.Parallel()
 		w := accessWorkflow([]string{"dev"}, []string{"staging", "production"})

@@ -110,7 +110,7 @@ jobs:
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
-      - {if: "contains(needs.*.result, 'failure')", run: exit 1}
+      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
       - uses: actions/cache@v6
         with: {path: "~/.cache/gitopsctr", restore-keys: gitopsctr-dev-, key: "gitopsctr-dev-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/dev/**', 'deployment/stack-templates/**') }}"}
@@ -133,7 +133,7 @@ jobs:
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
-      - {if: "contains(needs.*.result, 'failure')", run: exit 1}
+      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
       - {uses: actions/checkout@v7, with: {persist-credentials: false}}
       - uses: actions/cache@v6
         with: {path: "~/.cache/gitopsctr", restore-keys: gitopsctr-production-, key: "gitopsctr-production-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/production/**', 'deployment/stack-templates/**') }}"}
