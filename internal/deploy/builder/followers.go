@@ -55,6 +55,6 @@ func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
 
 // freeze declares a Unit by its desired document.
 func freeze(in *desired.Input, u *observed.Unit) {
-	in.Declarations = append(slices.Clip(in.Declarations), desired.Declaration{File: u.Path, Canonical: u.Unit, Owner: u.Metadata.Owner})
-	in.Frozen = append(in.Frozen, u.Name)
+	d := desired.Declaration{File: u.Path, Stored: true, Canonical: u.Unit, Owner: u.Metadata.Owner}
+	in.Declarations, in.Frozen = append(slices.Clip(in.Declarations), d), append(in.Frozen, u.Name)
 }

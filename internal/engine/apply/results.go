@@ -67,7 +67,7 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 
 // position locates the first waiting reference of a Unit, or else its document.
 func position(d desired.Decision) report.Position {
-	if d.Declaration == nil {
+	if d.Declaration == nil || d.Declaration.Stored {
 		return report.Position{}
 	}
 	p := report.Position{File: d.Declaration.File, Line: 1}
@@ -92,7 +92,7 @@ func waitReason(d desired.Decision) string {
 	parts := make([]string, len(d.Waits))
 	for i, w := range d.Waits {
 		parts[i] = fmt.Sprintf("%s (/spec%s, %s)", w.Error(), w.Reference.At, w.Reference)
-		if n := w.Reference.Node; n != nil && n.Line > 0 && d.Declaration != nil {
+		if n := w.Reference.Node; n != nil && n.Line > 0 && d.Declaration != nil && !d.Declaration.Stored {
 			parts[i] += fmt.Sprintf(" at %s:%d", d.Declaration.File, n.Line)
 		}
 		if w.Hint != "" {

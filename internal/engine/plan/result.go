@@ -220,7 +220,7 @@ func (s *summary) place(ctx context.Context, r *report.UnitResult, d *desired.De
 			return
 		}
 	}
-	for pointer != "" {
+	for pointer != "" && !d.Declaration.Stored {
 		if line, column := d.Declaration.Unit.Spec.Locate(pointer); line > 0 {
 			r.Position = report.Position{File: d.Declaration.File, Line: int(line), Column: int(column), Pointer: "/spec" + pointer}
 			return

@@ -12,6 +12,8 @@ import (
 type Declaration struct {
 	// File is the path for messages, relative to the repository if possible.
 	File string
+	// Stored is set if the document was read from the desired branch, so that its positions are not those of the source.
+	Stored bool
 	// Unit is an authored Unit; Canonical is a desired Unit given as input (it has a metadata.uid). Exactly one is set.
 	Unit      *resource.AuthoredUnit
 	Canonical *resource.Unit

@@ -299,7 +299,7 @@ func (p *projector) project(e *expansion) error {
 			errs = append(errs, err)
 			continue
 		}
-		d := Declaration{File: t.content.File, Unit: made.unit, Owner: owner, Node: made.node,
+		d := Declaration{File: t.content.File, Stored: t.stored, Unit: made.unit, Owner: owner, Node: made.node,
 			Environment: e.bound.environment, Imports: imports, Pinning: p.pinning(e, u),
 			FixedSource: u.OwnRevision || t.context.Get("repository").Str() != "."}
 		if imports != nil || made.readsPromotion {

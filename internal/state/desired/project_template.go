@@ -24,11 +24,13 @@ type TemplateInput struct {
 	// Implied is set if the request includes the template only through a Stack. It then joins no partition, and keeps its source context
 	// while its content and its Units' files are unchanged, so that nothing is redeployed.
 	Implied bool
+	stored  bool // see WithText
 }
 
 // WithText returns an inline template with the text of a desired one.
 func (t TemplateInput) WithText(stored *observed.Root) TemplateInput {
 	t.Spec, t.DocumentDigest = stored.Spec, stored.Spec.Path("acquisition", "documentDigest").Str()
+	t.stored = true
 	return t
 }
 
@@ -48,6 +50,7 @@ type projectedTemplate struct {
 	metadata resource.Metadata
 	context  *document.Node // sourceContext, null without
 	applied  bool
+	stored   bool // its text is that on the desired branch
 	// movesUnits is set if the Units take the source commit even when their inputs are unchanged.
 	movesUnits bool
 	// acquisition is spec.acquisition of an applied template.
@@ -84,7 +87,7 @@ func (p *projector) template(in *TemplateInput) error {
 		return err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: metadata,
-		context: document.NewNull(), applied: true, movesUnits: !in.Implied || p.MoveUnits}
+		context: document.NewNull(), applied: true, stored: in.stored, movesUnits: !in.Implied || p.MoveUnits}
 	switch {
 	case in.Acquired != nil:
 		t.context = in.Acquired.Context
@@ -211,7 +214,7 @@ func (p *projector) templateOf(name string) (*projectedTemplate, error) {
 		return nil, err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: root.Metadata,
-		context: root.Spec.Get("sourceContext")}
+		context: root.Spec.Get("sourceContext"), stored: true}
 	p.templates[name] = t
 	return t, nil
 }
