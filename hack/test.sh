@@ -3,7 +3,8 @@
 #   hack/test.sh                                the package tests, the model test and the core scripts; installs only OpenTofu
 #   hack/test.sh -run Name ./internal/engine    one test
 #   hack/test.sh --cover                        the default tests, and their coverage of the core layers
-#   hack/test.sh --all                          all tests, with the race detector; installs their tools, some of them as root
+#   hack/test.sh --all                          all tests; installs their tools, some of them as root
+#   hack/test.sh --all ./test/scripts           all tests of some packages, with the race detector
 #   hack/test.sh --compile-all                  only compiles for --all
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -51,11 +52,14 @@ case ${1:-} in
 --all)
     shift
     tools_for_test
-    [ "$#" -gt 0 ] || set -- ./...
     # Otherwise every program with the race detector sleeps for a second before it exits.
     export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
-    # The script tests alone can exceed Go's default of ten minutes on a small machine.
-    CGO_ENABLED=1 exec go test "${race[@]}" -timeout 60m "$@"
+    [ "$#" -eq 0 ] || CGO_ENABLED=1 exec go test "${race[@]}" -timeout 60m "$@"
+    # The race detector more than doubles the time of a script, so here it gets only the core scripts. The nightly workflow runs all with it.
+    mapfile -t packages < <(go list ./... | grep -v /test/scripts$)
+    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m "${packages[@]}"
+    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m -short ./test/scripts
+    go test -timeout 30m ./test/scripts
     ;;
 *) test_with_tofu "$@" ;;
 esac
