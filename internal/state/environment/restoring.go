@@ -28,8 +28,8 @@ func (v *View) Restoring(ctx context.Context, name string) (bool, error) {
 }
 
 // asRestored reports whether a Unit has the document of the rollback, apart from the recorded references to restored producers.
-// The hold guarantees that for frozen Units, unless their references were derived or lead to other environments. Later commits may
-// edit the Units that the rollback left unchanged.
+// The hold guarantees that for frozen Units, unless their references were derived or they have taken values of other environments.
+// Later commits may edit the Units that the rollback left unchanged.
 func (v *View) asRestored(ctx context.Context, name string, known map[string]bool) bool {
 	u := v.State.Unit(name)
 	if restored, seen := known[name]; seen || u == nil || u.Metadata.Deletion != nil || !v.Hold.Restores(name) {
@@ -37,7 +37,8 @@ func (v *View) asRestored(ctx context.Context, name string, known map[string]boo
 	}
 	record := references.Read(v.Desired, name, u.Spec)
 	guaranteed := record != nil || len(u.ResolvedInputs().Get("receipts").Fields()) == 0
-	if known[name] = v.RolledBack(name) && guaranteed && len(v.unchangedExternal(ctx, u)) == 0; known[name] {
+	_, taken := v.unchangedExternal(ctx, u)
+	if known[name] = v.RolledBack(name) && guaranteed && !taken; known[name] {
 		return true
 	}
 	then, recorded := v.restoredSpec(ctx, u)
@@ -65,7 +66,7 @@ func (v *View) asRestored(ctx context.Context, name string, known map[string]boo
 // UnpinnedProducers returns the Units of other environments whose new values a held Unit may take. There are none until its
 // rollback is deployed, which must not wait for their review.
 func (v *View) UnpinnedProducers(ctx context.Context, u *observed.Unit) []string {
-	producers := v.unchangedExternal(ctx, u)
+	producers, _ := v.unchangedExternal(ctx, u)
 	if len(producers) == 0 {
 		return nil
 	}
@@ -76,25 +77,26 @@ func (v *View) UnpinnedProducers(ctx context.Context, u *observed.Unit) []string
 }
 
 // unchangedExternal returns the Units of other environments of which a held Unit reads only values that the rollback did not change.
-func (v *View) unchangedExternal(ctx context.Context, u *observed.Unit) (producers []string) {
+// taken is set if the Unit has got another such value since.
+func (v *View) unchangedExternal(ctx context.Context, u *observed.Unit) (producers []string, taken bool) {
 	if len(u.ExternalProducers()) == 0 {
-		return nil
+		return nil, false
 	}
 	before := v.repository.UnitAt(ctx, v.Hold.From, u.Name)
 	then, _ := v.restoredSpec(ctx, u)
 	if before == nil || then == nil {
-		return nil
+		return nil, false
 	}
 	var changed []string
 	for _, ref := range references.Read(v.Desired, u.Name, u.Spec) {
 		restored, _ := then.At(ref.At)
 		if replaced, err := before.Spec.At(ref.At); err != nil || !document.Equal(restored, replaced) {
 			changed = append(changed, ref.Unit)
-		} else if resource.IsExternal(ref.Unit) {
-			producers = append(producers, ref.Unit)
+		} else if present, _ := u.Spec.At(ref.At); resource.IsExternal(ref.Unit) {
+			producers, taken = append(producers, ref.Unit), taken || !document.Equal(present, restored)
 		}
 	}
-	return slices.DeleteFunc(producers, func(name string) bool { return slices.Contains(changed, name) })
+	return slices.DeleteFunc(producers, func(name string) bool { return slices.Contains(changed, name) }), taken
 }
 
 // restoredSpec returns a Unit's spec and reference record at the target of the rollback, with the present names. The spec is nil if
