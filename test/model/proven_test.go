@@ -60,11 +60,14 @@ type pipeline struct {
 	allowed map[string]bool
 	// deployed are the desired revisions at which an environment was clean.
 	deployed map[string][]string
+	// rolledBack are the environments that have had a rollback.
+	rolledBack map[string]bool
 }
 
 func newPipeline(t *testing.T, seed uint64) *pipeline {
 	t.Helper()
-	p := &pipeline{random: rand.New(rand.NewPCG(seed, 1)), allowed: map[string]bool{}, deployed: map[string][]string{}}
+	p := &pipeline{random: rand.New(rand.NewPCG(seed, 1)), allowed: map[string]bool{}, deployed: map[string][]string{},
+		rolledBack: map[string]bool{}}
 	p.world = newWorld(t, settings{}, versions{})
 	p.cloud.readsFiles = true
 	for i, env := range stages {
@@ -245,6 +248,9 @@ func (p *pipeline) hotfix(to, service string) {
 	p.commit()
 	j := p.start(call((*engine.Engine).Promote, promote.Request{To: to, Units: []string{service}, SpecificationRevision: "HEAD", Hotfix: true}), fault{})
 	p.t.Logf("hotfix %s of %s in %s: %s, %v", fix, service, to, j.outcome.Run.Result, j.err)
+	if j.err != nil && strings.Contains(j.err.Error(), "roll them back too") && p.rolledBack[to] {
+		return
+	}
 	p.check(j.err)
 	p.accept(j.outcome)
 	for range 3 { // a blocked Unit hides the codes of its consumers
@@ -281,6 +287,7 @@ func (p *pipeline) rollBack(env, service string) {
 	if len(earlier) == 0 {
 		return
 	}
+	p.rolledBack[env] = true
 	j := p.start(rollBack(env, choose(p, earlier...), units...), fault{})
 	p.t.Logf("roll back %v in %s: %s, %v", units, env, j.outcome.Run.Result, j.err)
 	p.accept(j.outcome)

@@ -26,7 +26,7 @@ func (c *chooser) chooseTemplates(ctx context.Context) error {
 		switch {
 		case err != nil, stored == nil:
 		case c.Selection.Hotfix:
-			c.takeHotfixText(t, stored)
+			err = c.takeHotfixText(ctx, t, stored)
 		default:
 			err = c.takeProvenText(ctx, t, stored)
 		}
@@ -84,7 +84,7 @@ func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, 
 		if _, err := c.expand(*t, s.File, s.Name, s.Spec); edited && err != nil {
 			c.skippedStacks[s.Name] = fmt.Sprintf("it does not fit the text of the template %s that %s runs: %v", t.Name, from, err)
 		}
-		earlier, err := c.runsEarlierText(ctx, s.Name)
+		earlier, err := c.runsEarlierText(ctx, c.source, s.Name)
 		if err != nil {
 			return err
 		}
@@ -97,11 +97,17 @@ func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, 
 }
 
 // takeHotfixText marks the Stacks of a template whose text is new to both environments. If the text would change Stacks outside the
-// hotfix, the target keeps its own.
-func (c *chooser) takeHotfixText(t *desired.TemplateInput, stored *observed.Root) {
+// hotfix, the target keeps its own, unless a selected Stack was rolled back from it.
+func (c *chooser) takeHotfixText(ctx context.Context, t *desired.TemplateInput, stored *observed.Root) (err error) {
+	rolledBack := false
+	for _, s := range c.stacksOf(t.Name) {
+		if c.selectsIn(s.Name) && !rolledBack && err == nil {
+			rolledBack, err = c.runsEarlierText(ctx, c.Target.State, s.Name)
+		}
+	}
 	switch current := c.storedInTarget(t.Name); {
 	case hasText(current, *t):
-	case c.Selection.Limited() && len(c.changedStacks(*t, c.selectsIn)) > 0:
+	case c.Selection.Limited() && !rolledBack && len(c.changedStacks(*t, c.selectsIn)) > 0:
 		*t = t.WithText(current)
 		c.release.Notes = append(c.release.Notes, report.Notef("HOLDS", "the template %s keeps its text, because that of %s would change other Stacks",
 			t.Name, t.File))
@@ -110,29 +116,30 @@ func (c *chooser) takeHotfixText(t *desired.TemplateInput, stored *observed.Root
 			c.unprovenStacks[s.Name] = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, t.File, report.Abbreviate(c.documents.Revision))
 		}
 	}
+	return err
 }
 
-// maxStates limits the search for the text that a Stack of the source was made from.
+// maxStates limits the search for the text that a Stack was made from.
 const maxStates = 200
 
-// runsEarlierText reports whether a Stack of the source has Units that were made from an earlier text of its template, as after a
-// rollback of that Stack alone.
-func (c *chooser) runsEarlierText(ctx context.Context, name string) (bool, error) {
-	roots, _ := c.source.Roots.All() // storedInSource has read them
+// runsEarlierText reports whether a Stack has Units that were made from an earlier text of its template, as after a rollback of that
+// Stack alone.
+func (c *chooser) runsEarlierText(ctx context.Context, state *observed.State, name string) (bool, error) {
+	roots, _ := state.Roots.All() // storedInSource and the build report an unreadable root
 	root := roots["Stack "+name]
 	if root == nil {
 		return false, nil
 	}
 	open := map[string]bool{} // the earlier projections that its Units are bound to
 	for _, f := range root.Spec.Path("activeProjection", "units").Fields() {
-		if !stack.IsBound(root.Spec, f.Key) && c.source.Blocks[name+"/"+f.Key] == "" {
+		if !stack.IsBound(root.Spec, f.Key) && state.Blocks[name+"/"+f.Key] == "" {
 			open[f.Value.Get("sourceProjectionDigest").Str()] = true
 		}
 	}
 	if len(open) == 0 {
 		return false, nil
 	}
-	history, err := c.reader.Store.History.FirstParents(ctx, c.Source.Desired.Revision(), maxStates)
+	history, err := c.reader.Store.History.FirstParents(ctx, state.Desired.Revision, maxStates)
 	for ; err == nil && len(history) > 0 && len(open) > 0; history = history[1:] {
 		var then *document.Node
 		then, err = c.stackAt(ctx, history[0], root.Path)
@@ -166,12 +173,15 @@ func (c *chooser) checkOtherStacks() error {
 	follows := func(name string) bool { // a Stack whose document was removed follows its template in a full promotion
 		return released[name] || !c.Selection.Limited() && c.skippedStacks[name] == "" && c.members[name] == nil
 	}
+	remedy := "keep the text by promoting an earlier state with --source-desired-revision"
+	if c.Selection.Hotfix {
+		remedy = "roll them back too"
+	}
 	for _, t := range c.documents.Templates {
 		used := slices.ContainsFunc(c.stacksOf(t.Name), func(s desired.StackInput) bool { return released[s.Name] })
 		if others := c.changedStacks(t, follows); used && len(others) > 0 {
 			return fmt.Errorf("the new text of the template %s would also change %s that this promotion leaves out: %s; "+
-				"promote them together, or keep the text by promoting an earlier state with --source-desired-revision",
-				t.Name, wording.Count(len(others), "Stack"), wording.List(others))
+				"promote them together, or %s", t.Name, wording.Count(len(others), "Stack"), wording.List(others), remedy)
 		}
 	}
 	return nil
