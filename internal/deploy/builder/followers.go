@@ -24,7 +24,7 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 		if !undeclared && !view.RolledBack(name) {
 			continue
 		}
-		if record := followed(ctx, view, u); len(record) > 0 {
+		if record := b.followed(ctx, view, u); len(record) > 0 {
 			if in.Follows[name] = record; undeclared {
 				freeze(in, u)
 			}
@@ -33,8 +33,11 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 }
 
 // followed returns the recorded references of a Unit that a hold does not pin. Those to restored producers follow the rollback instead.
-func followed(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
-	producers := slices.Concat(u.Producers(), u.ExternalProducers()) // without the imported artifacts, which a promotion pins
+func (b *Builder) followed(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
+	producers := u.ExternalProducers()
+	if b.cache.promotedUnits != nil { // without promote: proven, a promotion that leaves a Unit out also withholds its producers' values
+		producers = append(producers, u.Producers()...)
+	}
 	if view.RolledBack(u.Name) {
 		producers = view.UnpinnedProducers(ctx, u)
 	} else if view.Hold != nil {
