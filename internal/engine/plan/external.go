@@ -115,7 +115,7 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 func (svc *Service) nested(prefix string) *Service {
 	nested, config := *svc, svc.Drivers.Runner.Config
 	config.Emit, config.Review = renaming(prefix, config.Emit), review.Policy{Mode: review.Warn} // a mode that keeps values unknown
-	nested.Drivers.Runner = runner.New(config)
+	nested.Drivers.Runner, nested.Report.Emit = runner.New(config), renaming(prefix, svc.Report.Emit)
 	return &nested
 }
 

@@ -70,7 +70,9 @@ func (v *View) UnpinnedProducers(ctx context.Context, u *observed.Unit) []string
 	if len(producers) == 0 {
 		return nil
 	}
-	if deployed, _ := v.State.Deployed(u.Name, u.Blob); !deployed && v.asRestored(ctx, u.Name, map[string]bool{}) {
+	deployed, _ := v.State.Deployed(u.Name, u.Blob)
+	status, _ := v.State.Status(u.Name) // a Unit that is only published has no Receipt
+	if !deployed && status.Condition != observed.Materialized && v.asRestored(ctx, u.Name, map[string]bool{}) {
 		return nil
 	}
 	return producers
