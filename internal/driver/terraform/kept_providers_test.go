@@ -161,3 +161,23 @@ func TestProvidersAreKeptWithTheLockFileOfAnotherPlatform(t *testing.T) {
 		}
 	})
 }
+
+// Terragrunt runs the tool in a copy of the module, with a copy of the lock file.
+func TestTerragruntProvidersAreKeptWithTheLockFileOfAnotherPlatform(t *testing.T) {
+	t.Parallel()
+	mirror, kept := newNetworkMirror(t), t.TempDir()
+	for job, want := range []int64{mirror.size, 0} {
+		f := newTerragruntFixture(t, `terraform { source = "../module" }`)
+		f.write(map[string]string{".terraform.lock.hcl": mirror.foreignLock, "main.tf": backendBlock,
+			"../module/null.tf": requireProvider("null") + `resource "null_resource" "a" {}`})
+		d := newDriver(t, func(o *terraform.Options) {
+			o.PluginCacheDir, o.Cache, o.Env = t.TempDir(), cache.Dir(kept), append(o.Env, mirror.env...)
+		})
+		if _, err := d.Reconcile(t.Context(), f.with(terragruntSpec)); err != nil || !strings.Contains(f.stateText(), "null_resource") {
+			t.Fatalf("job %d: want the resource in the state, got %v:\n%s", job, err, f.Log)
+		}
+		if sent := mirror.sent.Swap(0); sent != want {
+			t.Errorf("job %d: want %d bytes of providers, got %d:\n%s", job, want, sent, f.Log)
+		}
+	}
+}
