@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"helm.sh/helm/v4/pkg/kube"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -144,5 +146,20 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 	if err := client.Wait(crds, d.spec.timeout()); err != nil {
 		return err
 	}
-	return d.cluster.Discover()
+	// The server lists a type some time after its definition is established.
+	return wait.PollUntilContextTimeout(ctx, discoveryInterval, d.spec.timeout(), true, func(context.Context) (bool, error) {
+		err := d.cluster.Discover()
+		return err == nil && !slices.ContainsFunc(bodies, d.lacksDefinedType), err
+	})
+}
+
+const discoveryInterval = 250 * time.Millisecond
+
+// lacksDefinedType reports whether an object is a definition with a version that the server does not list.
+func (d *deployer) lacksDefinedType(crd *unstructured.Unstructured) bool {
+	kind := manifest.DefinedKind(crd)
+	return manifest.IDOf(crd).IsCRD() && slices.ContainsFunc(manifest.ServedVersions(crd), func(version string) bool {
+		_, err := d.cluster.Resource(manifest.ID{APIVersion: kind.Group + "/" + version, Kind: kind.Kind})
+		return err != nil
+	})
 }
