@@ -94,6 +94,7 @@ type Engine struct {
 	candidates
 	driverCalls
 	rollbacks
+	holding
 	deletions
 	recoveries
 

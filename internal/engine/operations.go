@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -45,7 +46,10 @@ type (
 	rollbacks interface {
 		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
 		RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error)
-		LiftHold(context.Context, rollback.LiftRequest) (operation.Outcome, error)
+	}
+	holding interface {
+		Hold(context.Context, hold.Request) (operation.Outcome, error)
+		LiftHold(context.Context, hold.Request) (operation.Outcome, error)
 	}
 	deletions interface {
 		Delete(context.Context, deletion.Request) (operation.Outcome, error)
@@ -91,6 +95,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
+	e.holding = &hold.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Report: e.report}
 	e.recoveries = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 	e.applies, e.promotions, e.shards, e.candidates, e.driverCalls = applier, promoter, e.plan, e.gate, e.reconcile
 }

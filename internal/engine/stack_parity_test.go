@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -89,7 +89,7 @@ func playHistory(t *testing.T, seed uint64, separator string) []string {
 			f.source(1-service, "job", "during the hold")
 			f.deploy("held")
 			f.deploy("other service", func(c *converge.Request) { c.Units = []string{f.name(1-service, "job")} })
-			if _, err := f.engine().LiftHold(t.Context(), rollback.LiftRequest{Target: environment.Target{Environment: "dev"}}); err != nil {
+			if _, err := f.engine().LiftHold(t.Context(), hold.Request{Target: environment.Target{Environment: "dev"}}); err != nil {
 				t.Fatal(err)
 			}
 			f.deploy("lifted", desiredOnly)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
@@ -66,9 +67,11 @@ func (r *Reader) deployedCommits(state *observed.State) (commits []string) {
 // environmentStatus describes one environment. promotion is nil if it has no source.
 func (r *Reader) environmentStatus(ctx context.Context, view *environment.View, promotion *comparison) (report.EnvironmentStatus, error) {
 	out := report.EnvironmentStatus{Name: view.Environment, Units: []report.UnitStatus{}}
-	if view.Hold != nil {
-		out.Hold = r.redact(cmp.Or(view.Hold.Reason, "no reason given"))
+	var reasons []string
+	for _, h := range view.Holds {
+		reasons = append(reasons, cmp.Or(h.Reason, "no reason given"))
 	}
+	out.Hold = r.redact(strings.Join(reasons, "; "))
 	files, err := r.UnitFiles(view.Scope)
 	if err != nil {
 		return out, err
@@ -90,7 +93,7 @@ func (r *Reader) environmentStatus(ctx context.Context, view *environment.View, 
 		if err != nil {
 			u = report.UnitStatus{Unit: name, State: report.Invalid, Reason: r.redact(err.Error()), Flags: []report.Flag{report.FlagFailed}}
 		}
-		if view.RolledBack(name) {
+		if view.Origins().Hold(name).Frozen() {
 			u.Flags = append(u.Flags, report.FlagHeld)
 		}
 		if behind[name] {

@@ -154,7 +154,7 @@ func (o Overview) Remarks() (remarks []Remark) {
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot show the Units of %s: %s", e.Name, e.Error)})
 		}
 		if e.Hold != "" {
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("A rollback holds %s (%s). To resume: gitopsctr lift-hold -e %[1]s", e.Name, e.Hold)})
+			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s). To resume: gitopsctr lift-hold -e %[1]s", e.Name, e.Hold)})
 		}
 		p := e.Promotion
 		if p == nil || len(p.Changes) == 0 {

@@ -87,7 +87,7 @@ const (
 	RunPublished Result = "published" // apply changed the desired ref
 	RunProposed  Result = "proposed"  // a candidate awaits review; the desired ref is unchanged
 	RunStale     Result = "stale"     // a newer commit is already applied
-	RunHeld      Result = "held"      // the documents would change Units that are frozen after a rollback
+	RunHeld      Result = "held"      // the documents would change Units that a hold freezes
 	RunUnchanged Result = "unchanged" // apply or reconcile had nothing to do
 )
 

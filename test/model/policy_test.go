@@ -84,6 +84,7 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "net", Reapply: true})},
 		"Promote":  {call((*E).Promote, promote.Request{From: "dev", To: "prod", Authored: true, SourceDesiredRevision: good}), convergeIn("prod")},
 		"Rollback": {rollBack("dev", good, "cron"), convergeIn("dev")},
+		"Hold":     {holdUnits("dev")},
 		"LiftHold": {liftHold("dev")},
 		"Delete": {remove(deletion.Request{Name: "cron"}), convergeIn("dev"),
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "cron"}), remove(deletion.Request{Name: "cron", Cancel: true})},

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
@@ -263,8 +264,12 @@ func rollBack(env, revision string, units ...string) command {
 		Selection: rollback.Selection{ToDesiredRevision: revision, Reason: "broken", Units: units}})
 }
 
-func liftHold(env string) command {
-	return call((*engine.Engine).LiftHold, rollback.LiftRequest{Target: target(env)})
+func holdUnits(env string, units ...string) command {
+	return call((*engine.Engine).Hold, hold.Request{Target: target(env), Units: units, Reason: "incident"})
+}
+
+func liftHold(env string, units ...string) command {
+	return call((*engine.Engine).LiftHold, hold.Request{Target: target(env), Units: units})
 }
 
 // remove runs delete in dev.

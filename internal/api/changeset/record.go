@@ -42,6 +42,8 @@ type Promotion struct {
 	// Base is the target's desired revision when it was planned. It distinguishes a new plan from one that was deployed.
 	Base      string                      `json:"base,omitempty"`
 	Selection resource.PromotionSelection `json:"selection"`
+	// LiftsHolds has the IDs of the holds that the plan's --lift-hold covered.
+	LiftsHolds []string `json:"liftsHolds,omitempty"`
 }
 
 // A Unit is the stored plan of one Unit.

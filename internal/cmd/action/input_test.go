@@ -19,6 +19,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 		params.Reconcile: {"environment": "dev", "unit": "u"}, params.Promote: {"from-environment": "a", "to-environment": "dev", "files": "f"},
 		params.Rollback: {"environment": "dev", "rollback-revision": "r", "reason": "r"}, params.Plan: {"environment": "dev"},
 		params.Verify: {"environment": "dev"}, params.Comment: {"environment": "dev", "plan-json": "p"}, params.LiftHold: {"environment": "dev"},
+		params.Hold: {"environment": "dev", "reason": "r"},
 	}
 	values := map[string]string{"dry": "true", "keep-resources": "true", "cancel": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
 		"converge": "false", "documents-only": "true", "shards": "2", "fail-on": "waiting"}

@@ -13,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -97,8 +96,10 @@ func (in inputs) call() Call {
 		return callOf((*engine.Engine).Verify, r)
 	case params.Recover:
 		return callOf((*engine.Engine).RecoverLeases, bound(in, params.RecoverFields))
+	case params.Hold:
+		return callOf((*engine.Engine).Hold, bound(in, params.HoldFields))
 	case params.LiftHold:
-		return callOf((*engine.Engine).LiftHold, &rollback.LiftRequest{Target: target})
+		return callOf((*engine.Engine).LiftHold, bound(in, params.HoldFields))
 	case params.CheckCandidate:
 		if in.event.Candidate.Head == "" || in.event.Candidate.Base == "" {
 			in.fail("operation", "is check-candidate, and the event "+in.event.Name+" is about neither a pull request nor a merge group",

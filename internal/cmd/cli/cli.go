@@ -154,7 +154,7 @@ for each successful deployment.`,
 	flags.StringVarP(&options.output, "output", "o", "text", "output format: text, json or yaml")
 	root.AddCommand(
 		newApply(options), newReconcile(options), newConverge(options), newPlan(options), newVerify(options), newStatus(options),
-		newPromote(options), newRollback(options), newLiftHold(options), newCheckCandidate(options), newExec(options),
+		newPromote(options), newRollback(options), newHold(options), newLiftHold(options), newCheckCandidate(options), newExec(options),
 		newValidate(options), newResolveDesired(options), newGet(options), newDescribe(options), newHistory(options),
 		newDiff(options), newExplain(options), newDependencies(options), newInit(options), newCreate(options),
 		newSchemas(options), newDemo(options), newVersion(options),

@@ -22,7 +22,7 @@ var groups = []struct {
 }{
 	{"Common commands:", []string{"init", "validate", "plan", "converge", "status"}},
 	{"Inspect:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
-	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "lift-hold", "delete", "exec", "recover"}},
+	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "hold", "lift-hold", "delete", "exec", "recover"}},
 }
 
 // formatHelp groups the commands and the flags.

@@ -119,6 +119,8 @@ func (c *checker) common(op Operation) {
 		if c.has("rollback-revision") { // without one, the engine lists the possible revisions
 			c.require("reason")
 		}
+	case Hold:
+		c.require("reason")
 	case Delete:
 		c.exclusive("cancel", "keep-resources", "torn-down-by-hand")
 	case Recover:

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
@@ -88,6 +89,11 @@ func RollbackFields(r *rollback.Request) Fields {
 		"rollback-revision": &r.ToDesiredRevision, "reason": &r.Reason, "unit": &r.Units, "stacks": &r.Stacks, "dry": &r.Dry,
 		"plan": &r.Plan,
 	})
+}
+
+// HoldFields binds the options of hold and lift-hold.
+func HoldFields(r *hold.Request) Fields {
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "reason": &r.Reason})
 }
 
 // DeleteFields binds the options of delete.

@@ -12,7 +12,7 @@ func TestFieldsCanBeBound(t *testing.T) {
 	t.Parallel()
 	for _, fields := range []params.Fields{
 		of(params.ConvergeFields), of(params.PlanFields), of(params.PromoteFields), of(params.ReconcileFields),
-		of(params.RollbackFields), of(params.DeleteFields), of(params.VerifyFields), of(params.RecoverFields),
+		of(params.RollbackFields), of(params.HoldFields), of(params.DeleteFields), of(params.VerifyFields), of(params.RecoverFields),
 		of(params.StatusFields), of(params.GetFields), of((*params.Settings).Fields), of((*params.Review).Fields),
 	} {
 		for name, field := range fields {

@@ -23,6 +23,7 @@ const (
 	Verify         Operation = "verify"
 	Comment        Operation = "comment"
 	CheckCandidate Operation = "check-candidate"
+	Hold           Operation = "hold"
 	LiftHold       Operation = "lift-hold"
 	Delete         Operation = "delete"
 	Recover        Operation = "recover"
@@ -39,7 +40,7 @@ const (
 
 // Operations lists all operations that run by themselves.
 var Operations = ops{Prepare, Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Comment, CheckCandidate,
-	LiftHold, Delete, Recover, Status, Get, Validate}
+	Hold, LiftHold, Delete, Recover, Status, Get, Validate}
 
 // NeedsEnvironment reports whether the operation cannot run without the environment option.
 func (op Operation) NeedsEnvironment() bool {
@@ -53,8 +54,8 @@ var (
 	authoring  = ops{Apply, Converge, Promote, Plan}
 	driving    = ops{Converge, Reconcile, Plan, Verify, Rollback, Promote}
 	reviewing  = ops{Converge, Reconcile, Rollback, Plan, Delete}
-	selecting  = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Recover, Status}
-	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, LiftHold, Delete, Recover, Status, Get}
+	selecting  = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, Status}
+	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
 	ending     = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
 	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
 	// thenConverging are followed by a converge in the Action, but not in the CLI.

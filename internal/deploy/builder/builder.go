@@ -49,8 +49,10 @@ type Request struct {
 	AllowUnpushed bool
 	// ForcedBranch is the branch that was force-pushed to SourceRevision, if any. While it points there, an older revision is accepted.
 	ForcedBranch string
-	// LiftHold lifts the hold that is in force when the run starts.
+	// LiftHold lifts the holds that are in force when the run starts, for the Units that it selects. LiftOnly, if not nil, has the IDs
+	// of the holds to lift instead.
 	LiftHold bool
+	LiftOnly []string
 	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
 	// needs a change gate.
 	GateCovers string
@@ -209,7 +211,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		b.addFollowers(ctx, view, &input)
 	}
 	var candidate *desired.Candidate
-	if b.Documents.StacksOnly && view.Hold != nil {
+	if b.Documents.StacksOnly && len(view.Holds) > 0 {
 		candidate, err = b.buildFrozen(ctx, view, input)
 	} else {
 		candidate, err = desired.Build(ctx, input)

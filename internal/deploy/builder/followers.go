@@ -4,24 +4,24 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // In a promoted environment, a Unit that was rolled back or left out of a promotion has no document until it is promoted again. It
 // takes its producers' values by its reference record instead (docs/spec/deployments.md, "Units without a document").
 
-// addFollowers adds those Units to a build without documents, and the references that they and the held Units follow.
+// addFollowers adds those Units to a build without documents, and the references that they and the frozen Units follow.
 func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.Follows = map[string]references.Record{}
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
 		undeclared := b.undeclared(in, u) && view.State.Blocks[name] == "" && u.Metadata.Deletion == nil &&
 			(b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf)
-		if !undeclared && !view.RolledBack(name) {
+		if !undeclared && !view.Origins().Hold(name).Frozen() {
 			continue
 		}
 		if record := b.followed(ctx, view, u); len(record) > 0 {
@@ -32,23 +32,23 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 	}
 }
 
-// followed returns the recorded references of a Unit that a hold does not pin. Those to restored producers follow the rollback instead.
+// followed returns the recorded references of a Unit that are live. Those to restored producers follow the rollback instead.
 func (b *Builder) followed(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := u.ExternalProducers()
 	if b.cache.promotedUnits != nil { // without promote: proven, a promotion that leaves a Unit out also withholds its producers' values
 		producers = append(producers, u.Producers()...)
 	}
-	if view.RolledBack(u.Name) {
-		producers = view.UnpinnedProducers(ctx, u)
-	} else if view.Hold != nil {
-		producers = slices.DeleteFunc(producers, view.Hold.Restores)
-	}
 	if len(producers) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(references.Read(view.Desired, u.Name, u.Spec), func(ref *expression.Reference) bool {
-		return !slices.Contains(producers, ref.Unit)
-	})
+	origins := view.Origins()
+	var live references.Record
+	for _, ref := range origins.Recorded(u) {
+		if slices.Contains(producers, ref.Unit) && origins.LinkOf(ctx, u, ref) == origin.Live && !origins.LeftInPlace(ctx, u.Name, ref.Unit) {
+			live = append(live, ref)
+		}
+	}
+	return live
 }
 
 // undeclared reports whether a build without documents has no declaration for a Unit, apart from the Stacks that it leaves alone.

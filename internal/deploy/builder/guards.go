@@ -18,7 +18,9 @@ type Guards struct {
 	ancestors map[string]bool // caches inHistory
 	pushed    bool            // the remote is known to have the documents
 	seen      *observed.State // as this run last read or published it
-	firstHold *holds.Hold     // in force when the run started
+
+	firstHolds holds.List // in force when the run started
+	selected   []string   // see Select
 }
 
 // NewGuards returns the guards for the candidates of a builder.
@@ -29,7 +31,7 @@ func NewGuards(b *Builder) *Guards {
 // Observe records a view as known to this run. Later differences are the work of other runs.
 func (g *Guards) Observe(view *environment.View) {
 	if g.seen == nil {
-		g.firstHold = view.Hold
+		g.firstHolds = view.Holds
 	}
 	g.seen = view.State
 }

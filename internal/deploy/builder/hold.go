@@ -2,66 +2,25 @@ package builder
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// A HeldError reports that documents were not applied because they would undo a rollback. It does not fail the run.
-type HeldError struct {
-	Ref     string
-	Units   []string // that would change
-	Hold    *holds.Hold
-	Lifting bool // the run has --lift-hold, which does not cover this newer hold
-}
-
-func (e *HeldError) Error() string {
-	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: gitopsctr lift-hold --environment %s (the operation lift-hold)",
-		e.Ref, wording.Some(e.Units, 5), e.Hold.Text(), e.Hold.Environment)
-	if e.Lifting {
-		return text + "; this run does not lift it, because the rollback happened after its start"
-	}
-	return text + ", or pass --lift-hold to apply in the same run"
-}
-
-// NotHeld refuses documents that would undo a rollback. Without documents, Build has left such changes out.
-func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if g.Lifts(view) || c == nil || g.documents.StacksOnly {
-		return nil
-	}
-	if units := g.builder.undone(ctx, view, c); len(units) > 0 {
-		return &HeldError{Ref: view.Refs.Desired, Units: units, Hold: view.Hold, Lifting: g.builder.Request.LiftHold}
-	}
-	return nil
-}
-
-// Lifts reports whether the request lifts the hold of a view. --lift-hold never covers a rollback made after the run started.
-func (g *Guards) Lifts(view *environment.View) bool {
-	if g.seen == nil {
-		g.Observe(view)
-	}
-	first, now := g.firstHold, view.Hold
-	return g.builder.Request.LiftHold && first != nil && now != nil && first.From == now.From && first.Target == now.Target
-}
-
-// buildFrozen builds without documents under a hold. Units whose rollback the Stacks would undo keep their documents. Held Units
-// outside Stacks stop waiting, because the documents that made them wait are not applied, and take the new values of restored
-// producers.
+// buildFrozen builds without documents while a hold is in force. A frozen Unit whose Stack would change it keeps its document, and
+// takes only the values that its links allow.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {
 		case slices.Contains(in.Frozen, name):
 		case b.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
 			freeze(&in, u)
-		case b.stays(ctx, view, u):
+		case leftInPlace(ctx, view, u):
 			in.Frozen = append(in.Frozen, name)
 		}
 	}
@@ -71,7 +30,7 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		if err != nil {
 			return nil, err
 		}
-		more := slices.DeleteFunc(b.undone(ctx, view, candidate), func(name string) bool { return slices.Contains(in.Frozen, name) })
+		more := slices.DeleteFunc(b.frozenChanges(ctx, view, candidate), func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
 			return candidate, nil
 		}
@@ -79,61 +38,85 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 	}
 }
 
-// stays reports whether a rollback restored a producer of a Stack's Unit and left that Unit in place. The producer may no longer
-// have the outputs that it reads.
-func (b *Builder) stays(ctx context.Context, view *environment.View, u *observed.Unit) bool {
-	return u.Metadata.Owner != nil && !view.Hold.Restores(u.Name) && view.State.Blocks[u.Name] == "" &&
-		slices.ContainsFunc(u.Producers(), view.Hold.Restores) && b.reader.Environments.UnitAt(ctx, view.Hold.From, u.Name) != nil
+// leftInPlace reports whether a rollback restored a producer of a Stack's Unit, and left that Unit as it was.
+func leftInPlace(ctx context.Context, view *environment.View, u *observed.Unit) bool {
+	if u.Metadata.Owner == nil || view.State.Blocks[u.Name] != "" {
+		return false
+	}
+	return slices.ContainsFunc(u.Producers(), func(producer string) bool { return view.Origins().LeftInPlace(ctx, u.Name, producer) })
 }
 
-// restoresConsumers reports whether a rollback covers both a Unit and one of its producers.
+// restoresConsumers reports whether rollbacks cover both a Unit and one of its producers.
 func restoresConsumers(view *environment.View) bool {
-	return view.Hold != nil && slices.ContainsFunc(view.State.Names(), func(name string) bool {
-		return view.Hold.Restores(name) && slices.ContainsFunc(view.State.Unit(name).Producers(), view.Hold.Restores)
+	restored := func(name string) bool { return view.Origins().Hold(name).Restored() }
+	return len(view.Holds) > 0 && slices.ContainsFunc(view.State.Names(), func(name string) bool {
+		return restored(name) && slices.ContainsFunc(view.State.Unit(name).Producers(), restored)
 	})
 }
 
-// stalled returns the held Units outside Stacks that a transition block keeps from running.
+// stalled returns the frozen Units outside Stacks that wait for documents which the hold keeps out. They stop waiting.
 func stalled(view *environment.View) []string {
-	if view.Hold == nil {
-		return nil
-	}
-	return slices.DeleteFunc(view.Hold.Keeps(view.State.Blocks.Units()), func(name string) bool {
+	origins := view.Origins()
+	var names []string
+	for _, name := range view.State.Blocks.Units() {
 		u := view.State.Unit(name)
-		return u == nil || u.Metadata.Owner != nil || u.Metadata.Deletion != nil
-	})
+		direct := u != nil && u.Metadata.Owner == nil && u.Metadata.Deletion == nil
+		if direct && origins.Hold(name).Frozen() && !origins.Unfinished(name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
-// undone returns the held Units whose rollback a candidate would undo, sorted.
-func (b *Builder) undone(ctx context.Context, view *environment.View, c *desired.Candidate) []string {
-	if view.Hold == nil {
+// frozenChanges returns the frozen Units that a candidate would change or create, sorted.
+func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *desired.Candidate) []string {
+	if len(view.Holds) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(view.Hold.Units), func(name string) bool { return b.keepsRollback(ctx, view, c, name) })
+	origins := view.Origins()
+	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return b.keepsFrozen(ctx, view, c, name) })
+	if b.Documents.StacksOnly { // its new Units were published before
+		return changed
+	}
+	for _, d := range c.Decisions {
+		if view.State.Unit(d.Unit) == nil && len(origins.Hold(d.Unit).Manual) > 0 {
+			changed = append(changed, d.Unit)
+		}
+	}
+	slices.Sort(changed)
+	return changed
 }
 
-// keepsRollback reports whether a candidate leaves a held Unit with the definition, source files and values that the rollback gave
-// it. Only values from held producers may differ: their new outputs are a result of the rollback.
-func (b *Builder) keepsRollback(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
-	current, next := view.State.Unit(name), c.Unit(name)
+// keepsFrozen reports whether a candidate leaves a frozen Unit with its definition, its files and its pinned values.
+func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
+	origins, current := view.Origins(), view.State.Unit(name)
 	d, _ := c.Decision(name)
 	switch {
-	case current == nil || current.Metadata.Deletion != nil || d.Disposition == desired.Untouched || c.Keeps(current):
+	case current.Metadata.Deletion != nil, d.Disposition == desired.Untouched, c.Keeps(current):
+		return true
+	case b.Documents.StacksOnly && origins.Unfinished(name):
 		return true
 	case d.Disposition == desired.Marked:
-		// Closing a preview is allowed, unless that deletion is the change that was rolled back.
-		return b.Documents.Empty() && b.reader.Environments.UnitAt(ctx, view.Hold.From, name) != nil
-	case d.Declaration == nil || !b.sameSource(ctx, d, current.Source()):
+		// Closing a preview is allowed after a rollback, unless that deletion is the change that was rolled back.
+		return b.Documents.Empty() && len(origins.Hold(name).Manual) == 0 && origins.Predates(ctx, name)
+	case d.Declaration == nil, !b.sameSource(ctx, d, current.Source()):
 		return false
-	case next == nil:
+	}
+	next := c.Unit(name)
+	if next == nil {
 		return true // it waits; its values are compared when they are known
 	}
-	// An equal input hash proves that the references are the restored ones, and so does a restored Stack.
-	proven, record := current.Source() != nil || b.Documents.StacksOnly, references.Read(view.State.Desired.Tree, name, current.Spec)
-	return d.Declaration.EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
-		return (proven || record.Has(r)) && slices.Contains(current.Producers(), r.Unit) &&
-			(r.Kind == expression.FromReceipt && view.Hold.Restores(r.Unit) || r.Kind == expression.FromArtifact && view.RolledBack(r.Unit))
+	// An equal input hash proves that the references are those of the current document, and so does a stored Stack.
+	sameReferences := current.Source() != nil || b.Documents.StacksOnly
+	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
+		known := sameReferences || origins.Recorded(current).Has(r)
+		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned
 	})
+}
+
+// reads reports whether a Unit was resolved from a producer of any environment.
+func reads(u *observed.Unit, producer string) bool {
+	return slices.Contains(u.Producers(), producer) || slices.Contains(u.ExternalProducers(), producer)
 }
 
 // sameSource reports whether a decision keeps the input hash, which covers the authored spec, and the external inputs. A source

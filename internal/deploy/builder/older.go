@@ -61,6 +61,9 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	if g.Older.checked || g.documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
+	if g.documents.StacksOnly { // the desired state has named this commit itself, and may have been rolled back to it
+		return nil
+	}
 	stale, err := g.findNewer(ctx, view, c)
 	if err != nil {
 		return err
@@ -157,7 +160,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 
 // findNewerRelease is findNewer for a proven promotion. It compares the documents and the files of each released Unit.
 func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, stale *OlderError) (*OlderError, error) {
-	record, err := PromotedUnits(view)
+	record, err := view.Origins().Promotions()
 	if err != nil {
 		return nil, err
 	}

@@ -40,13 +40,13 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 // the commit last unless services are promoted one at a time.
 func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *environment.View, q Request, last string,
 	names []string) (*Builder, error) {
-	record, err := promoted.Read(view.Desired)
-	if err != nil {
-		return nil, err
-	}
 	byCommit := map[string][]string{last: nil}
 	for _, name := range names {
-		commit := cmp.Or(record.Unit(name).Promotion.SpecificationRevision, last)
+		from, err := view.Origins().Of(name)
+		if err != nil {
+			return nil, err
+		}
+		commit := cmp.Or(from.Document, last)
 		byCommit[commit] = append(byCommit[commit], name)
 	}
 	var newest *Builder
@@ -79,7 +79,7 @@ func directConsumers(view *environment.View, partition string) []string {
 		}
 		inputs := u.ResolvedInputs()
 		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
-		return !reads && view.State.Blocks[name] == "" || u.Metadata.Deletion != nil || view.RolledBack(name) ||
+		return !reads && view.State.Blocks[name] == "" || u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack ||
 			partition != "" && u.Metadata.Partition() != partition
 	})
 }
@@ -136,9 +136,7 @@ func released(view *environment.View, c *desired.Candidate, source *desired.Prom
 	if a, b := d.Source, current.Source(); a != b && (a == nil || b == nil || a.InputHash != b.InputHash || a.Revision != b.Revision) {
 		return false
 	}
-	return next == nil || d.Declaration.EqualExcept(current.Spec, next.Spec, func(r *expression.Reference) bool {
-		return r.Kind == expression.FromReceipt || r.Kind == expression.FromArtifact
-	})
+	return next == nil || d.Declaration.References().EqualExcept(current.Spec, next.Spec, (*expression.Reference).ReadsProducer)
 }
 
 // An UnpromotedError refuses documents that no promotion has released.

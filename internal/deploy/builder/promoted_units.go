@@ -4,13 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
@@ -67,54 +64,13 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 
 // withReleased returns the view's record with the Units of the promotion in progress.
 func (b *Builder) withReleased(view *environment.View) (*promoted.Record, error) {
-	record, err := PromotedUnits(view)
+	record, err := view.Origins().Promotions()
 	if err != nil {
 		return nil, err
 	}
 	record.Selection = b.Promoting.Proven.Selection
 	maps.Copy(record.Units, b.Promoting.Proven.Units)
 	return record, nil
-}
-
-// PromotedUnits returns the record of a view. Before the first proven promotion, it derives one from the Promotion documents.
-func PromotedUnits(view *environment.View) (*promoted.Record, error) {
-	record, err := promoted.Read(view.Desired)
-	if record != nil || err != nil {
-		return record, err
-	}
-	record = &promoted.Record{Units: map[string]promoted.Unit{}}
-	roots, err := view.State.Roots.All()
-	if err != nil {
-		return nil, err
-	}
-	last, _ := promotion.Recorded(view.Desired) // a promotion replaces an invalid record
-	for _, name := range slices.Concat(view.State.Names(), view.State.Blocks.Units()) {
-		p := last
-		if root := roots["Stack "+resource.StackOf(name)]; root != nil {
-			p = promotionOfStack(view, root.Spec)
-		}
-		if p == nil {
-			continue
-		}
-		u := promoted.Unit{Promotion: *p}
-		if view.State.Blocks[name] != "" {
-			u.Revision = p.SpecificationRevision
-		}
-		record.Units[name] = u
-	}
-	return record, nil
-}
-
-// promotionOfStack returns the promotion in a desired Stack's projection context, or nil.
-func promotionOfStack(view *environment.View, spec *document.Node) *resource.Promotion {
-	file := stack.ContextPath(spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
-	data, _ := view.Desired.ReadFile(file) // the projection reports a missing or damaged record
-	c, err := stack.DecodeContext(file, view.Environment, data)
-	if err != nil || c.Promotion == nil {
-		return nil
-	}
-	p, _ := resource.PromotionFromNode(file, c.Promotion)
-	return p
 }
 
 // pinPromoted gives the declarations their commits from the record. A Unit without one keeps its current files.

@@ -107,10 +107,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 		MoveUnits: b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}
 	if !b.Documents.StacksOnly { // such a build freezes the held Units instead
-		input.Selected = b.Documents.selected
-		if view.Hold != nil {
-			input.Held = view.Hold.Units
-		}
+		input.Selected, input.Held = b.Documents.selected, view.Origins().Frozen()
 	}
 	projection, err := desired.Project(input)
 	if err != nil {
@@ -192,9 +189,9 @@ func projectionKey(view *environment.View) (string, error) {
 		return "", err
 	}
 	all := document.NewMap(document.NewField("promotion", document.NewString(promotion)))
-	if view.Hold != nil { // a rollback may have changed only bindings
-		all.Add(document.NewField("hold", document.NewString(view.Hold.From)))
-	}
+	all.Add( // a rollback may have changed only bindings
+		document.NewField("holds", document.NewStrings(view.Holds.IDs())),
+		document.NewField("frozen", document.NewStrings(view.Origins().Frozen())))
 	for name, root := range roots {
 		spec := document.NewMap(document.NewField("identity", root.Spec.Path("structuralProjection", "identity")),
 			document.NewField("contentDigest", root.Spec.Get("contentDigest")),

@@ -8,26 +8,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // Recorded returns the Promotion document of a desired commit, or nil.
-func Recorded(at *gitstate.Snapshot) (*resource.Promotion, error) {
-	file, _, err := File(at)
-	if err != nil || file == "" {
-		return nil, err
-	}
-	data, err := at.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return resource.DecodePromotion(file, data)
-}
+func Recorded(at *gitstate.Snapshot) (*resource.Promotion, error) { return promoted.Last(at) }
 
 // File finds the Promotion document of a desired snapshot; "" when there is none.
-func File(s *gitstate.Snapshot) (file, blob string, err error) {
-	file, err = resource.Representation(resource.PromotionStem, func(path string) bool { return s.BlobID(path) != "" })
-	return file, s.BlobID(file), err
-}
+func File(s *gitstate.Snapshot) (file, blob string, err error) { return promoted.LastFile(s) }
 
 // Open returns the source state of a recorded promotion (docs/spec/promotion-git-action.md, section 3.4). If its commits have left the
 // source's branches, the promotion lapses: Units that read it wait with their values, and the others continue.

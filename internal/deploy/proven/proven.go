@@ -87,7 +87,7 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release,
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
 	}
-	if c.previous, err = builder.PromotedUnits(r.Target); err != nil {
+	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
 	if c.files, err = newComparer(reader, r.Target.Scope, c.documents.Source); err != nil {

@@ -94,7 +94,7 @@ type Maker struct {
 // Publish pushes or proposes a change and moves the view to the result. A direct push succeeds only if the desired, lease and hold
 // branches are still as the Maker saw them. The publication is empty if nothing changed.
 func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Publication, error) {
-	if err := view.StoreImpliedHold(ctx); err != nil {
+	if err := view.StoreImpliedHolds(ctx); err != nil {
 		return Publication{}, err
 	}
 	if view.Configuration.ChangeGate == resource.PullRequestGate && !m.Approved {

@@ -6,7 +6,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -60,7 +59,7 @@ func documentOf(ctx context.Context, store *gitstate.Store, name string, receipt
 	if err != nil {
 		return nil
 	}
-	if u := environment.UnitIn(snapshot, name); u != nil && snapshot.BlobID(u.File) == receipt.UnitBlob {
+	if u := observed.UnitIn(snapshot, name); u != nil && snapshot.BlobID(u.File) == receipt.UnitBlob {
 		return u
 	}
 	return nil

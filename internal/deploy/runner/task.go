@@ -64,7 +64,7 @@ type Task struct {
 type Preview struct {
 	// Published is the state that the candidate would replace. It may be nil.
 	Published *observed.State
-	// RolledBack is set if a hold would freeze the Unit.
+	// RolledBack is set if the Unit would be frozen after a rollback.
 	RolledBack bool
 	// Unknown lists the places in the spec that hold placeholders.
 	Unknown []string
@@ -126,7 +126,7 @@ func readInputs(ctx context.Context, view *environment.View, action report.Actio
 	}
 	in := inputs{generations: generations, images: observed.ArtifactsOf(view.State).ImagePins(u.Name), clean: status.Condition == observed.Clean}
 	if action == report.Apply {
-		in.restoring, err = view.Restoring(ctx, u.Name)
+		in.restoring, err = view.Origins().Restoring(ctx, u.Name)
 	}
 	return in, err
 }
@@ -153,7 +153,7 @@ func (t Task) preview() Preview {
 	if t.Preview != nil {
 		return *t.Preview
 	}
-	return Preview{RolledBack: t.view.RolledBack(t.Unit.Name)}
+	return Preview{RolledBack: t.view.Origins().Hold(t.Unit.Name).RolledBack}
 }
 
 // restores reports whether the task deploys a rollback, and nothing else.

@@ -86,8 +86,8 @@ func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm G
 	if err == nil && !a.Builder.Request.Dry && confirm != nil && len(candidate.Edits()) > 0 {
 		err = confirm(ctx, view, candidate)
 	}
-	if err == nil && !a.Builder.Request.Dry && a.Guards.Lifts(view) {
-		err = a.svc.LiftHold(ctx, view)
+	if err == nil && !a.Builder.Request.Dry {
+		_, err = a.svc.LiftHolds(ctx, view, a.Guards.Lift(view))
 	}
 	if err != nil {
 		return nil, err
@@ -115,9 +115,9 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 	return nil
 }
 
-// CheckHold returns a *builder.HeldError if the documents would undo a rollback.
+// CheckHold returns a *builder.HeldError if the documents would change frozen Units.
 func (a *Applier) CheckHold(ctx context.Context, view *environment.View) error {
-	if view.Hold == nil {
+	if len(view.Holds) == 0 {
 		return nil
 	}
 	candidate, err := a.Candidate(ctx, view)

@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // A Service builds and publishes desired state.
@@ -138,7 +139,7 @@ func (svc *Service) StacksOnly(ctx context.Context, s *environment.Scope, view *
 	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
-	if !in.Documents.Empty() && view.Hold == nil {
+	if !in.Documents.Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0 {
 		purpose.Message = "Advance the promotion to " + s.Environment
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
@@ -170,7 +171,7 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 	if ctx.Err() != nil || view == nil {
 		return
 	}
-	if err := svc.releaseDeleted(ctx, view); err != nil {
+	if err := svc.liftDeleted(ctx, view); err != nil {
 		svc.Report.CleanupFailed("remove deleted Units from the hold", err)
 	}
 	if err := svc.Publisher.Tidy(ctx, view); err != nil {

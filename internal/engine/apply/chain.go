@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // By default each dependency level of a gated change needs its own pull request. With gate-covers: chain, the first candidate
@@ -194,6 +195,6 @@ func protected(err error) bool {
 
 // wasMarked reports whether a Unit was marked for deletion at a commit.
 func wasMarked(at *gitstate.Snapshot, name string) bool {
-	u := environment.UnitIn(at, name)
+	u := observed.UnitIn(at, name)
 	return u != nil && u.Metadata.Deletion != nil
 }

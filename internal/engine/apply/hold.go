@@ -10,36 +10,57 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// LiftHold removes the hold of a view.
-func (svc *Service) LiftHold(ctx context.Context, view *environment.View) error {
-	hold := view.Hold
-	if err := holds.Lift(ctx, svc.Environments.Store, hold); err != nil {
-		return err
+// LiftHolds ends holds of a view, and reports whether that freed a Unit.
+func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (bool, error) {
+	lifted := view.Holds.ChangedBy(lift)
+	if len(lifted) == 0 {
+		return false, nil
 	}
-	svc.Report.Emit(report.Notef("LIFTED", "the hold on %s (%s)", view.Environment, hold.Reason))
-	view.Hold = nil
+	if err := view.HoldBranch().Lift(ctx, lift); err != nil {
+		return false, err
+	}
+	view.Holds = view.Holds.After(lift)
+	for _, h := range lifted {
+		scope := view.Environment
+		if slices.Contains(view.Holds.IDs(), h.ID()) {
+			freed := slices.DeleteFunc(slices.Clone(lift.Units), func(unit string) bool { return !h.Freezes(unit) })
+			scope = wording.Some(freed, 5) + " in " + view.Environment
+		}
+		svc.Report.Emit(report.Notef("LIFTED", "the hold on %s (%s)", scope, h.Reason))
+	}
+	return true, nil
+}
+
+// liftDeleted lifts the holds of Units that were deleted since, so that a reopened preview starts unfrozen. A hold on the whole
+// environment goes on keeping them out.
+func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) error {
+	for _, h := range view.Holds {
+		deleted := slices.DeleteFunc(slices.Clone(h.Units), func(name string) bool {
+			// A Unit that was missing before the hold too is about to be restored or created.
+			return view.State.Unit(name) != nil || svc.Environments.UnitAt(ctx, h.From, name) == nil
+		})
+		if h.All || len(deleted) == 0 {
+			continue
+		}
+		if err := view.HoldBranch().Lift(ctx, holds.Lift{IDs: []string{h.ID()}, Units: deleted}); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
-// releaseDeleted removes Units from the hold that were deleted after the rollback, so that a reopened preview starts unfrozen.
-func (svc *Service) releaseDeleted(ctx context.Context, view *environment.View) error {
-	if view.Hold == nil {
+// ReportReverted logs and returns a notice if the applied documents agree with rollbacks whose holds are still in force.
+func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
+	if a.Documents.StacksOnly || a.Builder.Request.LiftHold {
 		return nil
 	}
-	deleted := slices.DeleteFunc(slices.Clone(view.Hold.Units), func(name string) bool {
-		// A Unit that was missing before the rollback too is one that the rollback is about to restore.
-		return view.State.Unit(name) != nil || svc.Environments.UnitAt(ctx, view.Hold.From, name) == nil
+	reverted := view.Holds.Where(func(h holds.Hold) bool {
+		return h.IsRollback() && !slices.ContainsFunc(h.Units, func(name string) bool { return !a.Documents.Given[name] })
 	})
-	return holds.Release(ctx, svc.Environments.Store, view.Hold, deleted)
-}
-
-// ReportReverted logs and returns a notice if the applied documents agree with a rollback whose hold is still in force.
-func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
-	if view.Hold == nil || a.Documents.StacksOnly || a.Builder.Request.LiftHold ||
-		slices.ContainsFunc(view.Hold.Units, func(name string) bool { return !a.Documents.Given[name] }) {
+	if len(reverted) == 0 {
 		return nil
 	}
 	note := report.Notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
-		"to lift it: gitopsctr lift-hold --environment %s (the operation lift-hold)", wording.Some(view.Hold.Units, 5), view.Environment)
+		"to lift it: %s (the operation lift-hold)", wording.Some(reverted.Units(), 5), view.Holds.LiftCommand(reverted))
 	return []report.Problem{a.svc.Report.Problem(report.Notice, note)}
 }

@@ -12,11 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Select limits the documents to those of the selected Units, so that a hotfix releases nothing else. It applies behind a change
-// gate, under a hold, and wherever producers are left out. Other runs publish all documents and limit only the drivers.
+// Select limits --lift-hold and the documents to the selected Units, so that a hotfix releases nothing else. The documents are limited
+// behind a change gate, while a hold remains, and wherever producers are left out. Other runs publish all and limit only the drivers.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	held := view.Hold != nil && !a.Builder.Request.LiftHold
-	if len(selection.Units) == 0 || a.Documents.StacksOnly || !view.Gated() && !held && !selection.WithoutDependencies {
+	limitsDocuments := func() bool {
+		held := len(view.Holds.After(a.Guards.Lift(view))) > 0
+		return !a.Documents.StacksOnly && (view.Gated() || held || selection.WithoutDependencies)
+	}
+	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
+	if len(selection.Units) == 0 || (!lifts && !limitsDocuments()) {
 		return nil
 	}
 	if err := a.Builder.Expand(ctx, view); err != nil {
@@ -25,6 +29,10 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	set := workset.Set{Selection: selection, State: view.State, Documents: a.Documents}
 	if err := set.CheckUnits(view.Scope); err != nil {
 		return err
+	}
+	a.Guards.Select(set.Covered())
+	if !limitsDocuments() {
+		return nil
 	}
 	a.selected = set.Covered()
 	stacks := a.Documents.Stacks
@@ -65,6 +73,9 @@ func (e *SelectionError) Error() string {
 func onlyReferencesChange(view *environment.View, c *desired.Candidate, name string) bool {
 	current, next := view.State.Unit(name), c.Unit(name)
 	d, _ := c.Decision(name)
-	return current != nil && next != nil && d.Declaration != nil && current.Kind == next.Kind && current.Metadata.UID == next.Metadata.UID &&
-		d.Declaration.EqualExcept(current.Spec, next.Spec, func(*expression.Reference) bool { return true })
+	if current == nil || next == nil || d.Declaration == nil {
+		return false
+	}
+	sameUnit := current.Kind == next.Kind && current.Metadata.UID == next.Metadata.UID
+	return sameUnit && d.Declaration.References().EqualExcept(current.Spec, next.Spec, func(*expression.Reference) bool { return true })
 }

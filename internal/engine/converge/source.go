@@ -91,13 +91,15 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	return err
 }
 
-// chooseMode sets the documents aside if they would undo a rollback, or defers them until an approved chain is complete.
+// chooseMode sets the documents aside if they would change frozen Units, or defers them until an approved chain is complete.
 func (s *source) chooseMode(ctx context.Context) error {
-	if s.mode == documents {
-		err := s.applier.Select(ctx, s.view, s.request.selection())
-		if err == nil {
-			err = s.applier.CheckHold(ctx, s.view)
+	if s.applier != nil {
+		if err := s.applier.Select(ctx, s.view, s.request.selection()); err != nil {
+			return err
 		}
+	}
+	if s.mode == documents {
+		err := s.applier.CheckHold(ctx, s.view)
 		if held, ok := errors.AsType[*builder.HeldError](err); ok {
 			err = s.setAside(ctx, held)
 		}
@@ -116,7 +118,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 	return err
 }
 
-// setAside continues without documents, which deploys the rollback.
+// setAside continues without documents, which deploys a rollback and other published work.
 func (s *source) setAside(ctx context.Context, held *builder.HeldError) error {
 	s.held, s.candidate, s.initial = held, nil, nil
 	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition, Deploys: true})
@@ -191,7 +193,7 @@ func (s *source) publish(ctx context.Context) error {
 	}
 	if publication.CandidateRef != "" {
 		s.proposed = candidate.ChangedUnits()
-	} else if publication.Revision != "" && s.mode == stacksOnly && s.view.Hold != nil {
+	} else if publication.Revision != "" && s.mode == stacksOnly && len(s.view.Holds) > 0 {
 		return s.publish(ctx) // a restored Unit whose new document is already deployed has no driver run to trigger the next level
 	}
 	return nil
@@ -279,6 +281,8 @@ func (s *source) checkSelection(state *observed.State) error {
 // checkNothingDesired decides whether a missing desired branch is an error.
 func (s *source) checkNothingDesired() error {
 	switch {
+	case s.held != nil:
+		return nil // a hold keeps the first Units out
 	case s.mode != desiredOnly && (s.applier.Documents.Empty() || s.proposes()):
 		return nil // the applier has reported that there are no Units, or that all of them wait
 	case s.candidate != nil && len(s.candidate.Failed()) > 0:

@@ -58,7 +58,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err != nil {
 		return "", err
 	}
-	if err := view.FetchHold(ctx); err != nil { // it limits the progress of Stacks
+	if err := view.FetchHolds(ctx); err != nil { // it limits the progress of Stacks
 		return "", err
 	}
 	if err := view.PinProducers(ctx, head); err != nil {

@@ -36,13 +36,13 @@ func (rep Reporter) Finish(run *report.Run, start time.Time) {
 	rep.Emit(report.RunFinished{Run: *run})
 }
 
-// Refs logs the commits and the hold of a view.
+// Refs logs the commits and the holds of a view.
 func (rep Reporter) Refs(view *environment.View) {
 	rep.Emit(report.RefRead{Plane: "desired", Ref: view.Refs.Desired, Revision: view.Desired.Revision(), Subject: view.Desired.Subject()})
 	rep.Emit(report.RefRead{Plane: "observed", Ref: view.Refs.Observed, Revision: view.Observed.Revision(), Subject: view.Observed.Subject(),
 		NotFetched: rep.Offline && view.Observed.Revision() == ""})
-	if view.Hold != nil {
-		rep.Emit(report.Notef("HELD", "%s", view.Hold.Text()))
+	for _, h := range view.Holds {
+		rep.Emit(report.Notef("HELD", "%s", h.Text()))
 	}
 }
 
@@ -51,21 +51,25 @@ func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
 	rep.Emit(report.Notef("NONE", "nothing to %s: environment %s has no Units", toDo, s.Environment))
 }
 
-// PinnedInputs warns about restored values that differ from the live ones.
+// PinnedInputs warns about values that a hold pins and that differ from the live ones.
 func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitResult) {
 	for i := range results {
 		r := &results[i]
 		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
-			text := "it keeps the values that the rollback restored, although " + in.Change
+			text := "it keeps its values until the hold is lifted, although " + in.Change
 			r.Warnings = append(r.Warnings, text)
 			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
 		}
 	}
 }
 
-func heldProblem(h *holds.Hold) report.Problem {
-	return report.Problem{Severity: report.Notice, Message: h.Text(),
-		Fix: "run gitopsctr lift-hold --environment " + h.Environment + ", or the operation lift-hold, when newer documents may be applied again"}
+// HoldNotices returns a notice for each hold, with the command that lifts it.
+func HoldNotices(inForce holds.List) (notices []report.Problem) {
+	for _, h := range inForce {
+		notices = append(notices, report.Problem{Severity: report.Notice, Message: h.Text(),
+			Fix: "run " + inForce.LiftCommand(holds.List{h}) + ", or the operation lift-hold, when newer documents may be applied again"})
+	}
+	return notices
 }
 
 // Diffs shows a dry run's planned changes in the log.
@@ -89,9 +93,7 @@ func NewRun(operation string, view *environment.View) report.Run {
 		DesiredRef: view.Refs.Desired, DesiredBefore: view.Desired.Revision(), DesiredRevision: view.Desired.Revision(),
 		ObservedRef: view.Refs.Observed, ObservedBefore: view.Observed.Revision(), ObservedRevision: view.Observed.Revision(),
 	}
-	if view.Hold != nil {
-		run.Problems = append(run.Problems, heldProblem(view.Hold))
-	}
+	run.Problems = HoldNotices(view.Holds)
 	return run
 }
 

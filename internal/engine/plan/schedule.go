@@ -78,7 +78,7 @@ func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error
 	t, err := p.svc.Drivers.Runner.NewTask(ctx, &next, report.Plan, name)
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: slices.Contains(p.request.RolledBack, name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
-		t.Preview.RolledBack = p.view.RolledBack(name)
+		t.Preview.RolledBack = p.view.Origins().Hold(name).RolledBack
 	}
 	if dir := p.request.ReportDir; dir != "" { // one for each Unit, so that plan files do not collide
 		t.ReportDir = filepath.Join(dir, filepath.FromSlash(name))

@@ -35,6 +35,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	lifted := view.Holds.ChangedBy(a.Guards.Lift(view))
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
 	if t.policy.ByPromotion() {
 		a, err = svc.Apply.StacksOnly(ctx, t.scope, after, request)
@@ -48,7 +49,8 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after))
 	if outcome.Promotion = t.preview(); outcome.Record != nil && err == nil {
 		outcome.Record.Promotion = &changeset.Promotion{Source: r.From, DesiredRevision: t.source.Desired.Revision(),
-			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r)}
+			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r),
+			LiftsHolds: lifted.IDs()}
 	}
 	return outcome, err
 }
@@ -68,14 +70,11 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 	if err != nil {
 		return nil, err
 	}
-	after := *view
-	if a.Guards.Lifts(view) {
-		after.Hold = nil
-	}
+	after := view.WithHolds(view.Holds.After(a.Guards.Lift(view)))
 	if err := after.SetDesired(commit); err != nil {
 		return nil, err
 	}
-	return &after, after.CheckInputs(ctx)
+	return after, after.CheckInputs(ctx)
 }
 
 // affected returns the released Units of a limited promotion and their transitive consumers, or nil for all Units. The failure

@@ -52,8 +52,9 @@ type Request struct {
 	AllowEmpty, AllowUnpushed bool
 	// ForcedBranch is the branch that a push set back to SpecificationRevision, see ApplyRequest.
 	ForcedBranch string
-	// LiftHold is that of ApplyRequest.
+	// LiftHold is that of ApplyRequest. liftOnly limits it to the holds that a reviewed plan has shown.
 	LiftHold bool
+	liftOnly []string
 	// RequireProvenSource refuses source files that the source environment has not run.
 	RequireProvenSource bool
 	// GateCovers is that of ApplyRequest.

@@ -37,6 +37,9 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	}
 	r.From, r.SpecificationRevision = planned.Source, planned.SpecificationRevision
 	svc.selectAgain(r, planned.Selection)
+	if !r.LiftHold && len(planned.LiftsHolds) > 0 {
+		r.LiftHold, r.liftOnly = true, planned.LiftsHolds
+	}
 	t, err := svc.openPromotionTarget(ctx, *r)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -47,7 +46,7 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 
 // lastPromoted returns the newest desired commit of the source that one of the selected Units was promoted from, or "".
 func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.View) (newest string, err error) {
-	record, err := builder.PromotedUnits(view)
+	record, err := view.Origins().Promotions()
 	if err != nil {
 		return "", err
 	}

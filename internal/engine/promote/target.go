@@ -118,7 +118,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	request := apply.Request{Target: t.scope.Target, Files: r.Files, Authored: r.Authored, SourceRevision: t.revision,
 		Partition: r.Partition, AllowOlderSource: r.AllowOlderSource,
 		AllowEmpty: r.AllowEmpty, AllowUnpushed: r.AllowUnpushed || r.Plan, ForcedBranch: r.ForcedBranch, LiftHold: r.LiftHold,
-		GateCovers: r.GateCovers, Dry: r.Dry}
+		LiftOnly: r.liftOnly, GateCovers: r.GateCovers, Dry: r.Dry}
 	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {
 		return nil, err

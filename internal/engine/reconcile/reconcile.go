@@ -149,7 +149,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		if err != nil {
 			return none, false, err
 		}
-		view, preview = next, &runner.Preview{RolledBack: view.RolledBack(r.Unit)}
+		view, preview = next, &runner.Preview{RolledBack: view.Origins().Hold(r.Unit).RolledBack}
 	}
 	status, err := view.State.Status(r.Unit)
 	if err != nil {

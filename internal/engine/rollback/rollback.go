@@ -1,14 +1,10 @@
-// Package rollback implements the rollback and lift-hold operations. A rollback publishes an earlier desired state that was
+// Package rollback implements the rollback operation. A rollback publishes an earlier desired state that was
 // observed to be clean as a new commit. Current deletions, leases and blocks are kept.
 package rollback
 
 import (
 	"context"
 	"errors"
-	"fmt"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
@@ -51,12 +47,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if r.ToDesiredRevision == "" {
 		return operation.Outcome{}, svc.noTarget(ctx, r.Target)
 	}
-	reason, err := rollbackReason(r.Reason)
+	reason, err := operation.Reason(r.Reason, svc.Runner.Masker.String)
 	if err != nil {
 		return operation.Outcome{}, err
-	}
-	if svc.Runner.Masker.String(reason) != reason {
-		return operation.Outcome{}, &operation.UsageError{Message: "the reason contains a secret of this run, and the commit would record it for ever; write it without"}
 	}
 	r.Reason = reason
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -99,7 +92,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if r.Dry || r.Plan {
 		_, err = build()
 	} else {
-		hold := holder{svc: svc, view: view, reason: r.Reason}
+		hold := holder{svc: svc, view: view, at: start}
 		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, func(c *publish.Change) error { return hold.place(ctx, b, c) })
 		if err != nil {
 			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx)))
@@ -145,30 +138,4 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, nil
-}
-
-// maxReason bounds a rollback's reason, in characters.
-const maxReason = 1000
-
-// rollbackReason folds the reason into one line, so that it cannot forge another commit trailer (docs/spec/promotion-git-action.md,
-// section 4.1).
-func rollbackReason(reason string) (string, error) {
-	if !utf8.ValidString(reason) {
-		return "", fmt.Errorf("the reason is not valid UTF-8 text; write it again")
-	}
-	folded := strings.Join(strings.FieldsFunc(reason,
-		func(r rune) bool { return r == '\n' || r == '\r' || r == '\u2028' || r == '\u2029' }), " ")
-	folded = strings.TrimSpace(strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}, folded))
-	switch n := utf8.RuneCountInString(folded); {
-	case n == 0:
-		return "", fmt.Errorf("the reason is blank; give a reason to record in the rollback commit")
-	case n > maxReason:
-		return "", fmt.Errorf("the reason has %d characters, and the limit is %d; put the details elsewhere and refer to them", n, maxReason)
-	}
-	return folded, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // shownTargets limits the rollback targets listed in an error.
@@ -85,7 +86,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 	}
 	source := event.Source
 	for _, name := range event.Units {
-		if u := environment.UnitIn(at, name); source == "" && u != nil && u.Source() != nil {
+		if u := observed.UnitIn(at, name); source == "" && u != nil && u.Source() != nil {
 			source = u.Source().Revision
 		}
 	}

@@ -52,9 +52,8 @@ func verdict(run report.Run) string {
 	if len(run.DriversRan) > 0 {
 		drivers = "drivers ran for " + many(run.DriversRan)
 	}
-	if run.Operation == "lift-hold" && run.Result != report.RunFailed {
-		return map[report.Result]string{report.RunPublished: "LIFTED: documents may change " + run.Environment + " again",
-			report.RunUnchanged: "UNCHANGED: nothing was held"}[run.Result]
+	if text := holdResult(run); text != "" {
+		return text
 	}
 	switch run.Result {
 	case report.RunClean:
@@ -99,3 +98,18 @@ func verdict(run report.Run) string {
 
 // many abbreviates a long list.
 func many(names []string) string { return wording.Some(names, 30) }
+
+// holdResult returns the result of a successful hold or lift-hold, and "" for any other run.
+func holdResult(run report.Run) string {
+	switch {
+	case run.Result == report.RunFailed:
+		return ""
+	case run.Operation == "hold":
+		return "PLACED: documents cannot change the selected Units of " + run.Environment
+	case run.Operation != "lift-hold":
+		return ""
+	case run.Result == report.RunUnchanged:
+		return "UNCHANGED: nothing was held"
+	}
+	return "LIFTED: documents may change the selected Units of " + run.Environment + " again"
+}

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A Declaration is one Unit to apply: an authored document, or a Unit expanded from a StackTemplate.
@@ -79,6 +80,14 @@ func (d *Declaration) SourceRevision() string {
 		return from.Revision
 	}
 	return ""
+}
+
+// References returns all references of an authored Unit, and nil for one in desired form.
+func (d *Declaration) References() references.Record {
+	if d.Unit == nil {
+		return nil
+	}
+	return referencesOf(d.Unit)
 }
 
 // hashed returns the form of the Unit that its input hash covers. In a Stack, names inside fallbacks are unqualified there.

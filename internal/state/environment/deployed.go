@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Deployed is a Unit as its last successful run left it.
@@ -36,7 +37,7 @@ func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name s
 	if receipt == nil {
 		return nil, err
 	}
-	unit := cmp.Or(r.UnitAt(ctx, receipt.DesiredRevision, name), UnitIn(documents, name))
+	unit := cmp.Or(r.UnitAt(ctx, receipt.DesiredRevision, name), observed.UnitIn(documents, name))
 	if unit == nil {
 		return nil, nil
 	}

@@ -42,7 +42,7 @@ func (r *Repository) deriveReferences(ctx context.Context, state *observed.State
 	if i < 0 {
 		return nil
 	}
-	renames := renamesIn(state)
+	renames := references.RenamesIn(state)
 	for d := range r.documentsOf(ctx, state.Environment, target, target.Unit(names[i])) {
 		d.Spec = resource.LocalizeOutputs(d.Kind, expression.Localize(d.Spec, state.Environment), state.Environment)
 		if record := references.Derive(d, u.Unit, renames); record != nil {
@@ -50,17 +50,6 @@ func (r *Repository) deriveReferences(ctx context.Context, state *observed.State
 		}
 	}
 	return nil
-}
-
-// renamesIn returns the earlier names of a state's Units, apart from those that are in use again.
-func renamesIn(state *observed.State) references.Renames {
-	renames := references.Renames{}
-	for _, name := range state.Names() {
-		for _, former := range state.FormerNames(name) {
-			renames[former] = name
-		}
-	}
-	return renames
 }
 
 // documentsOf yields the authored documents that a Unit of a state may have been built from, most likely first.

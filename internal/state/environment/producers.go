@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -30,12 +31,27 @@ func (r *Repository) notify(state *observed.State) {
 	}
 }
 
-// CheckInputs finds the outdated inputs of a current state that was read without a View.
+// CheckInputs finds the outdated inputs of a current state that was read without a View. It fetches the holds only if there are any.
 func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.State, desired *gitstate.Snapshot) error {
 	if err := r.readProducers(ctx, s, state, state.ExternalProducers()); err != nil {
 		return err
 	}
-	return r.newChecker().CheckHead(ctx, state, desired, r.Heads)
+	checker, origins := r.newChecker(), r.newOrigins(s)
+	current, err := checker.Check(ctx, state, origins.At(desired, state, nil))
+	if err != nil || current {
+		return err
+	}
+	ref := holds.Ref(state.Desired.Ref)
+	heads, err := r.Heads(ctx, ref)
+	if err != nil {
+		return err
+	}
+	inForce, err := r.holdsAt(ctx, state.Desired.Ref, desired, heads[ref])
+	if err != nil && !r.Offline {
+		return err
+	}
+	_, err = checker.Check(ctx, state, origins.At(desired, state, inForce))
+	return err
 }
 
 // ReadProducers adds the named Units of other environments to the view, unless it has them or is pinned.

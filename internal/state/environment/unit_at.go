@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // UnitAt returns a Unit at a commit of the desired branch, or nil if it cannot be read.
@@ -16,19 +17,7 @@ func (r *Repository) UnitAt(ctx context.Context, revision, name string) *resourc
 	if err != nil {
 		return nil
 	}
-	return UnitIn(snapshot, name)
-}
-
-// UnitIn is UnitAt for a commit that was read already.
-func UnitIn(commit *gitstate.Snapshot, name string) *resource.Unit {
-	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
-		if data, err := commit.ReadFile(path); err == nil {
-			if u, err := resource.DecodeUnit(path, data); err == nil {
-				return u
-			}
-		}
-	}
-	return nil
+	return observed.UnitIn(snapshot, name)
 }
 
 // ReceiptIn returns a Unit's Receipt at an observed commit, or nil. Of two representations the first counts.

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It is refreshed after a
@@ -18,13 +19,14 @@ type View struct {
 	*Scope
 	Desired, Observed *gitstate.Snapshot
 	State             *observed.State
-	// Hold freezes the Units of a rollback; nil if none is in force. HoldRevision is the head of its branch, "" without one.
-	Hold         *holds.Hold
+	// Holds are in force at the desired commit. HoldRevision is the head of their branch, "" without one.
+	Holds        holds.List
 	HoldRevision string
 	Cache        *observed.Cache
 	// Replayed is the candidate that is to be reproduced on this view; nil except in a replay.
 	Replayed   *gitstate.Snapshot
 	repository *Repository
+	origins    *origin.Reader
 	freshness  *freshness.Checker
 	// noImpliedHold saves searching the history again on each refresh.
 	noImpliedHold bool
@@ -95,7 +97,7 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	if err != nil {
 		return nil, err
 	}
-	if err := v.readHold(ctx, heads[v.HoldRef()]); err != nil {
+	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
 		return nil, err
 	}
 	if err := r.ReadExternal(ctx, s, v.State); err != nil {
@@ -104,50 +106,15 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	return v, cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
 }
 
-// readHold sets the hold that is in force, given the head of the hold branch.
-func (v *View) readHold(ctx context.Context, head *gitstate.Snapshot) (err error) {
-	v.HoldRevision = orEmpty(head).Revision()
-	if v.HoldRevision != "" || v.noImpliedHold {
-		v.Hold, err = holds.InForce(ctx, v.repository.Store, head, v.Desired.Revision())
-		return err
-	}
-	v.Hold, err = holds.Implied(ctx, v.repository.Store, v.Refs.Desired, v.Desired)
-	v.noImpliedHold = v.Hold == nil && err == nil
-	if v.repository.Offline {
-		return nil // a shallow clone may lack the history, and an offline run publishes nothing
-	}
+// CheckInputs finds the Units with outdated inputs. Reading and refreshing a view include it; SetDesired does not.
+func (v *View) CheckInputs(ctx context.Context) error {
+	_, err := v.freshness.Check(ctx, v.State, v.Origins())
 	return err
 }
 
-// StoreImpliedHold writes an implied hold to the hold branch, because the next apply would hide the rollback that implies it.
-func (v *View) StoreImpliedHold(ctx context.Context) error {
-	if v.Hold == nil || v.Hold.Revision != "" {
-		return nil
-	}
-	if err := holds.Replace(ctx, v.repository.Store, v.Hold, v.Hold); err != nil {
-		return err
-	}
-	return v.FetchHold(ctx)
-}
-
-// HoldRef returns the branch of the environment's hold.
-func (v *View) HoldRef() string { return holds.Ref(v.Refs.Desired) }
-
-// FetchHold reads the current hold into a view that ReadAt returned.
-func (v *View) FetchHold(ctx context.Context) error {
-	heads, err := v.repository.Heads(ctx, v.HoldRef())
-	if err != nil {
-		return err
-	}
-	return cmp.Or(v.readHold(ctx, heads[v.HoldRef()]), v.CheckInputs(ctx))
-}
-
-// CheckInputs finds the Units with outdated inputs. Reading and refreshing a view include it; SetDesired does not.
-func (v *View) CheckInputs(ctx context.Context) error { return v.freshness.Check(ctx, v.State, v.Hold) }
-
 // newChecker returns a new checker for outdated inputs.
 func (r *Repository) newChecker() *freshness.Checker {
-	return &freshness.Checker{Store: r.Store, Offline: r.Offline, Derive: r.deriveReferences}
+	return &freshness.Checker{Store: r.Store, Offline: r.Offline}
 }
 
 // At reports whether the view was read at these heads of the desired and the hold branch. A missing branch is nil.
@@ -158,7 +125,7 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 // ReadAt returns the view at two commits. A missing branch is nil.
 func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r,
-		freshness: r.newChecker()}
+		origins: r.newOrigins(s), freshness: r.newChecker()}
 	return v, v.load()
 }
 
@@ -186,7 +153,7 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	if err := v.load(); err != nil {
 		return err
 	}
-	if err := v.readHold(ctx, heads[v.HoldRef()]); err != nil {
+	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
 		return err
 	}
 	if err := v.repository.ReadExternal(ctx, v.Scope, v.State); err != nil {
@@ -270,9 +237,4 @@ func (v *View) SelectDesired(ctx context.Context, revision string) error {
 		return err
 	}
 	return v.ReadProducers(ctx, v.State.ExternalProducers())
-}
-
-// RolledBack reports whether the hold of a rollback freezes a Unit.
-func (v *View) RolledBack(unit string) bool {
-	return v.Hold != nil && len(v.Hold.Keeps([]string{unit})) > 0
 }

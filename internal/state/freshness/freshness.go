@@ -13,9 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // A Checker checks the states of one run. It is not safe for concurrent use.
@@ -23,46 +22,19 @@ type Checker struct {
 	Store *gitstate.Store
 	// Offline tolerates missing history. A consumer without a record whose old input cannot be read counts as outdated.
 	Offline bool
-	// Derive returns the references of a Unit without a record that was restored from a desired commit, or nil.
-	Derive func(ctx context.Context, state *observed.State, u *observed.Unit, restored string) references.Record
 
-	records map[string]references.Record // by the blob IDs of Unit and record
-	derived map[string]references.Record // by Unit blob ID and restored commit
-	results map[string]*document.Node    // of earlier Receipts, by blob ID
+	results map[string]*document.Node // of earlier Receipts, by blob ID
 }
 
-// Check records the outdated inputs in a state. hold is nil if no rollback is in force.
-func (c *Checker) Check(ctx context.Context, state *observed.State, hold *holds.Hold) error {
-	outdated, err := c.find(ctx, state, hold)
-	state.SetOutdated(underHold(state, outdated, hold))
-	return err
+// Check records the outdated inputs in a state, and reports whether all inputs are current.
+func (c *Checker) Check(ctx context.Context, state *observed.State, origins origin.Set) (current bool, err error) {
+	outdated, err := c.find(ctx, state, origins)
+	awaitRestoredProducers(state, origins, outdated)
+	state.SetOutdated(outdated)
+	return len(outdated) == 0, err
 }
 
-// CheckHead is Check for a caller that has not read the hold. It is fetched only if an input is outdated.
-func (c *Checker) CheckHead(ctx context.Context, state *observed.State, desired *gitstate.Snapshot,
-	heads func(context.Context, ...string) (map[string]*gitstate.Snapshot, error)) error {
-	outdated, err := c.find(ctx, state, nil)
-	if err != nil || len(outdated) == 0 {
-		return err
-	}
-	ref := holds.Ref(state.Desired.Ref)
-	fetched, err := heads(ctx, ref)
-	if err != nil {
-		return err
-	}
-	var hold *holds.Hold
-	if fetched[ref] != nil {
-		hold, err = holds.InForce(ctx, c.Store, fetched[ref], desired.Revision())
-	} else {
-		hold, err = holds.Implied(ctx, c.Store, state.Desired.Ref, desired)
-	}
-	if err != nil && !c.Offline {
-		return err
-	}
-	return c.Check(ctx, state, hold)
-}
-
-func (c *Checker) find(ctx context.Context, state *observed.State, hold *holds.Hold) (observed.Outdated, error) {
+func (c *Checker) find(ctx context.Context, state *observed.State, origins origin.Set) (observed.Outdated, error) {
 	outdated := observed.Outdated{}
 	for _, name := range state.Names() {
 		u := state.Unit(name)
@@ -71,13 +43,15 @@ func (c *Checker) find(ctx context.Context, state *observed.State, hold *holds.H
 		}
 		found := unrecordedChanges(state, u)
 		for _, in := range replacedInputs(state, u) {
-			record, change, err := c.compare(ctx, state, u, in, hold)
+			if awaitsRollback(state, origins, name, in.producer) {
+				continue
+			}
+			record, change, err := c.compare(ctx, origins, u, in)
 			if err != nil {
 				return nil, err
 			}
 			if change != "" {
-				found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact,
-					Change: change, References: record.To(in.producer, in.artifact), Remedy: observed.ApplyDocuments})
+				found = append(found, in.outdated(u, record, change, origins.Link(ctx, u, in.producer, in.kind())))
 			}
 		}
 		if len(found) > 0 {
@@ -85,6 +59,16 @@ func (c *Checker) find(ctx context.Context, state *observed.State, hold *holds.H
 		}
 	}
 	return outdated, nil
+}
+
+// awaitsRollback reports whether a consumer and its producer are restored, and the producer has not deployed that yet. Its Receipt and
+// Artifacts are then still those of the release that was rolled back.
+func awaitsRollback(state *observed.State, origins origin.Set, consumer, producer string) bool {
+	if !origins.Hold(consumer).Restored() || !origins.Hold(producer).Restored() {
+		return false
+	}
+	deployed, _ := state.Deployed(producer, state.Unit(producer).Blob) // the producer's status reports an invalid Receipt
+	return !deployed
 }
 
 // unrecordedChanges returns the producers whose output generation differs from the one that a Unit last ran with.
@@ -107,41 +91,26 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 	return found
 }
 
-// underHold changes the remedies of the Units that a rollback restored.
-func underHold(state *observed.State, outdated observed.Outdated, hold *holds.Hold) observed.Outdated {
-	if hold == nil {
-		return outdated
-	}
+// awaitRestoredProducers makes the restored consumers of a Unit wait while that Unit waits for the values of a rollback. A waiting
+// Unit does not block the schedule, so they would otherwise run first.
+func awaitRestoredProducers(state *observed.State, origins origin.Set, outdated observed.Outdated) {
 	var waiting []string
 	for _, name := range slices.Sorted(maps.Keys(outdated)) {
-		var kept []observed.OutdatedInput
-		for _, in := range outdated[name] {
-			switch {
-			case in.Remedy == observed.Rerun, !hold.Restores(name):
-			case in.Artifact == "" && hold.Restores(in.Producer):
-				if deployed, _ := state.Deployed(in.Producer, state.Unit(in.Producer).Blob); !deployed {
-					continue // the Receipt is still that of the release that was rolled back
-				}
-				in.Remedy, waiting = observed.ResolveAgain, append(waiting, name)
-				if len(in.References) == 0 {
-					in.Change += "; revert the documents and run converge --lift-hold"
-				}
-			case slices.Contains(hold.Units, name):
-				in.Remedy = observed.LiftHold
-			}
-			kept = append(kept, in)
-		}
-		outdated[name] = kept
-	}
-	// A waiting Unit does not block the schedule, so its consumers would run first.
-	for seen := map[string]bool{}; len(waiting) > 0; waiting = waiting[1:] {
-		for _, name := range state.Consumers(waiting[0]) {
-			if !seen[name] && hold.Restores(name) {
-				seen[name], waiting = true, append(waiting, name)
-				outdated[name] = append(outdated[name], observed.OutdatedInput{UnitBlob: state.Unit(name).Blob, Producer: waiting[0],
-					Change: "the rollback of " + waiting[0] + " is not deployed yet", Remedy: observed.AwaitProducer})
-			}
+		if slices.ContainsFunc(outdated[name], func(in observed.OutdatedInput) bool { return in.Remedy == observed.ResolveAgain }) {
+			waiting = append(waiting, name)
 		}
 	}
-	return outdated
+	seen := map[string]bool{}
+	for i := 0; i < len(waiting); i++ {
+		producer := waiting[i]
+		for _, name := range state.Consumers(producer) {
+			if seen[name] || !origins.Hold(name).Restored() {
+				continue
+			}
+			seen[name] = true
+			waiting = append(waiting, name)
+			outdated[name] = append(outdated[name], observed.OutdatedInput{UnitBlob: state.Unit(name).Blob, Producer: producer,
+				Change: "the rollback of " + producer + " is not deployed yet", Remedy: observed.AwaitProducer})
+		}
+	}
 }

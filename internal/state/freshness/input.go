@@ -8,11 +8,12 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -56,42 +57,45 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 	return replaced
 }
 
+// kind returns the kind of the references that read the input.
+func (in input) kind() expression.Kind {
+	if in.artifact == "" {
+		return expression.FromReceipt
+	}
+	return expression.FromArtifact
+}
+
+// outdated returns the finding for an input that has changed, with the remedy that the consumer's link to it allows.
+func (in input) outdated(u *observed.Unit, record references.Record, change string, link origin.Link) observed.OutdatedInput {
+	found := observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact, Change: change,
+		References: record.To(in.producer, in.artifact)}
+	switch link {
+	case origin.Live:
+		found.Remedy = observed.ApplyDocuments
+	case origin.Rebuilt, origin.Pinned:
+		found.Remedy = observed.LiftHold
+	case origin.Restored:
+		found.Remedy = observed.ResolveAgain
+		if len(found.References) == 0 {
+			found.Change += "; revert the documents and run converge --lift-hold"
+		}
+	}
+	return found
+}
+
 // compare describes how an input has changed for a consumer, or returns "". It also returns the references that it went by.
-func (c *Checker) compare(ctx context.Context, state *observed.State, u *observed.Unit, in input,
-	hold *holds.Hold) (references.Record, string, error) {
-	if record := c.record(state, u); record != nil {
+func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.Unit, in input) (references.Record, string, error) {
+	if record := origins.Recorded(u); record != nil {
 		return record, in.describeChange(u, record), nil
 	}
 	change, err := c.possibleChange(ctx, in)
-	if change == "" || hold == nil || !hold.Restores(u.Name) {
-		return nil, change, err
+	if change == "" {
+		return nil, "", err
 	}
-	if c.derived == nil {
-		c.derived = map[string]references.Record{}
-	}
-	key := u.Blob + hold.Target
-	if _, known := c.derived[key]; !known {
-		c.derived[key] = c.Derive(ctx, state, u, hold.Target)
-	}
-	if record := c.derived[key]; len(record.To(in.producer, in.artifact)) > 0 {
+	if record := origins.References(ctx, u); len(record.To(in.producer, in.artifact)) > 0 {
 		return record, in.describeChange(u, record), nil
 	}
 	return nil, change, nil
-}
-
-// record returns a Unit's reference record, or nil.
-func (c *Checker) record(state *observed.State, u *observed.Unit) references.Record {
-	key := u.Blob
-	for _, f := range state.Desired.Tree.Files(references.Path(u.Name)) {
-		key += f.Blob
-	}
-	if c.records == nil {
-		c.records = map[string]references.Record{}
-	}
-	if _, known := c.records[key]; !known {
-		c.records[key] = references.Read(state.Desired.Tree, u.Name, u.Spec)
-	}
-	return c.records[key]
 }
 
 // describeChange names the parts of an input that differ from the values which a consumer took. It returns "" if there are none.

@@ -22,17 +22,18 @@ var (
 // maxImpliedDepth bounds the history that a run reads to find a rollback.
 const maxImpliedDepth = 200
 
-// Implied returns the hold that the history of a desired branch implies, or nil. It is for environments without a hold branch: release
-// fccebba and the Python implementation roll back without one. Rollbacks since the last apply or promotion count. The result has no
-// Revision, because it is not stored.
-func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitstate.Snapshot) (*Hold, error) {
-	var hold *Hold
+// Implied returns the holds that the history of a desired branch implies. It is for environments without a hold branch, because
+// release fccebba and the Python implementation roll back without one. Each rollback since the last apply or promotion counts.
+func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitstate.Snapshot) (List, error) {
+	var list List
 	for at, depth := head, 0; at != nil && depth < maxImpliedDepth; depth++ {
-		parents, rollback := at.Parents(), rollbackSubject.FindStringSubmatch(at.Subject())
+		parents := at.Parents()
+		rollback := rollbackSubject.FindStringSubmatch(at.Subject())
 		if rollback == nil && strings.Contains(at.Message(), "\nSource-Revision: ") {
 			return nil, nil // releases that write this trailer also place holds, so a missing hold was lifted
 		}
-		if len(parents) == 0 || len(parents) == 1 && rollback == nil && !progressSubject.MatchString(at.Subject()) {
+		appliesDocuments := len(parents) == 1 && rollback == nil && !progressSubject.MatchString(at.Subject())
+		if len(parents) == 0 || appliesDocuments {
 			break
 		}
 		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // of a merge, the candidate
@@ -40,20 +41,13 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 			return nil, fmt.Errorf("look for a rollback on %s: %w", ref, err)
 		}
 		if rollback != nil && len(parents) == 1 {
-			if hold == nil {
-				hold = &Hold{Environment: rollback[1], Desired: ref, From: parent.Revision(), Target: rollback[2],
-					Reason: reasonOf(at), At: at.Time(), By: at.Author()}
-			}
-			hold.Units = append(hold.Units, observed.ChangedUnits(parent, at)...)
+			list = append(list, Hold{Environment: rollback[1], DesiredRef: ref, From: parent.Revision(), Target: rollback[2],
+				Reason: reasonOf(at), Units: union(observed.ChangedUnits(parent, at), nil), At: at.Time().UTC(), By: at.Author()})
 		}
 		at = parent
 	}
-	if hold == nil || len(hold.Units) == 0 {
-		return nil, nil
-	}
-	slices.Sort(hold.Units)
-	hold.Units = slices.Compact(hold.Units)
-	return hold, nil
+	slices.Reverse(list)
+	return list.Where(func(h Hold) bool { return len(h.Units) > 0 }), nil
 }
 
 // commitAt reads one commit through History, which fetches its ancestors in the same round trip.
@@ -70,31 +64,4 @@ func reasonOf(rollback *gitstate.Snapshot) string {
 		return reason[1]
 	}
 	return "no reason recorded"
-}
-
-// liftedTree marks the record of a lifted hold. Release 3f76089 reads it as a proposed rollback that is never merged.
-const liftedTree = "lifted"
-
-// recordLift replaces a hold by a record that it was lifted, if deleting its branch would bring it back as an implied hold.
-func recordLift(ctx context.Context, store *gitstate.Store, h *Hold) (recorded bool, err error) {
-	heads, err := store.Remote.Fetch(ctx, h.Desired)
-	if err != nil {
-		return false, err
-	}
-	implied, err := Implied(ctx, store, h.Desired, heads[h.Desired])
-	if err != nil || implied == nil && h.Revision != "" {
-		return false, err
-	}
-	lifted := *h
-	lifted.Units, lifted.Tree = nil, liftedTree
-	_, err = store.Publisher.Update(ctx, Ref(h.Desired), func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		if current.Revision() == h.Revision {
-			return []gitstate.Change{{Message: "Lift the hold on " + h.Environment, Edits: []gitstate.Edit{{Path: file, Content: lifted.encode()}}}}, nil
-		}
-		if other, err := Read(current); other == nil {
-			return nil, err // another run has lifted it
-		}
-		return nil, fmt.Errorf("the hold on %s was changed by another run; check its status", h.Environment)
-	})
-	return err == nil, err
 }

@@ -3,6 +3,7 @@ package observed
 import (
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -35,10 +36,28 @@ const maxLineage = 16
 func (s *State) Names() []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
+	return slices.Clone(s.sortedNames())
+}
+
+// Members returns the desired Units of a Stack, sorted. The caller may modify the list.
+func (s *State) Members(stack string) []string {
+	s.derivedMu.Lock()
+	defer s.derivedMu.Unlock()
+	names, prefix := s.sortedNames(), stack+"/"
+	first, _ := slices.BinarySearch(names, prefix)
+	end := first
+	for end < len(names) && strings.HasPrefix(names[end], prefix) {
+		end++
+	}
+	return slices.Clone(names[first:end])
+}
+
+// sortedNames returns the cached list of Names. The caller holds derivedMu.
+func (s *State) sortedNames() []string {
 	if s.names == nil {
 		s.names = slices.Sorted(maps.Keys(s.units))
 	}
-	return slices.Clone(s.names)
+	return s.names
 }
 
 // Deleting returns the Units that are marked for deletion, sorted. The caller must not modify the list.

@@ -32,7 +32,7 @@ const (
 	Rerun                        // the value is not recorded, so the driver reads it itself
 	ResolveAgain                 // a rollback restored both Units; a converge needs no documents for this
 	AwaitProducer                // the restored producer has to be resolved again first
-	LiftHold                     // a rollback pinned the value, so it is not pending work
+	LiftHold                     // a hold pins the value, so it is not pending work
 )
 
 // SetOutdated makes Status report outdated inputs. Without it a status only says whether a Unit's own document is deployed,

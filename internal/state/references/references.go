@@ -18,7 +18,7 @@ const Dir = ".gitopsctr/references"
 
 const kind = "UnitReferences"
 
-// A Record lists the fromReceipt and fromArtifact references that a Unit was resolved from, in document order.
+// A Record lists the references that a Unit was resolved from, in document order. A stored one has only those to other Units.
 type Record []*expression.Reference
 
 // Path returns the file of a Unit's record.

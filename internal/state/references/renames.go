@@ -6,10 +6,22 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Renames maps the earlier qualified names of Units to their present ones.
 type Renames map[string]string
+
+// RenamesIn returns the earlier names of a state's Units, apart from those that are in use again.
+func RenamesIn(state *observed.State) Renames {
+	renames := Renames{}
+	for _, name := range state.Names() {
+		for _, former := range state.FormerNames(name) {
+			renames[former] = name
+		}
+	}
+	return renames
+}
 
 // Of returns the present name of a Unit.
 func (r Renames) Of(unit string) string { return cmp.Or(r[unit], unit) }

@@ -1,0 +1,132 @@
+package builder
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// A HeldError reports that documents were not applied because they would change frozen Units. It does not fail the run.
+type HeldError struct {
+	Ref string
+	// Units are the frozen Units that would change, and Holds freeze them.
+	Units []string
+	Holds holds.List
+	// Others are the other Units that would change and can be deployed on their own. Command selects them.
+	Others  []string
+	Command string
+	// Remedy is the command that lifts the Holds. Lifting is set if the run has --lift-hold, which did not cover them.
+	Remedy  string
+	Lifting bool
+}
+
+func (e *HeldError) Error() string {
+	reasons := make([]string, len(e.Holds))
+	for i, h := range e.Holds {
+		reasons[i] = h.Text()
+	}
+	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (the operation lift-hold)",
+		e.Ref, wording.Some(e.Units, 5), strings.Join(reasons, ", and "), e.Remedy)
+	if e.Lifting {
+		text += "; this run lifts only the holds that it found at its start, for the Units that it selects"
+	} else {
+		text += ", or pass --lift-hold to apply in the same run"
+	}
+	if len(e.Others) == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s; to deploy the other changes: %s --unit %s (the input units)", text, e.Command, strings.Join(e.Others, ","))
+}
+
+// NotHeld refuses documents that would change frozen Units. Without documents, Build has left such changes out.
+func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	if c == nil || g.documents.StacksOnly {
+		return nil
+	}
+	view = view.WithHolds(view.Holds.After(g.Lift(view)))
+	units := g.builder.frozenChanges(ctx, view, c)
+	if len(units) == 0 {
+		return nil
+	}
+	freezing := view.Origins().Freezing(units)
+	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: view.Holds.LiftCommand(freezing),
+		Lifting: g.builder.Request.LiftHold}
+	switch promoting := g.builder.Promoting; {
+	case promoting == nil:
+		refusal.Command = "gitopsctr converge --environment " + view.Environment
+	case promoting.Proven != nil:
+		refusal.Command = "gitopsctr promote --to-environment " + view.Environment
+	default:
+		return refusal // it cannot select Units
+	}
+	refusal.Others = g.independentChanges(view, c, units)
+	return refusal
+}
+
+// independentChanges returns the free Units that a candidate changes or lets wait, unless they depend on a refused one. A selection
+// includes the producers of its Units, and would be refused again.
+func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate, refused []string) (names []string) {
+	dependent := schedule.New(g.documents.Producers).Behind(func(name string) bool { return slices.Contains(refused, name) })
+	for _, d := range c.Decisions {
+		changes := d.Declaration != nil && (d.Changed || d.Reason != "")
+		if changes && dependent[d.Unit] == "" && !view.Origins().Hold(d.Unit).Frozen() {
+			names = append(names, d.Unit)
+		}
+	}
+	return names
+}
+
+// Select limits --lift-hold to the Units that a run covers.
+func (g *Guards) Select(units []string) { g.selected = units }
+
+// Lift returns the effect of --lift-hold. It ends the holds that were in force when the run started, for the Units that the run selects.
+func (g *Guards) Lift(view *environment.View) holds.Lift {
+	if g.seen == nil {
+		g.Observe(view)
+	}
+	request := g.builder.Request
+	if !request.LiftHold {
+		return holds.Lift{}
+	}
+	lift := holds.Lift{IDs: g.firstHolds.IDs(), Units: g.selection(view)}
+	if request.LiftOnly != nil {
+		lift.IDs = request.LiftOnly
+	}
+	return lift
+}
+
+// selection returns the Units that the run selects, or nil if it is about the whole environment.
+func (g *Guards) selection(view *environment.View) []string {
+	if g.selected != nil {
+		return g.selected
+	}
+	if p := g.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
+		return slices.Sorted(maps.Keys(p.Proven.Units))
+	}
+	partition := cmp.Or(g.builder.Request.Partition, g.documents.stacksOf)
+	if partition == "" && (g.builder.Request.Authored || g.documents.StacksOnly) {
+		return nil
+	}
+	units := []string{}
+	for _, name := range view.State.Names() {
+		member := partition != "" && view.State.Roots.PartitionOf(view.State.Unit(name)) == partition
+		if member || (!g.documents.StacksOnly && g.documents.Authors(name)) {
+			units = append(units, name)
+		}
+	}
+	for name := range g.documents.Given {
+		if view.State.Unit(name) == nil {
+			units = append(units, name)
+		}
+	}
+	return units
+}

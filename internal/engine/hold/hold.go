@@ -1,0 +1,107 @@
+// Package hold implements the hold and lift-hold operations. They write only the hold branch, so they need no review, take effect at
+// once and run no driver. A rollback places its own hold.
+package hold
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// A Service places and lifts holds.
+type Service struct {
+	Environments *environment.Repository
+	Apply        *apply.Service
+	Runner       *runner.Executor
+	Report       operation.Reporter
+}
+
+// A Request selects the Units to hold or to free.
+type Request struct {
+	environment.Target
+	// Units and Stacks limit the operation. Both empty selects the whole environment.
+	Units, Stacks []string
+	// Reason is recorded with a new hold.
+	Reason string
+}
+
+// Hold freezes Units as they are desired now. Without a selection it also keeps new Units out.
+func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	reason, err := operation.Reason(r.Reason, svc.Runner.Masker.String)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "hold", "")
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	units, err := workset.Named(view, r.Units, r.Stacks)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	h := newHold(view, units)
+	h.Reason, h.At, h.By, h.Nonce = reason, start, svc.Runner.Controller.By, rand.Text()
+	run := operation.NewRun("hold", view)
+	if err := view.HoldBranch().Place(ctx, h); err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	svc.Report.Emit(report.Notef("HOLD", "no run applies documents that change %s until it is lifted (%s)",
+		h.Scope(), view.Holds.With(h).LiftCommand(holds.List{h})))
+	run.Result = report.RunPublished
+	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), svc.reportPublishedWork(ctx, view, h)...)
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run, Reconciled: new(true)}, nil
+}
+
+// newHold returns a manual hold on some Units of a view, or on the environment if units is nil.
+func newHold(view *environment.View, units []string) holds.Hold {
+	h := holds.Hold{Environment: view.Environment, From: view.Desired.Revision(), Units: units, All: units == nil}
+	if h.All {
+		h.Units = view.State.Names()
+	}
+	for _, name := range view.State.Blocks.Units() {
+		if h.Freezes(name) {
+			h.Waiting = append(h.Waiting, name)
+		}
+	}
+	return h
+}
+
+// LiftHold frees Units of all their holds. It applies nothing.
+func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := svc.Report.Now()
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "lift-hold", "")
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	units, err := workset.Named(view, r.Units, r.Stacks)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	run := operation.NewRun("lift-hold", view)
+	lifted, err := svc.Apply.LiftHolds(ctx, view, holds.Lift{IDs: view.Holds.IDs(), Units: units})
+	if err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
+	run.Result = report.RunPublished
+	if !lifted {
+		run.Result = report.RunUnchanged
+		svc.Report.Emit(report.Notef("NONE", "nothing holds %s", cmp.Or(wording.Some(units, 5), r.Environment)))
+	}
+	for _, h := range view.Holds {
+		svc.Report.Emit(report.Notef("HELD", "%s", h.Text()))
+	}
+	run.Problems = operation.HoldNotices(view.Holds)
+	svc.Report.Finish(&run, start)
+	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
+}

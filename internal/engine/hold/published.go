@@ -1,0 +1,74 @@
+package hold
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// reportPublishedWork logs and returns warnings about the changes that a new hold does not stop: those that are desired and not
+// deployed, and those in open pull requests. The hold is in place already, so a failure here is only a warning too.
+func (svc *Service) reportPublishedWork(ctx context.Context, view *environment.View, h holds.Hold) (warnings []report.Problem) {
+	warn := func(format string, arguments ...any) {
+		warnings = append(warnings, svc.Report.Problem(report.Warning, report.Notef("PENDING", format, arguments...)))
+	}
+	if pending := pendingUnits(view, h); len(pending) > 0 {
+		warn("the next converge still deploys the published changes of %s; to undo them, roll back", wording.Some(pending, 10))
+	}
+	proposals, err := svc.openProposals(ctx, view, h)
+	if err != nil {
+		warn("could not check for open pull requests: %s", err)
+	}
+	for _, ref := range slices.Sorted(maps.Keys(proposals)) {
+		warn("merging %s would still deploy %s; close its pull request to stop that", ref, wording.Some(proposals[ref], 10))
+	}
+	return warnings
+}
+
+// pendingUnits returns the frozen Units whose desired state is not deployed, sorted.
+func pendingUnits(view *environment.View, h holds.Hold) []string {
+	pending := slices.Clone(h.Waiting)
+	for _, name := range view.State.Names() {
+		status, _ := view.State.Status(name) // a Unit with invalid evidence does not run
+		deleting := view.State.Unit(name).Metadata.Deletion != nil
+		if h.Freezes(name) && (status.Condition == observed.Ready || deleting) {
+			pending = append(pending, name)
+		}
+	}
+	slices.Sort(pending)
+	return slices.Compact(pending)
+}
+
+// openProposals returns the frozen Units that each open candidate changes, by its branch.
+func (svc *Service) openProposals(ctx context.Context, view *environment.View, h holds.Hold) (map[string][]string, error) {
+	if !view.Gated() {
+		return nil, nil
+	}
+	store := svc.Environments.Store
+	candidates, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
+	if err != nil {
+		return nil, err
+	}
+	proposals := map[string][]string{}
+	for _, c := range candidates {
+		if c.Standing != publish.Open {
+			continue
+		}
+		head, err := store.SourceSnapshot(ctx, c.Revision)
+		if err != nil {
+			return proposals, err
+		}
+		frozen := slices.DeleteFunc(observed.ChangedUnits(view.Desired, head), func(name string) bool { return !h.Freezes(name) })
+		if len(frozen) > 0 {
+			proposals[c.Ref] = frozen
+		}
+	}
+	return proposals, nil
+}

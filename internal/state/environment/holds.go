@@ -1,0 +1,70 @@
+package environment
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// HoldRef returns the branch of the environment's holds.
+func (v *View) HoldRef() string { return holds.Ref(v.Refs.Desired) }
+
+// HoldBranch returns the writer of that branch.
+func (v *View) HoldBranch() holds.Branch {
+	return holds.Branch{Store: v.repository.Store, Environment: v.Environment, DesiredRef: v.Refs.Desired}
+}
+
+// WithHolds returns a copy of the view with other holds, for a preview. Its inputs are not checked again.
+func (v *View) WithHolds(list holds.List) *View {
+	changed := *v
+	changed.Holds = list
+	return &changed
+}
+
+// FetchHolds reads the current holds into a view that ReadAt returned.
+func (v *View) FetchHolds(ctx context.Context) error {
+	heads, err := v.repository.Heads(ctx, v.HoldRef())
+	if err != nil {
+		return err
+	}
+	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
+		return err
+	}
+	return v.CheckInputs(ctx)
+}
+
+// StoreImpliedHolds writes implied holds to the hold branch, because the next apply would hide the rollbacks that imply them.
+func (v *View) StoreImpliedHolds(ctx context.Context) error {
+	if len(v.Holds) == 0 || v.HoldRevision != "" {
+		return nil
+	}
+	if err := v.HoldBranch().StoreImplied(ctx); err != nil {
+		return err
+	}
+	return v.FetchHolds(ctx)
+}
+
+// readHolds sets the holds that are in force, given the head of the hold branch.
+func (v *View) readHolds(ctx context.Context, head *gitstate.Snapshot) (err error) {
+	v.HoldRevision = orEmpty(head).Revision()
+	if v.HoldRevision == "" && v.noImpliedHold {
+		v.Holds = nil
+		return nil
+	}
+	v.Holds, err = v.repository.holdsAt(ctx, v.Refs.Desired, v.Desired, head)
+	v.noImpliedHold = v.noImpliedHold || (v.HoldRevision == "" && len(v.Holds) == 0 && err == nil)
+	return err
+}
+
+// holdsAt returns the holds that are in force at the heads of a desired branch and its hold branch.
+func (r *Repository) holdsAt(ctx context.Context, ref string, desired, head *gitstate.Snapshot) (holds.List, error) {
+	if orEmpty(head).Revision() != "" {
+		return holds.InForce(ctx, r.Store, head, desired.Revision())
+	}
+	implied, err := holds.Implied(ctx, r.Store, ref, desired)
+	if r.Offline {
+		return implied, nil // a shallow clone may lack the history, and an offline run publishes nothing
+	}
+	return implied, err
+}

@@ -1,0 +1,85 @@
+package holds
+
+import (
+	"slices"
+	"strings"
+)
+
+// A List holds the holds of one environment, oldest first. A Unit may be in several of them. Its methods return changed copies.
+type List []Hold
+
+// A Lift ends holds for some Units or for all. It names the holds, so that it never ends one that was placed later.
+type Lift struct {
+	// IDs identify the holds.
+	IDs []string
+	// Units are the Units to free, or nil for all.
+	Units []string
+}
+
+// IDs returns the identifiers of the holds.
+func (l List) IDs() []string {
+	ids := make([]string, len(l))
+	for i, h := range l {
+		ids[i] = h.ID()
+	}
+	return ids
+}
+
+// Where returns the holds that meet a condition.
+func (l List) Where(condition func(Hold) bool) List {
+	var found List
+	for _, h := range l {
+		if condition(h) {
+			found = append(found, h)
+		}
+	}
+	return found
+}
+
+// Units returns the Units that the holds list as frozen, sorted.
+func (l List) Units() []string {
+	var units []string
+	for _, h := range l {
+		units = union(units, h.Units)
+	}
+	return units
+}
+
+// With returns the list with a newer hold.
+func (l List) With(h Hold) List { return append(slices.Clip(l), h) }
+
+// After returns the holds that remain after a lift. A hold ends with its last frozen Unit.
+func (l List) After(lift Lift) List {
+	var rest List
+	for _, h := range l {
+		if !slices.Contains(lift.IDs, h.ID()) {
+			rest = append(rest, h)
+			continue
+		}
+		if lift.Units == nil {
+			continue
+		}
+		if h = h.without(lift.Units); h.All || len(h.Units) > 0 {
+			rest = append(rest, h)
+		}
+	}
+	return rest
+}
+
+// ChangedBy returns the holds from which a lift frees a frozen Unit.
+func (l List) ChangedBy(lift Lift) List {
+	return l.Where(func(h Hold) bool {
+		selected := lift.Units == nil || slices.ContainsFunc(lift.Units, h.Freezes)
+		return selected && slices.Contains(lift.IDs, h.ID())
+	})
+}
+
+// LiftCommand returns the command that lifts some of the holds. It selects their Units if other holds must stay.
+func (l List) LiftCommand(some List) string {
+	command := "gitopsctr lift-hold --environment " + some[0].Environment
+	coversAll := slices.ContainsFunc(some, func(h Hold) bool { return h.All })
+	if coversAll || slices.Equal(some.Units(), l.Units()) {
+		return command
+	}
+	return command + " --unit " + strings.Join(some.Units(), ",")
+}

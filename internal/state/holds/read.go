@@ -1,0 +1,131 @@
+package holds
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// Ref returns the hold branch of a desired branch. Both are short names.
+func Ref(desired string) string {
+	if name, ok := strings.CutPrefix(desired, "gitopsctr/desired/"); ok {
+		return "gitopsctr/holds/" + name
+	}
+	return "gitopsctr/holds/refs/" + desired
+}
+
+// fileName is the only file on a hold branch.
+const fileName = "hold.json"
+
+// liftedTree marks a file without holds. Release 3f76089 reads it as a proposed rollback that is never merged.
+const liftedTree = "lifted"
+
+// A file is the content of hold.json. Releases up to 2b050b37 read and write only the embedded Hold, which sums up the others.
+type file struct {
+	Hold
+	Holds List `json:"holds,omitzero"`
+}
+
+// InForce returns the holds that apply at a desired commit, given the head of the hold branch. The hold of a proposed rollback
+// applies once its candidate is merged.
+func InForce(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, desired string) (List, error) {
+	return read(ctx, store, head, desired, begun)
+}
+
+// read returns the stored holds that have reached at least a stage at a desired commit.
+func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, desired string, least stage) (List, error) {
+	if head == nil || head.Revision() == "" {
+		return nil, nil
+	}
+	stored, err := decode(head)
+	if err != nil {
+		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
+	}
+	if stored.Holds == nil {
+		return readSingle(ctx, store, head, stored.Hold, desired, least)
+	}
+	var list List
+	for _, h := range stored.Holds {
+		reached, err := h.stageAt(ctx, store, desired)
+		if err != nil {
+			return nil, err
+		}
+		if reached >= least {
+			list = append(list, h)
+		}
+	}
+	return list, nil
+}
+
+// readSingle is read for a file with one hold. Until that hold begins, the file of the parent commit applies.
+func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, h Hold, desired string, least stage) (List, error) {
+	if h.Tree == liftedTree {
+		return nil, nil
+	}
+	reached, err := h.stageAt(ctx, store, desired)
+	if err != nil {
+		return nil, err
+	}
+	var list List
+	if reached != begun && len(head.Parents()) > 0 {
+		parent, err := store.SourceSnapshot(ctx, head.Parents()[0])
+		if err != nil {
+			return nil, err
+		}
+		if list, err = read(ctx, store, parent, desired, least); err != nil {
+			return nil, err
+		}
+	}
+	if reached < least {
+		return list, nil
+	}
+	return list.With(h), nil
+}
+
+func decode(head *gitstate.Snapshot) (file, error) {
+	data, err := head.ReadFile(fileName)
+	if err != nil {
+		return file{}, err
+	}
+	n, err := document.Decode(fileName, data)
+	if err != nil {
+		return file{}, err
+	}
+	return document.As[file](n), nil
+}
+
+// A stage is the progress of a hold that may have been proposed.
+type stage int
+
+const (
+	abandoned stage = iota // the desired branch has moved on without its candidate
+	proposed               // its candidate may still be merged
+	begun
+)
+
+// stageAt returns the stage of a hold at a desired commit, which is "" for a missing branch.
+func (h Hold) stageAt(ctx context.Context, store *gitstate.Store, desired string) (stage, error) {
+	if h.Tree == "" {
+		return begun, nil
+	}
+	if desired == "" || desired == h.From {
+		return proposed, nil
+	}
+	reached := proposed
+	err := store.History.Walk(ctx, desired, func(at *gitstate.Snapshot) (bool, error) {
+		switch {
+		case at.Revision() == h.From:
+			reached = abandoned
+		case at.TreeID() == h.Tree && at.Revision() != h.Target:
+			reached = begun
+		}
+		return reached == proposed, nil
+	})
+	if err != nil {
+		return reached, fmt.Errorf("look for the merge of the rollback of %s: %w", h.Environment, err)
+	}
+	return reached, nil
+}

@@ -1,0 +1,126 @@
+package holds
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+)
+
+// A Branch writes the holds of one environment. Each change is applied to the current head, so runs never lose each other's holds.
+type Branch struct {
+	Store                   *gitstate.Store
+	Environment, DesiredRef string
+}
+
+// Place adds a hold. It replaces the holds with the given IDs, which earlier attempts of the same operation placed.
+func (b Branch) Place(ctx context.Context, h Hold, replaces ...string) error {
+	h.Environment, h.DesiredRef, h.At = b.Environment, b.DesiredRef, h.At.UTC()
+	err := b.update(ctx, "Hold "+b.Environment+": "+h.Reason, func(current List) List {
+		return current.After(Lift{IDs: append(replaces, h.ID())}).With(h)
+	})
+	if err != nil {
+		return fmt.Errorf("hold %s: %w", b.Environment, err)
+	}
+	return nil
+}
+
+// Lift ends holds for the Units of a lift. Holds that have ended already are no error.
+func (b Branch) Lift(ctx context.Context, lift Lift) error {
+	err := b.update(ctx, "Lift the hold on "+b.Environment, func(current List) List { return current.After(lift) })
+	if err != nil {
+		return fmt.Errorf("lift the hold on %s: %w", b.Environment, err)
+	}
+	return nil
+}
+
+// StoreImplied writes the implied holds to the branch, because the next apply would hide the rollbacks that imply them.
+func (b Branch) StoreImplied(ctx context.Context) error {
+	return b.update(ctx, "Hold "+b.Environment+" after its rollback", func(current List) List { return current })
+}
+
+// maxDeletions limits the attempts to delete a branch that other runs keep changing.
+const maxDeletions = 5
+
+// update applies an edit to the stored holds, and deletes the branch if none remains.
+func (b Branch) update(ctx context.Context, message string, edit func(List) List) (err error) {
+	for range maxDeletions {
+		var empty string
+		if empty, err = b.commit(ctx, message, edit); err != nil || empty == "" {
+			return err
+		}
+		err = b.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(b.DesiredRef), Expected: empty}})
+		if push, refused := errors.AsType[*transport.PushError](err); !refused || push.Kind != transport.Moved {
+			return err
+		}
+	}
+	return err
+}
+
+// commit pushes the edited holds. If the branch should be deleted instead, it returns the head that it has read.
+func (b Branch) commit(ctx context.Context, message string, edit func(List) List) (empty string, err error) {
+	heads, err := b.Store.Remote.Fetch(ctx, b.DesiredRef, Ref(b.DesiredRef))
+	if err != nil {
+		return "", err
+	}
+	desired := heads[b.DesiredRef]
+	implied, err := Implied(ctx, b.Store, b.DesiredRef, desired)
+	if err != nil {
+		return "", err
+	}
+	_, err = b.Store.Publisher.Update(ctx, Ref(b.DesiredRef), func(head *gitstate.Snapshot) ([]gitstate.Change, error) {
+		empty = ""
+		current, err := b.current(ctx, head, desired, implied)
+		if err != nil {
+			return nil, err
+		}
+		next := edit(current)
+		if len(next) == 0 && len(implied) == 0 { // otherwise a missing branch would bring the implied holds back
+			empty = head.Revision()
+			return nil, nil
+		}
+		content := b.encode(next)
+		if document.BlobID(content) == head.BlobID(fileName) {
+			return nil, nil
+		}
+		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: fileName, Content: content}}}}, nil
+	})
+	return empty, err
+}
+
+// current returns the holds that an edit starts from: the stored ones that may still apply, or else the implied ones.
+func (b Branch) current(ctx context.Context, head, desired *gitstate.Snapshot, implied List) (List, error) {
+	if head.Revision() == "" {
+		return implied, nil
+	}
+	if desired == nil {
+		desired = gitstate.EmptySnapshot()
+	}
+	return read(ctx, b.Store, head, desired.Revision(), proposed)
+}
+
+// encode returns hold.json for a list.
+func (b Branch) encode(list List) []byte {
+	stored := file{Hold: summary(list), Holds: list}
+	stored.Environment, stored.DesiredRef = b.Environment, b.DesiredRef
+	return document.EncodeJSON(document.From(stored).With("schema", document.NewInt(1)))
+}
+
+// summary returns one hold with the Units of all, which keeps them frozen for a release that reads only one.
+func summary(list List) Hold {
+	if len(list) == 0 {
+		return Hold{Tree: liftedTree}
+	}
+	newest := list[len(list)-1]
+	sum := Hold{Reason: newest.Reason, Units: list.Units(), Tree: newest.Tree, At: newest.At, By: newest.By}
+	for _, h := range list.Where(Hold.IsRollback) {
+		sum.From, sum.Target = h.From, h.Target
+		sum.Unchanged = union(sum.Unchanged, h.Unchanged)
+	}
+	sum.Unchanged = slices.DeleteFunc(sum.Unchanged, sum.Freezes)
+	return sum
+}

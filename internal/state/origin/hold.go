@@ -1,0 +1,102 @@
+package origin
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// A Hold is the effect of an environment's holds on one Unit. The zero value leaves the Unit free.
+type Hold struct {
+	// Rollbacks are the rollbacks that covered the Unit, and Manual the holds that operators placed on it. Both are oldest first.
+	Rollbacks, Manual holds.List
+	// RolledBack is set if one of the rollbacks changed the Unit.
+	RolledBack bool
+}
+
+// Frozen reports whether documents may not change the Unit.
+func (h Hold) Frozen() bool { return h.RolledBack || len(h.Manual) > 0 }
+
+// Restored reports whether a rollback covered the Unit, with or without a change.
+func (h Hold) Restored() bool { return len(h.Rollbacks) > 0 }
+
+// lastRollback returns the newest rollback of a restored Unit.
+func (h Hold) lastRollback() holds.Hold { return h.Rollbacks[len(h.Rollbacks)-1] }
+
+// Hold returns the effect of the holds on a Unit, which need not exist yet.
+func (s Set) Hold(unit string) Hold {
+	var h Hold
+	for _, each := range s.holds {
+		switch {
+		case each.Restores(unit):
+			h.Rollbacks = append(h.Rollbacks, each)
+			h.RolledBack = h.RolledBack || each.Freezes(unit)
+		case !each.IsRollback() && s.manuallyFreezes(each, unit):
+			h.Manual = append(h.Manual, each)
+		}
+	}
+	return h
+}
+
+// manuallyFreezes reports whether a manual hold covers a Unit. A new Unit of an existing Stack is covered if all of that Stack is.
+func (s Set) manuallyFreezes(h holds.Hold, unit string) bool {
+	if resource.IsExternal(unit) {
+		return false
+	}
+	stack := resource.StackOf(unit)
+	if stack == "" || s.state.Unit(unit) != nil {
+		return h.Freezes(unit)
+	}
+	members := s.state.Members(stack)
+	if len(members) == 0 || h.Waits(unit) {
+		return h.Freezes(unit)
+	}
+	return !slices.ContainsFunc(members, func(member string) bool { return !h.Freezes(member) })
+}
+
+// Freezing returns the holds that freeze any of the Units.
+func (s Set) Freezing(units []string) holds.List {
+	return s.holds.Where(func(h holds.Hold) bool {
+		if h.IsRollback() {
+			return slices.ContainsFunc(units, h.Freezes)
+		}
+		return slices.ContainsFunc(units, func(unit string) bool { return s.manuallyFreezes(h, unit) })
+	})
+}
+
+// Frozen returns the desired Units that documents may not change, sorted.
+func (s Set) Frozen() []string {
+	if len(s.holds) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.state.Names()), func(unit string) bool { return !s.Hold(unit).Frozen() })
+}
+
+// Unfinished reports whether a Unit still waits for the values of a change that was published before it was put on hold. That change
+// may be completed, because half of a release is worse than all of it.
+func (s Set) Unfinished(unit string) bool {
+	h := s.Hold(unit)
+	if h.RolledBack || len(h.Manual) == 0 {
+		return false
+	}
+	return s.state.Blocks[unit] != "" && h.Manual[0].Waits(unit)
+}
+
+// Predates reports whether a Unit existed before its first rollback, which otherwise has brought it back.
+func (s Set) Predates(ctx context.Context, unit string) bool {
+	h := s.Hold(unit)
+	return h.Restored() && s.unitAt(ctx, h.Rollbacks[0].From, unit) != nil
+}
+
+// LeftInPlace reports whether the rollback of a producer left a consumer as it was, because the restored state did not have the
+// consumer. The producer may no longer have the outputs that it reads, so only documents give it new values.
+func (s Set) LeftInPlace(ctx context.Context, consumer, producer string) bool {
+	h := s.Hold(producer)
+	if !h.Restored() || s.Hold(consumer).Restored() {
+		return false
+	}
+	rollback := h.lastRollback()
+	return s.unitAt(ctx, rollback.From, consumer) != nil && s.unitAt(ctx, rollback.Target, consumer) == nil
+}

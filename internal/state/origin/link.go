@@ -1,0 +1,101 @@
+package origin
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Link says whether a consumer takes the new values of a producer (docs/spec/holds.md, "Values").
+type Link int
+
+// The links.
+const (
+	// Live takes each new value, under the usual review.
+	Live Link = iota
+	// Restored takes the values that the producer has after its own rollback. They are part of the rollback, and need no review.
+	Restored
+	// Rebuilt keeps an Artifact that was rolled back with its consumer. If the producer built it again, documents may bring the new one.
+	Rebuilt
+	// Pinned keeps the value until the hold is lifted.
+	Pinned
+)
+
+// LinkOf returns the link of one of a consumer's references. Values that no producer supplies are part of the consumer's definition,
+// and so are pinned.
+func (s Set) LinkOf(ctx context.Context, consumer *observed.Unit, ref *expression.Reference) Link {
+	if !ref.ReadsProducer() {
+		return Pinned
+	}
+	return s.Link(ctx, consumer, ref.Unit, ref.Kind)
+}
+
+// Link returns the link between a consumer and a producer, for references of the kind FromReceipt or FromArtifact.
+func (s Set) Link(ctx context.Context, consumer *observed.Unit, producer string, kind expression.Kind) Link {
+	own, other := s.Hold(consumer.Name), s.Hold(producer)
+	bothRestored := own.Restored() && other.Restored()
+	bothRolledBack := own.RolledBack && other.RolledBack
+	switch {
+	case kind == expression.FromReceipt && bothRestored:
+		return Restored
+	case bothRolledBack:
+		return Rebuilt
+	case !s.heldTogether(own.Manual, producer):
+		return Pinned
+	case !own.RolledBack, s.takesSharedValue(ctx, consumer, producer):
+		return Live
+	}
+	return Pinned
+}
+
+// heldTogether reports whether each of a consumer's manual holds also freezes its producer. New values can then come only from work
+// that was published before the hold.
+func (s Set) heldTogether(manual holds.List, producer string) bool {
+	return !slices.ContainsFunc(manual, func(h holds.Hold) bool { return !s.manuallyFreezes(h, producer) })
+}
+
+// takesSharedValue reports whether a rolled-back Unit of a promoted environment follows a producer in another environment. It does
+// unless one of its rollbacks changed such a value, and only after the rollback is deployed, which must not wait for a review.
+func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer string) bool {
+	if !s.reader.ByPromotion || !resource.IsExternal(producer) {
+		return false
+	}
+	if !s.rollbacksKept(ctx, u, producer) {
+		return false
+	}
+	deployed, _ := s.state.Deployed(u.Name, u.Blob) // the Unit's status reports an invalid Receipt
+	kind, _ := resource.UnitKindOf(u.Kind)
+	return deployed || !kind.Reconciles(u.Spec) || s.tookSharedValue(ctx, u)
+}
+
+// rollbacksKept reports whether the fields that read a producer are recorded, and no rollback of the Unit changed them.
+func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, producer string) bool {
+	fields := s.Recorded(u).From(producer)
+	restored, _ := s.restoredSpec(ctx, u)
+	if len(fields) == 0 || restored == nil {
+		return false
+	}
+	for _, rollback := range s.Hold(u.Name).Rollbacks {
+		before := s.unitAt(ctx, rollback.From, u.Name)
+		if before == nil || !fields.SameValues(before.Spec, restored) {
+			return false
+		}
+	}
+	return true
+}
+
+// tookSharedValue reports whether a restored Unit has got a value from another environment since its rollback.
+func (s Set) tookSharedValue(ctx context.Context, u *observed.Unit) bool {
+	var restored *document.Node
+	if len(u.ExternalProducers()) > 0 {
+		restored, _ = s.restoredSpec(ctx, u)
+	}
+	return restored != nil && slices.ContainsFunc(u.ExternalProducers(), func(producer string) bool {
+		return !s.Recorded(u).From(producer).SameValues(restored, u.Spec)
+	})
+}

@@ -1,0 +1,111 @@
+// Package origin says where each desired Unit of an environment comes from, and what may change it.
+//
+// A Unit keeps its origin until a request releases it: a run without documents, a promotion of other services and a rollback of
+// other services all leave it as it is. The facts are spread over several files of the desired and the hold branch, and older releases
+// wrote fewer of them. This package reads them, so that the builder, the check of inputs, the review and status apply the same rules.
+// It builds and publishes nothing.
+package origin
+
+import (
+	"context"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+)
+
+// An Origin is the provenance of one Unit.
+type Origin struct {
+	// Document is the source commit from which a promotion took the Unit's documents, or "" if none has.
+	Document string
+	// Files is the commit of its files, or "" without a source. For a Unit that waits, it is the commit that it will get.
+	Files string
+	// Promotion names the source state of its promoted values. Unproven describes the content that this source has not run, or is "".
+	Promotion resource.Promotion
+	Unproven  string
+	// References are the fields that it reads from other Units, or nil if they are not recorded.
+	References references.Record
+	Hold       Hold
+}
+
+// A History reads earlier commits of a desired branch.
+type History interface {
+	// Tree returns the files of a commit.
+	Tree(ctx context.Context, revision string) (observed.Tree, error)
+	IsAncestor(ctx context.Context, revision, of string) (bool, error)
+	// DeriveReferences returns the references of a restored Unit without a record, from the documents that the restored commit was
+	// built from. It returns nil if they cannot be found.
+	DeriveReferences(ctx context.Context, state *observed.State, u *observed.Unit, restored string) references.Record
+}
+
+// A Reader returns the origins of the states of one environment, and caches what they share. It is safe for concurrent use.
+type Reader struct {
+	History History
+	// ByPromotion is set if the environment changes only by promotion.
+	ByPromotion bool
+
+	recorded   memo[references.Record] // by the blobs of Unit and record
+	derived    memo[references.Record] // by Unit blob and restored commit
+	promotions memo[*promoted.Record]  // by desired commit
+}
+
+// A Set holds the origins of the Units of one state. It reads them on demand.
+type Set struct {
+	reader  *Reader
+	desired *gitstate.Snapshot
+	state   *observed.State
+	holds   holds.List
+}
+
+// At returns the origins of a state, which was read from a desired commit, under the holds that are in force.
+func (r *Reader) At(desired *gitstate.Snapshot, state *observed.State, inForce holds.List) Set {
+	return Set{reader: r, desired: desired, state: state, holds: inForce}
+}
+
+// Of returns the origin of a Unit. It fails only if the record of promoted Units is invalid.
+func (s Set) Of(unit string) (Origin, error) {
+	promotions, err := s.promotions()
+	if err != nil {
+		return Origin{}, err
+	}
+	last := promotions.Unit(unit)
+	o := Origin{Document: last.Promotion.SpecificationRevision, Files: last.Revision, Promotion: last.Promotion, Unproven: last.Unproven,
+		Hold: s.Hold(unit)}
+	u := s.state.Unit(unit)
+	if u == nil {
+		return o, nil
+	}
+	o.References = s.Recorded(u)
+	if o.Files == "" && u.Source() != nil {
+		o.Files = u.Source().Revision
+	}
+	return o, nil
+}
+
+// A memo caches values by key.
+type memo[T any] struct {
+	mu     sync.Mutex
+	values map[string]T
+}
+
+func (m *memo[T]) get(key string) (value T, known bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	value, known = m.values[key]
+	return value, known
+}
+
+// put stores a value and returns it.
+func (m *memo[T]) put(key string, value T) T {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.values == nil {
+		m.values = map[string]T{}
+	}
+	m.values[key] = value
+	return value
+}

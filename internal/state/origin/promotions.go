@@ -1,0 +1,74 @@
+package origin
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// Promotions returns the last promotion of every Unit, as a copy that the caller may change.
+func (s Set) Promotions() (*promoted.Record, error) {
+	record, err := s.promotions()
+	if err != nil {
+		return nil, err
+	}
+	own := *record
+	own.Units = maps.Clone(record.Units)
+	return &own, nil
+}
+
+// promotions returns the cached record of promoted Units. Before the first proven promotion, it derives one.
+func (s Set) promotions() (*promoted.Record, error) {
+	if record, known := s.reader.promotions.get(s.desired.Revision()); known {
+		return record, nil
+	}
+	record, err := promoted.Read(s.desired)
+	if err == nil && record == nil {
+		record, err = s.derivePromotions()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.reader.promotions.put(s.desired.Revision(), record), nil
+}
+
+// derivePromotions gives a Stack's Unit the promotion of its projection context, and a direct Unit that of the environment.
+func (s Set) derivePromotions() (*promoted.Record, error) {
+	record := &promoted.Record{Units: map[string]promoted.Unit{}}
+	roots, err := s.state.Roots.All()
+	if err != nil {
+		return nil, err
+	}
+	last, _ := promoted.Last(s.desired) // a promotion replaces an invalid record
+	for _, name := range slices.Concat(s.state.Names(), s.state.Blocks.Units()) {
+		p := last
+		if root := roots["Stack "+resource.StackOf(name)]; root != nil {
+			p = s.promotionOfStack(root.Spec)
+		}
+		if p == nil {
+			continue
+		}
+		u := promoted.Unit{Promotion: *p}
+		if s.state.Blocks[name] != "" {
+			u.Revision = p.SpecificationRevision
+		}
+		record.Units[name] = u
+	}
+	return record, nil
+}
+
+// promotionOfStack returns the promotion in a desired Stack's projection context, or nil.
+func (s Set) promotionOfStack(spec *document.Node) *resource.Promotion {
+	file := stack.ContextPath(spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+	data, _ := s.desired.ReadFile(file) // the projection reports a missing or damaged record
+	c, err := stack.DecodeContext(file, s.state.Environment, data)
+	if err != nil || c.Promotion == nil {
+		return nil
+	}
+	p, _ := resource.PromotionFromNode(file, c.Promotion) // nil if it is invalid
+	return p
+}
