@@ -45,7 +45,7 @@ type (
 	}
 	rollbacks interface {
 		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
-		RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error)
+		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 	}
 	holding interface {
 		Hold(context.Context, hold.Request) (operation.Outcome, error)

@@ -58,28 +58,23 @@ func TestRollbackOfAnEnvironmentWithAStack(t *testing.T) {
 	}
 }
 
-func TestRollbackKeepsWhatAStackIs(t *testing.T) {
+// A full rollback restores the content of a Stack's Units under their present identities, and leaves out a Stack that is gone.
+func TestRollbackAfterAStackChangedItsIdentity(t *testing.T) {
 	t.Parallel()
+	lone := terraform("lone", "d1-l", "two", "")
+	state := func(f historyFixture, stack, svc string) map[string]string {
+		units := map[string]string{"svc": terraform("svc", svc, "two", owned(stack)), "web": terraform("web", "d1-w", "same", owned(stack))}
+		return map[string]string{"stacks/app.yaml": f.stack(stack, units), "units/app/svc.yaml": units["svc"], "units/app/web.yaml": units["web"], "units/lone.yaml": lone}
+	}
 	tests := []struct {
 		name string
 		now  func(f historyFixture) map[string]string
+		// want is the UID of app/svc, "" if it stays deleted.
 		want string
 	}{
-		{name: "another Stack of the same name", want: "Stack app has the UID " + otherUID + " now and had " + stackUID + " then", now: func(f historyFixture) map[string]string {
-			units := map[string]string{"svc": terraform("svc", "d1-s", "two", owned(otherUID)), "web": terraform("web", "d1-w", "same", owned(otherUID))}
-			return map[string]string{"stacks/app.yaml": f.stack(otherUID, units), "units/app/svc.yaml": units["svc"], "units/app/web.yaml": units["web"], "units/lone.yaml": terraform("lone", "d1-l", "two", "")}
-		}},
-		{name: "a Unit less", want: "Stack app owns the Units app/svc now and owned app/svc, app/web then", now: func(f historyFixture) map[string]string {
-			units := map[string]string{"svc": terraform("svc", "d1-s", "two", owned(stackUID))}
-			return map[string]string{"stacks/app.yaml": f.stack(stackUID, units), "units/app/svc.yaml": units["svc"], "units/lone.yaml": terraform("lone", "d1-l", "two", "")}
-		}},
-		{name: "another Unit of the same name", want: "the Unit app/svc of Stack app has the UID d1-new now and had d1-s then", now: func(f historyFixture) map[string]string {
-			units := map[string]string{"svc": terraform("svc", "d1-new", "two", owned(stackUID)), "web": terraform("web", "d1-w", "same", owned(stackUID))}
-			return map[string]string{"stacks/app.yaml": f.stack(stackUID, units), "units/app/svc.yaml": units["svc"], "units/app/web.yaml": units["web"], "units/lone.yaml": terraform("lone", "d1-l", "two", "")}
-		}},
-		{name: "no Stack any more", want: "the Stacks and StackTemplates are none now and were Stack app then", now: func(historyFixture) map[string]string {
-			return map[string]string{"units/lone.yaml": terraform("lone", "d1-l", "two", "")}
-		}},
+		{"another Stack of the same name", func(f historyFixture) map[string]string { return state(f, otherUID, "d1-s") }, "d1-s"},
+		{"another Unit of the same name", func(f historyFixture) map[string]string { return state(f, stackUID, "d1-new") }, "d1-new"},
+		{"no Stack any more", func(historyFixture) map[string]string { return map[string]string{"units/lone.yaml": lone} }, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -87,18 +82,26 @@ func TestRollbackKeepsWhatAStackIs(t *testing.T) {
 			f := newHistoryFixture(t)
 			good := f.publish(f.state("one", "one", ""))
 			f.observe()
-			head := f.publish(tt.now(f))
-			if _, err := f.rollback(good); err == nil || !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("got %v, want an error with %q", err, tt.want)
+			f.publish(tt.now(f))
+			if _, err := f.rollback(good); err != nil {
+				t.Fatal(err)
 			}
-			if _, p := f.open(t, ""); p.Desired.Revision() != head {
-				t.Errorf("the refused rollback moved the branch to %s", p.Desired.Revision())
+			if got := f.variable("lone"); got != "one" {
+				t.Errorf("lone has %s, want one", got)
+			}
+			_, p := f.open(t, "")
+			svc := p.State.Unit("app/svc")
+			if (svc == nil) != (tt.want == "") {
+				t.Fatalf("app/svc is %v, want the UID %q", svc, tt.want)
+			}
+			if svc != nil && (svc.Metadata.UID != tt.want || f.variable("app/svc") != "one") {
+				t.Errorf("app/svc has the UID %s and the value %s, want %s and one", svc.Metadata.UID, f.variable("app/svc"), tt.want)
 			}
 		})
 	}
 }
 
-// TestRollbackBesideADeletion shows that a deletion under way survives a full rollback and blocks one of single Units, and
+// TestRollbackBesideADeletion shows that a deletion under way survives a full rollback and blocks only its own, and
 // that a finalized Unit comes back as a new one.
 func TestRollbackBesideADeletion(t *testing.T) {
 	t.Parallel()
@@ -111,9 +114,13 @@ func TestRollbackBesideADeletion(t *testing.T) {
 	deletion := "  deletion: {generation: 1, resourceDigest: '" + digestOne + "'}\n"
 	f.publish(plain("two", deletion))
 
-	if _, err := f.rollback(good, "net"); err == nil || !strings.Contains(err.Error(), "has the Unit lone that is being deleted") {
-		t.Errorf("rollback of one Unit beside a deletion: got %v, want a refusal", err)
+	if _, err := f.rollback(good, "lone"); err == nil || !strings.Contains(err.Error(), "the Unit lone is being deleted") {
+		t.Errorf("rollback of a Unit that is being deleted: got %v, want a refusal", err)
 	}
+	if _, err := f.rollback(good, "net"); err != nil || f.variable("net") != "one" {
+		t.Errorf("rollback of one Unit beside a deletion: got %v and the value %s, want one", err, f.variable("net"))
+	}
+	f.publish(plain("two", deletion))
 	if _, err := f.rollback(good); err != nil {
 		t.Fatal(err)
 	}
@@ -201,16 +208,21 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 		}
 	}
 	lease(gitstate.Edit{Content: data})
-	_, err = f.rollback(good, "net")
-	var leased *leases.LeasedError
-	if !errors.As(err, &leased) {
-		t.Fatalf("got %v, want a LeasedError", err)
+	for _, selection := range [][]string{nil, {"lone"}} {
+		_, err = f.rollback(good, selection...)
+		var leased *leases.LeasedError
+		if !errors.As(err, &leased) {
+			t.Fatalf("rollback of %v: got %v, want a LeasedError", selection, err)
+		}
+		if got := slices.Sorted(maps.Keys(leased.Reasons)); !slices.Equal(got, []string{"lone"}) {
+			t.Errorf("the leased Units are %v, want lone", got)
+		}
 	}
-	if got := slices.Sorted(maps.Keys(leased.Reasons)); !slices.Equal(got, []string{"lone"}) {
-		t.Errorf("the leased Units are %v, want lone", got)
+	if _, err := f.rollback(good, "net"); err != nil {
+		t.Errorf("beside the lease of another Unit: %v", err)
 	}
 	lease(gitstate.Edit{Delete: true})
-	if _, err := f.rollback(good, "net"); err != nil {
+	if _, err := f.rollback(good, "lone"); err != nil {
 		t.Errorf("after the lease was released: %v", err)
 	}
 }

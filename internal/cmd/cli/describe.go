@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
@@ -74,6 +75,7 @@ func newHistory(o *globalOptions) *cobra.Command {
 	var t environment.Target
 	var limit int
 	var complete bool
+	var selection rollback.Selection
 	c := &cobra.Command{
 		Use:   "history [UNIT] [-e ENVIRONMENT]",
 		Short: "List the changes to an environment's desired state",
@@ -82,10 +84,12 @@ list only the commits that changed it. BY is the author of the source commit, if
 the clone has that commit.
 
 Inspect a revision with "get --desired-revision" or compare it with "diff
---from-revision". --complete lists the revisions that you can roll back to.`,
+--from-revision". --complete lists the revisions that you can roll back to; with
+--unit or --stack, those of one service.`,
 		Example: `  gitopsctr history
   gitopsctr history app -e prod
   gitopsctr history --complete -e prod
+  gitopsctr history --complete -e prod --unit app
   gitopsctr history -o json`,
 		Args:              oneName,
 		ValidArgsFunction: o.completeName("units"),
@@ -97,13 +101,16 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 				return usageError(c, fmt.Sprintf("--limit must be 1 or more, not %d", limit))
 			}
 			unit := strings.Join(args, "")
-			if complete && unit != "" {
-				return usageError(c, "--complete is about the whole environment; leave the Unit out")
+			if !complete && len(selection.Units)+len(selection.Stacks) > 0 {
+				return usageError(c, "--unit and --stack select rollback targets; add --complete, or name one Unit as the argument")
 			}
+			selection.Units = append(selection.Units, args...)
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 				list := func() ([]inspect.Event, error) { return e.Inspect.History(ctx, t, unit, limit) }
 				if complete {
-					list = func() ([]inspect.Event, error) { return e.RollbackTargets(ctx, t, limit) }
+					list = func() ([]inspect.Event, error) {
+						return e.RollbackTargets(ctx, rollback.Request{Target: t, Selection: selection}, limit)
+					}
 				}
 				events, err := list()
 				if err != nil {
@@ -121,6 +128,8 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 	c.Flags().IntVar(&limit, "limit", 20, "maximum number of changes to list")
 	c.Flags().BoolVar(&complete, "complete", false,
 		"list only rollback targets: earlier, fully deployed revisions")
+	c.Flags().StringSliceVar(&selection.Units, "unit", nil, "with --complete, Unit or Stack to list the targets of (repeatable)")
+	c.Flags().StringSliceVar(&selection.Stacks, "stack", nil, "with --complete, Stack to list the targets of (repeatable)")
 	o.offlineFlag(c)
 	return c
 }

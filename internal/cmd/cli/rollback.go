@@ -22,8 +22,8 @@ Without --to-desired-revision, it lists the possible revisions and changes
 nothing.
 
 --unit and --stack restore only the named Units and Stacks and their consumers.
-A Stack is restored as a whole. If its template has changed, the template's
-other Stacks are restored too.
+Only they and their producers must have been deployed at that revision. Units
+that have left a Stack since then return.
 
 Your source files do not change. A hold stops later runs from changing the
 restored Units until you run lift-hold. Documents that you revert to match are
@@ -49,7 +49,7 @@ the resource changes.`,
 		},
 	}
 	o.bind(c, params.Rollback, params.RollbackFields(&r))
-	c.Flag("unit").Usage = "Unit to roll back with its consumers (repeatable; default: all)"
+	c.Flag("unit").Usage = "Unit or Stack to roll back with its consumers (repeatable; default: all)"
 	yesFlag(c, &yes)
 	return c
 }

@@ -17,8 +17,9 @@ import (
 type holder struct {
 	svc  *Service
 	view *environment.View
-	// at is the time of the rollback, which all attempts share.
-	at time.Time
+	// at and nonce identify the rollback in all its attempts.
+	at    time.Time
+	nonce string
 	// placed is the ID of the hold, "" until it is pushed.
 	placed string
 }
@@ -27,7 +28,7 @@ type holder struct {
 func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) error {
 	view := h.view
 	hold := b.hold(c)
-	hold.At, hold.By = h.at, h.svc.Runner.Controller.By
+	hold.At, hold.By, hold.Nonce = h.at, h.svc.Runner.Controller.By, h.nonce
 	when := ""
 	if view.Gated() {
 		tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
@@ -51,9 +52,9 @@ func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) err
 }
 
 // withdraw removes the hold of a failed rollback. If the desired branch has moved, the push may have succeeded despite the error, so
-// the hold stays.
+// the hold stays. So does that of a proposal, which has no effect without a merge.
 func (h *holder) withdraw(ctx context.Context) error {
-	if h.placed == "" {
+	if h.placed == "" || h.view.Gated() {
 		return nil
 	}
 	head, _, err := h.svc.Environments.Store.Remote.Head(ctx, h.view.Refs.Desired)

@@ -4,6 +4,7 @@ package rollback
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -45,7 +46,7 @@ type Request struct {
 func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.ToDesiredRevision == "" {
-		return operation.Outcome{}, svc.noTarget(ctx, r.Target)
+		return operation.Outcome{}, svc.noTarget(ctx, r)
 	}
 	reason, err := operation.Reason(r.Reason, svc.Runner.Masker.String)
 	if err != nil {
@@ -92,7 +93,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if r.Dry || r.Plan {
 		_, err = build()
 	} else {
-		hold := holder{svc: svc, view: view, at: start}
+		hold := holder{svc: svc, view: view, at: start, nonce: rand.Text()}
 		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, func(c *publish.Change) error { return hold.place(ctx, b, c) })
 		if err != nil {
 			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx)))
@@ -101,7 +102,10 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	notices := b.stayingNotices(svc.Report.Emit)
+	notices := b.omissionNotices()
+	for _, notice := range notices {
+		svc.Report.Emit(notice)
+	}
 	run.Problems = append(run.Problems, notices...)
 	if r.Plan {
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)

@@ -1,17 +1,22 @@
 package rollback
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,56 +29,100 @@ const shownTargets = 10
 // maxTargets limits how many commits are searched for rollback targets.
 const maxTargets = 200
 
-// RollbackTargets returns the fully deployed final state of each earlier change, newest first. Intermediate commits are merged into
-// their change.
-func (svc *Service) RollbackTargets(ctx context.Context, t environment.Target, limit int) ([]inspect.Event, error) {
-	view, err := svc.Environments.View(ctx, t)
+// RollbackTargets returns the states to which the selection of a request can be rolled back, newest first. Each is the final state of
+// an earlier change, and includes that change's intermediate commits.
+func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
+	view, err := svc.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
-	events, err := svc.Inspect.History(ctx, t, "", maxTargets)
+	if _, err := workset.Named(view, r.Units, r.Stacks); err != nil {
+		return nil, err
+	}
+	events, err := svc.Inspect.History(ctx, r.Target, "", maxTargets)
 	if err != nil {
 		return nil, err
 	}
-	var out []inspect.Event
-	last, at := inspect.Event{}, view.Desired // the change being collected, and its final state
-	listed := false
-	finish := func() {
-		if listed {
-			last.What = svc.describeChange(ctx, view.Scope, at, last)
-			out = append(out, last)
-		}
-	}
-	for i, event := range events {
+	var targets []inspect.Event
+	var states []*gitstate.Snapshot
+	newer := view.Desired // the state that was listed last
+	for _, event := range events {
 		state, err := svc.Environments.Store.SourceSnapshot(ctx, event.Revision)
 		if err != nil {
 			return nil, err
 		}
-		complete := false
-		if i > 0 && !sameUnits(state, at) {
-			if complete, err = svc.Rollbacks.fullyDeployed(ctx, view, state); err != nil {
+		event.Units = slices.DeleteFunc(event.Units, func(unit string) bool { return !r.covers(unit) })
+		isTarget := false
+		if slices.ContainsFunc(observed.ChangedUnits(state, newer), r.covers) {
+			if isTarget, err = svc.restorable(ctx, view, r.Selection, state); err != nil {
 				return nil, err
 			}
 		}
-		if complete {
-			if finish(); len(out) == limit {
-				return out, nil
-			}
-			last, at, listed = event, state, true
-			continue
+		if isTarget && len(targets) == limit {
+			break
 		}
-		last.What, last.Source = event.What, event.Source
-		last.Units = slices.Concat(last.Units, event.Units)
-		slices.Sort(last.Units)
-		last.Units = slices.Compact(last.Units)
+		if isTarget {
+			targets, states = append(targets, event), append(states, state)
+			newer = state
+		} else if len(targets) > 0 {
+			mergeEarlier(&targets[len(targets)-1], event, r.limited())
+		}
 	}
-	finish()
-	return out, nil
+	for i := range targets {
+		targets[i].What = svc.describeChange(ctx, view.Scope, states[i], targets[i])
+	}
+	return targets, nil
 }
 
-// sameUnits reports whether two states have the same desired Units.
-func sameUnits(a, b *gitstate.Snapshot) bool {
-	return !slices.ContainsFunc(a.Since(b), func(d gitstate.Difference) bool { return strings.HasPrefix(d.Path, resource.UnitsPath+"/") })
+// covers reports whether a selection names a Unit or its Stack. An empty one covers all.
+func (s Selection) covers(unit string) bool {
+	named := slices.Concat(s.Units, s.Stacks)
+	return !s.limited() || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
+}
+
+// mergeEarlier adds an earlier commit to a change, which its first commit names. For a selection, the commits of other services do
+// not count, although one of them may be the final state.
+func mergeEarlier(change *inspect.Event, earlier inspect.Event, selective bool) {
+	if selective && len(earlier.Units) == 0 {
+		return
+	}
+	if len(change.Units) == 0 && selective {
+		change.Time, change.By = earlier.Time, earlier.By
+	}
+	change.What, change.Source = earlier.What, earlier.Source
+	change.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(change.Units, earlier.Units))))
+}
+
+// restorable reports whether a selection was complete in a state, and a rollback to it would pass all checks but that of the leases.
+func (svc *Service) restorable(ctx context.Context, view *environment.View, s Selection, state *gitstate.Snapshot) (bool, error) {
+	if !s.limited() && state.BlobID(resource.BlocksPath) != "" {
+		return false, nil
+	}
+	s.ToDesiredRevision = state.Revision()
+	b := svc.Rollbacks.begin(view, s)
+	err := svc.rehearse(ctx, view, b)
+	if _, unreachable := errors.AsType[*transport.FetchError](err); unreachable || ctx.Err() != nil {
+		return false, cmp.Or(ctx.Err(), err)
+	}
+	if err != nil {
+		return false, nil //nolint:nilerr // a refused state is no target
+	}
+	return len(b.materialized) > 0 && !slices.ContainsFunc(b.proven.Blocks.Units(), s.covers), nil
+}
+
+// rehearse builds a rollback and checks it, without publishing it.
+func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Candidate) error {
+	if err := b.choose(ctx, view); err != nil {
+		return err
+	}
+	if err := b.checkSources(ctx); err != nil {
+		return err
+	}
+	c, err := b.Change()
+	if err != nil {
+		return err
+	}
+	return svc.Apply.Publisher.CheckChange(ctx, view, c)
 }
 
 var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
@@ -101,16 +150,17 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 }
 
 // noTarget returns the usage error for a missing target revision, with the possible targets.
-func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
+func (svc *Service) noTarget(ctx context.Context, r Request) error {
 	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
-	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
+	targets, err := svc.RollbackTargets(ctx, r, shownTargets)
+	units := cmp.Or(wording.All(slices.Concat(r.Stacks, r.Units)), "all Units")
 	switch {
 	case err != nil:
 		return err
 	case len(targets) == 0:
-		text += fmt.Sprintf("; %s has no earlier state in which all Units worked", t.Environment)
+		text += fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)
 	default:
-		text += fmt.Sprintf("; the states of %s in which all Units worked:\n%s", t.Environment,
+		text += fmt.Sprintf("; the states of %s in which %s worked:\n%s", r.Environment, units,
 			strings.TrimRight(inspect.HistoryTable(targets, svc.Report.Now()), "\n"))
 	}
 	return &operation.UsageError{Message: text}

@@ -2,6 +2,8 @@ package rollback
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -70,7 +72,7 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
 			}, warnings...),
 			Units:   units,
-			Warning: "These Units did not exist at the target revision, and stay as they are.", Warned: b.staying,
+			Warning: "The rollback leaves out these Units.", Warned: b.omissions(),
 			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",
 				b.scope.Environment),
 		}),
@@ -89,13 +91,33 @@ func describeUnits(units []report.ProposedUnit) string {
 	return strings.Join(parts, "; ")
 }
 
-// stayingNotices logs and returns a notice for each Unit that the rollback leaves in place.
-func (b *Candidate) stayingNotices(emit func(report.Event)) (notices []report.Problem) {
-	for _, name := range b.staying {
-		notice := report.Problem{Severity: report.Notice, Unit: name,
-			Message: fmt.Sprintf("%s did not exist at %s, and stays as it is", name, report.Abbreviate(b.Target.Revision())),
-			Fix:     "if it needs the release that is rolled back, remove it"}
-		emit(notice)
+// omissions describes the Units that the rollback leaves out.
+func (b *Candidate) omissions() (texts []string) {
+	for _, notice := range b.omissionNotices() {
+		texts = append(texts, notice.Message)
+	}
+	return texts
+}
+
+// omissionNotices returns a notice for each Unit that the rollback leaves out, sorted.
+func (b *Candidate) omissionNotices() (notices []report.Problem) {
+	target := report.Abbreviate(b.Target.Revision())
+	for _, name := range slices.Sorted(maps.Keys(b.leftOut)) {
+		notice := report.Problem{Severity: report.Notice, Unit: name}
+		switch b.leftOut[name] {
+		case newer:
+			notice.Message = fmt.Sprintf("%s did not exist at %s, and stays as it is", name, target)
+			notice.Fix = "if it needs the release that is rolled back, remove it"
+		case undeployed:
+			notice.Message = fmt.Sprintf("%s was never deployed as %s has it, and stays as it is", name, target)
+			notice.Fix = "if it needs the release that is rolled back, roll it back to another revision"
+		case stackDeleted:
+			notice.Message = fmt.Sprintf("%s does not return, because its Stack has been deleted since %s", name, target)
+			notice.Fix = "to bring the Stack back, restore its document and deploy it"
+		case needsDeleted:
+			notice.Message = fmt.Sprintf("%s stays as it is, because at %s it depended on a Stack that has been deleted", name, target)
+			notice.Fix = "roll it back to a later revision"
+		}
 		notices = append(notices, notice)
 	}
 	return notices

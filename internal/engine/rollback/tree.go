@@ -77,7 +77,7 @@ func (b *Candidate) Change() (*publish.Change, error) {
 		t.copyFrom(b.Head, references.Dir) // for a target from before the records
 		t.copyFrom(b.files, "")
 		t.keepForeign(b.Head)
-		b.keepNewer(t)
+		b.keepLeftOut(t)
 	} else {
 		t.copyFrom(b.Head, "")
 		for _, name := range b.materialized {
@@ -116,12 +116,13 @@ func (b *Candidate) Change() (*publish.Change, error) {
 	return c, nil
 }
 
-// keepNewer adds the resources that did not exist at the target to a full rollback. The Stacks are then restored one by one.
-func (b *Candidate) keepNewer(t tree) {
-	for _, name := range b.staying {
+// keepLeftOut gives the Units that a full rollback leaves out their present files. The Stacks are then restored one by one.
+func (b *Candidate) keepLeftOut(t tree) {
+	for name := range b.leftOut {
 		t.replaceUnit(b.Head, name)
+		t.replace(b.Head, references.Path(name))
 	}
-	if b.grown {
+	if b.regrouped {
 		t.replace(b.Head, resource.StacksPath)
 		t.replace(b.Head, resource.StackTemplatesPath)
 		t.copyFrom(b.Head, resource.ContextsPath)
@@ -139,7 +140,8 @@ func (b *Candidate) keepCleanup(t tree) map[string]bool {
 	}
 	kept := map[string]bool{}
 	for _, name := range b.current.Names() {
-		if b.current.Unit(name).Metadata.Deletion != nil {
+		comesBack := b.returns(name) && b.restores(name)
+		if b.current.Unit(name).Metadata.Deletion != nil && !comesBack {
 			t.replaceUnit(b.Head, name)
 			kept[name] = true
 		}
@@ -154,14 +156,14 @@ const leasesDir = ".gitopsctr/effect-leases"
 func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	for name, reason := range b.current.Blocks {
-		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 && !b.grown || slices.Contains(b.stacks, of)) {
+		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 && !b.regrouped || slices.Contains(b.stacks, of)) {
 			continue
 		}
 		if b.keepWaiting && b.current.Unit(name) != nil {
 			t.replaceUnit(b.Head, name)
 			kept[name] = true
 		}
-		if b.keepWaiting || kept[name] || !slices.Contains(b.materialized, name) {
+		if b.keepWaiting || kept[name] || !b.restores(name) {
 			blocks[name] = reason
 		}
 	}
@@ -177,19 +179,27 @@ func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	return err
 }
 
-// adopt gives a restored Unit its current metadata, or a new UID if it was finalized since (step 11).
+// metadataOf returns the identity of a restored Unit: its present one, or a new UID if it was finalized since.
+func (b *Candidate) metadataOf(name string) resource.Metadata {
+	if now := b.current.Unit(name); now != nil {
+		metadata := now.Metadata
+		metadata.Deletion = nil // only a Unit that returns to its Stack is restored with a mark
+		return metadata
+	}
+	then := b.historic.Unit(name)
+	metadata := then.Metadata
+	if metadata.Owner != nil {
+		metadata.UID = b.current.Desired.OwnedUID(metadata.Owner, metadata.Name)
+	} else if finalized := b.current.Desired.FinalizedUIDs(then.Kind, name); len(finalized) > 0 {
+		metadata.UID = recreatedUID(then, finalized)
+	}
+	return metadata
+}
+
+// adopt writes a restored Unit with its present identity.
 func (b *Candidate) adopt(t tree, name string) error {
 	u := b.historic.Unit(name)
-	metadata := u.Metadata
-	if now := b.current.Unit(name); now != nil && now.Kind != u.Kind {
-		return fmt.Errorf("Unit %s is of kind %s now and was of kind %s then: a rollback would orphan its current resources; "+
-			"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", name, now.Kind, u.Kind)
-	} else if now != nil {
-		metadata = now.Metadata
-	} else if finalized := b.current.Desired.FinalizedUIDs(u.Kind, name); len(finalized) > 0 {
-		metadata.UID = recreatedUID(u, finalized)
-	}
-	data, err := u.With(metadata).Encode(document.FormatOf(u.Path))
+	data, err := u.With(b.metadataOf(name)).Encode(document.FormatOf(u.Path))
 	if err != nil {
 		return fmt.Errorf("Unit %s: %w", name, err)
 	}

@@ -1,0 +1,96 @@
+package rollback
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// rebind returns a current Stack's spec with bindings for its restored Units. They name the historic projection, so that a run without
+// documents leaves the Units as they are (docs/spec/stacks.md, section 7.7).
+func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
+	bindings, imports := is.Spec.Path("activeProjection", "units"), is.Spec.Get("resolvedArtifactImports")
+	for _, f := range bindings.Fields() {
+		name, old := is.Name+"/"+f.Key, was.Spec.Path("activeProjection", "units", f.Key)
+		if !b.restores(name) {
+			continue
+		}
+		if b.translated[is.Name] { // no projection has declared this document
+			digest := document.NewString(b.historic.Unit(name).BindingDigest())
+			old = f.Value.With("desiredDigest", digest).With("sourceProjectionDigest", digest)
+		}
+		if b.current.Blocks[name] == "" && document.Equal(old.Get("desiredDigest"), f.Value.Get("desiredDigest")) {
+			continue
+		}
+		if b.onlyFilesDiffer(is, was, f.Key) {
+			old = stack.WithProvenance(old, is.Spec.Get("activeProjection"))
+		}
+		bindings = bindings.With(f.Key, stack.WithProvenance(f.Value, old).With("desiredDigest", old.Get("desiredDigest")))
+		for _, evidence := range b.historic.Unit(name).Spec.Path("resolvedInputs", "importedArtifactEvidence").Fields() {
+			if imports.Has(evidence.Key) {
+				imports = imports.With(evidence.Key, evidence.Value)
+			}
+		}
+	}
+	return stack.WithBindings(is.Spec, bindings).With("resolvedArtifactImports", imports)
+}
+
+// replaceRoots restores the selected Stacks and templates, keeping their current metadata.
+func (b *Candidate) replaceRoots(t tree) error {
+	now, then, err := b.roots()
+	if err != nil {
+		return err
+	}
+	put := func(is, was *observed.Root, spec *document.Node) error {
+		data, err := resource.Root{Kind: is.Kind, Metadata: is.Metadata, Spec: spec}.Encode(document.FormatOf(was.Path))
+		if err != nil {
+			return fmt.Errorf("%s %s: %w", was.Kind, was.Name, err)
+		}
+		delete(t, is.Path)
+		t.write(was.Path, data)
+		return nil
+	}
+	for _, name := range slices.Concat(b.stacks, b.rebound) {
+		is, was := now["Stack "+name], cmp.Or(then["Stack "+name], now["Stack "+name])
+		var spec *document.Node
+		if slices.Contains(b.rebound, name) {
+			spec = b.rebind(is, was)
+		} else {
+			spec = b.withPresentUIDs(was)
+		}
+		if err := put(is, was, spec); err != nil {
+			return err
+		}
+	}
+	for _, name := range b.templates {
+		is, was := now["StackTemplate "+name], then["StackTemplate "+name]
+		if err := put(is, was, was.Spec); err != nil {
+			return err
+		}
+	}
+	if len(b.stacks) > 0 {
+		t.copyFrom(b.Target, stack.ContextsPath)
+	}
+	return nil
+}
+
+// withPresentUIDs returns the earlier spec of a Stack with the UIDs that its restored Units get.
+func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
+	bindings := was.Spec.Path("activeProjection", "units")
+	changed := false
+	for _, f := range bindings.Fields() {
+		if uid := b.metadataOf(was.Name + "/" + f.Key).UID; uid != f.Value.Get("uid").Str() {
+			bindings = bindings.With(f.Key, f.Value.With("uid", document.NewString(uid)))
+			changed = true
+		}
+	}
+	if !changed {
+		return was.Spec
+	}
+	return stack.WithBindings(was.Spec, bindings)
+}

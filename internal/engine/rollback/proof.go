@@ -1,0 +1,128 @@
+package rollback
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// A rollback restores only documents that were deployed. The evidence is a commit of the observed branch at which they all were
+// (docs/spec/promotion-git-action.md, section 4.1). The functions of this file take the names that the Units had at the target.
+
+// An undeployedError reports that no observed commit proves some Units of the target.
+type undeployedError struct{ target, observedRef, unit string }
+
+func (e *undeployedError) Error() string {
+	return fmt.Sprintf("the desired state %s was never fully deployed: no commit of %s holds Receipts for all of its Units (missing first: %s); "+
+		"choose a revision that history --complete lists for your selection", report.Abbreviate(e.target), e.observedRef, e.unit)
+}
+
+// proveService finds the evidence for some Units and their producers. The state of other services does not count.
+func (b *Candidate) proveService(ctx context.Context, view *environment.View, units []string) error {
+	needed, err := b.withProducers(units)
+	if err != nil {
+		return err
+	}
+	if b.proof, err = b.prove(ctx, view, needed); err != nil {
+		return err
+	}
+	if checkInventory(b.proven, b.proven.Names()) != nil {
+		return nil //nolint:nilerr // the problem is that of another service
+	}
+	// The commit message names the evidence for the whole state if there is any, as that of the Python implementation does.
+	whole, err := b.prove(ctx, view, b.proven.Names())
+	if _, partial := errors.AsType[*undeployedError](err); partial {
+		return nil
+	}
+	b.proof, b.provenWhole = whole, true
+	return err
+}
+
+// wasDeployed reports whether one Unit's document at the target was ever deployed.
+func (b *Candidate) wasDeployed(ctx context.Context, view *environment.View, unit string) (bool, error) {
+	if b.provenWhole {
+		return true, nil
+	}
+	if checkInventory(b.proven, []string{unit}) != nil {
+		return false, nil //nolint:nilerr // such a document cannot be restored
+	}
+	_, err := b.prove(ctx, view, []string{unit})
+	if _, undeployed := errors.AsType[*undeployedError](err); undeployed {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// withProducers returns Units of the target with their transitive producers, sorted.
+func (b *Candidate) withProducers(units []string) ([]string, error) {
+	edges, err := teardown.Edges(b.proven)
+	if err != nil {
+		return nil, err
+	}
+	found := map[string]bool{}
+	for queue := slices.Clone(units); len(queue) > 0; queue = queue[1:] {
+		if name := queue[0]; !found[name] && b.proven.Unit(name) != nil {
+			found[name] = true
+			queue = append(queue, edges[name]...)
+		}
+	}
+	return slices.Sorted(maps.Keys(found)), nil
+}
+
+// prove returns the newest observed commit with valid Receipts for Units of the target, or an *undeployedError. It returns "" if no
+// driver deploys any of them.
+func (b *Candidate) prove(ctx context.Context, view *environment.View, units []string) (string, error) {
+	if err := checkInventory(b.proven, units); err != nil {
+		return "", err
+	}
+	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !reconciles(b.proven.Unit(name)) })
+	if len(reconciled) == 0 {
+		return "", nil
+	}
+	missing := "" // at the newest commit
+	if view.Observed.Revision() != "" {
+		proof, err := observed.ProvenAt(ctx, b.Store, view.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
+			unit, err := b.unprovenAt(at, reconciled, view.Cache)
+			missing = cmp.Or(missing, unit)
+			return observed.Status{Unit: unit}, err
+		})
+		if err != nil {
+			return "", err
+		}
+		if proof != nil {
+			return proof.Revision(), nil
+		}
+	}
+	return "", &undeployedError{target: b.Target.Revision(), observedRef: b.scope.Refs.Observed, unit: cmp.Or(missing, reconciled[0])}
+}
+
+// unprovenAt returns one of the Units that an observed commit does not prove, or "" if it proves all.
+func (b *Candidate) unprovenAt(at *gitstate.Snapshot, units []string, cache *observed.Cache) (string, error) {
+	state, err := observed.Load(b.proven.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range units {
+		u := state.Unit(name)
+		receipt, _ := state.Receipt(name) // Deployed returns the same error
+		if deployed, err := state.Deployed(name, u.Blob); err != nil || !deployed {
+			return name, nil //nolint:nilerr // an unreadable Receipt proves nothing
+		}
+		if observed.ArtifactsOf(state).Check(u, receipt) != nil {
+			return name, nil //nolint:nilerr // neither does an invalid Artifact
+		}
+		if untested := state.RerunDue(name); untested != "" {
+			return untested, nil
+		}
+	}
+	return "", nil
+}

@@ -1,0 +1,217 @@
+package rollback
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// An omission is the reason why a rollback leaves out a Unit that its selection reaches.
+type omission int
+
+const (
+	newer        omission = iota // the target does not have it
+	undeployed                   // its document at the target was never deployed
+	stackDeleted                 // its Stack has been deleted since
+	needsDeleted                 // it depended on a Unit of such a Stack
+)
+
+// selectRequested chooses the requested Units and their transitive consumers.
+func (b *Candidate) selectRequested(ctx context.Context, view *environment.View) error {
+	if err := b.expandRequest(view); err != nil {
+		return err
+	}
+	var then []string
+	for _, name := range b.requested() {
+		if b.historic.Unit(name) != nil {
+			then = append(then, b.nameAtTarget(name))
+		}
+	}
+	if len(then) == 0 {
+		return fmt.Errorf("the Unit %s does not exist at %s; choose a later revision", b.request.Units[0], report.Abbreviate(b.Target.Revision()))
+	}
+	if err := b.proveService(ctx, view, then); err != nil {
+		return err
+	}
+	selected, err := b.withConsumers(ctx, view)
+	if err != nil {
+		return err
+	}
+	if err := b.accept(view, selected); err != nil {
+		return err
+	}
+	return b.selectRoots()
+}
+
+// expandRequest replaces the Stacks of the request with their Units, including those that have left them since the target. Such a Unit
+// returns only with its whole Stack.
+func (b *Candidate) expandRequest(view *environment.View) error {
+	stacks := slices.Clone(b.request.Stacks)
+	var units []string
+	for _, name := range b.request.Units {
+		switch now := b.current.Unit(name); {
+		case b.returns(name):
+			stacks = append(stacks, resource.StackOf(name))
+		case now == nil && len(b.current.Members(name)) > 0:
+			stacks = append(stacks, name)
+		case now == nil:
+			return view.UnknownUnit(name, b.current.Names())
+		case now.Metadata.Deletion != nil:
+			return fmt.Errorf("the Unit %s is being deleted; cancel that with delete --cancel, or roll back other Units", name)
+		default:
+			units = append(units, name)
+		}
+	}
+	for _, name := range stacks {
+		if len(b.current.Members(name)) == 0 {
+			return fmt.Errorf("the environment %s has no Stack %q with Units on %s; get stacks lists them", b.scope.Environment, name, b.scope.Refs.Desired)
+		}
+		if b.liveStack(name) == nil {
+			return fmt.Errorf("the Stack %s is being deleted; cancel that with delete stack --cancel, or roll back other Stacks", name)
+		}
+		units = slices.Concat(units, b.members(name), b.returning(name))
+	}
+	b.request.Units, b.request.Stacks = units, nil
+	return nil
+}
+
+// withConsumers returns the requested Units and their present transitive consumers, each with the reason to restore it. A consumer
+// that did not work at the target is left out, and so are those that it alone connects.
+func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (map[string]string, error) {
+	edges, err := teardown.Edges(b.current)
+	if err != nil {
+		return nil, err
+	}
+	consumers := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(edges)) {
+		for _, producer := range edges[name] {
+			consumers[producer] = append(consumers[producer], name)
+		}
+	}
+	selected, queue := map[string]string{}, b.requested()
+	for _, name := range queue {
+		selected[name] = ""
+	}
+	add := func(name, why string) error {
+		_, known := selected[name]
+		if known || b.current.Unit(name) == nil || b.current.Unit(name).Metadata.Deletion != nil {
+			return nil
+		}
+		if b.historic.Unit(name) != nil {
+			if deployed, err := b.wasDeployed(ctx, view, b.nameAtTarget(name)); err != nil || !deployed {
+				b.leftOut[name] = undeployed
+				return err
+			}
+		}
+		selected[name] = why
+		queue = append(queue, name)
+		return nil
+	}
+	for ; len(queue) > 0; queue = queue[1:] {
+		name := queue[0]
+		for _, consumer := range consumers[name] {
+			if err := add(consumer, "reads from "+name); err != nil {
+				return nil, err
+			}
+		}
+		if !b.wholeStacks {
+			continue
+		}
+		for _, other := range b.companions(resource.StackOf(name)) {
+			if err := add(other, "shares a Stack or template with "+name); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return selected, nil
+}
+
+// selectAll chooses the Units of a full rollback: all of the target, apart from the services that were deleted since.
+func (b *Candidate) selectAll(ctx context.Context, view *environment.View) (err error) {
+	if b.proof, err = b.prove(ctx, view, b.proven.Names()); err != nil {
+		return err
+	}
+	if err := b.leaveOutDeletedStacks(); err != nil {
+		return err
+	}
+	selected := map[string]string{}
+	for _, name := range b.historic.Names() {
+		if _, omitted := b.leftOut[name]; !omitted {
+			selected[name] = ""
+		}
+	}
+	for _, name := range b.current.Names() {
+		if b.historic.Unit(name) == nil && b.current.Unit(name).Metadata.Deletion == nil {
+			selected[name] = ""
+		}
+	}
+	if err := b.accept(view, selected); err != nil {
+		return err
+	}
+	if b.regrouped, err = b.hasRegrouped(); err != nil || !b.regrouped {
+		return err
+	}
+	return b.selectRoots()
+}
+
+// leaveOutDeletedStacks leaves out the Units of the target's Stacks that are deleted now, and the Units that depended on them.
+func (b *Candidate) leaveOutDeletedStacks() error {
+	edges, err := teardown.Edges(b.historic)
+	if err != nil {
+		return err
+	}
+	deleted := func(name string) bool {
+		stack := resource.StackOf(name)
+		return stack != "" && b.liveStack(stack) == nil
+	}
+	for name := range schedule.New(edges).Behind(deleted) {
+		b.leftOut[name] = needsDeleted
+		if deleted(name) {
+			b.leftOut[name] = stackDeleted
+		}
+	}
+	return nil
+}
+
+// accept sets the Units to restore. It leaves out the selected ones that the target does not have.
+func (b *Candidate) accept(view *environment.View, selected map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(selected)) {
+		if b.historic.Unit(name) == nil {
+			b.leftOut[name] = newer
+			continue
+		}
+		if err := b.checkKind(name, selected[name]); err != nil {
+			return err
+		}
+		if b.returns(name) {
+			if err := b.checkReturns(view, name); err != nil {
+				return err
+			}
+		}
+		b.materialized = append(b.materialized, name)
+	}
+	return nil
+}
+
+// restores reports whether the rollback takes a Unit's document from the target.
+func (b *Candidate) restores(unit string) bool {
+	_, found := slices.BinarySearch(b.materialized, unit)
+	return found
+}
+
+// nameAtTarget returns the name that a Unit had at the target.
+func (b *Candidate) nameAtTarget(unit string) string {
+	for former, name := range b.renames {
+		if name == unit {
+			return former
+		}
+	}
+	return unit
+}
