@@ -141,6 +141,7 @@ nav:
           - spec/policy.md
           - spec/reviewed-plans.md
           - spec/proven-promotions.md
+          - spec/holds.md
           - spec/review-rules.md
           - spec/authoring.md
           - spec/execution.md

@@ -99,6 +99,9 @@ func versionOf(spec *document.Node) string {
 	return spec.Path("terraform", "variables", "version").Str()
 }
 
+// failsIn returns the prefix of a file with which a Unit fails in one environment.
+func failsIn(env string) string { return "fails-in-" + env }
+
 // toolOutput stands for the text of a tool's error, which must never reach Git.
 const toolOutput = "raw tool output"
 
@@ -129,6 +132,9 @@ func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result,
 		file, err := os.ReadFile(filepath.Join(u.SourceDir, source.Get("path").Str(), "version"))
 		if err != nil {
 			return driver.Result{}, err
+		}
+		if strings.HasPrefix(string(file), failsIn(u.Environment)) {
+			return driver.Result{}, &driver.Error{Op: "plan", Detail: toolOutput}
 		}
 		value = strings.Replace(value, "(", "+"+string(file)+"(", 1)
 	}

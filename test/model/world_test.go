@@ -44,7 +44,7 @@ type world struct {
 	t *testing.T
 	settings
 	versions versions
-	// extra are source files that are added to, or replace, those of versions.
+	// extra are source files that are added to, or replace, those of versions. An empty one removes its file.
 	extra map[string]string
 	// renamed has an entry for each of the aliases that was ever renamed, which is set while it has its second name.
 	renamed map[string]bool
@@ -115,6 +115,7 @@ func (w *world) commit() {
 	}
 	maps.Copy(files, w.files())
 	maps.Copy(files, w.extra)
+	maps.DeleteFunc(files, func(_, text string) bool { return text == "" })
 	var edits []gitstate.Edit
 	for _, f := range w.head("main").Files("") {
 		if files[f.Path] == "" {

@@ -1,0 +1,54 @@
+package holds
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+)
+
+func TestLift(t *testing.T) {
+	t.Parallel()
+	orders := Hold{Target: "1", Reason: "orders", Units: []string{"api", "web"}, Unchanged: []string{"db"}}
+	freeze := Hold{Reason: "freeze", Units: []string{"api", "db"}, All: true}
+	list := List{orders, freeze}
+	with := func(h Hold, units, except []string) Hold {
+		h.Units, h.Except = units, except
+		return h
+	}
+	tests := []struct {
+		name string
+		lift Lift
+		want List
+	}{
+		{"nothing", Lift{}, list},
+		{"everything", Lift{IDs: list.IDs()}, nil},
+		{"only the holds that it names", Lift{IDs: []string{orders.ID()}}, List{freeze}},
+		{"one Unit of each hold", Lift{IDs: list.IDs(), Units: []string{"api"}},
+			List{with(orders, []string{"web"}, nil), with(freeze, []string{"db"}, []string{"api"})}},
+		{"the last Units end a rollback's hold, but no freeze", Lift{IDs: list.IDs(), Units: []string{"api", "db", "web"}},
+			List{with(freeze, nil, []string{"api", "db", "web"})}},
+		{"an empty selection", Lift{IDs: list.IDs(), Units: []string{}}, list},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			if diff := cmp.Diff(tt.want, list.After(tt.lift), cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// Earlier releases read one hold, which must keep all frozen Units and the commits of a rollback.
+func TestSummary(t *testing.T) {
+	t.Parallel()
+	got := summary(List{
+		{From: "2", Target: "1", Reason: "first", Units: []string{"web"}, Unchanged: []string{"api", "db"}},
+		{From: "3", Reason: "second", Units: []string{"api"}},
+	})
+	want := Hold{From: "2", Target: "1", Reason: "second", Units: []string{"api", "web"}, Unchanged: []string{"db"}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
