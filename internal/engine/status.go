@@ -53,7 +53,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
 		run.Result = report.RunWaiting
 	}
-	if err := errors.Join(e.runner.Holds.Report(view), e.runner.Leases.Report(ctx, view, func(string) bool { return true }, r.Verbose)); err != nil {
+	if err := errors.Join(e.runner.Unsaved.Report(view), e.runner.Leases.Report(ctx, view, func(string) bool { return true }, r.Verbose)); err != nil {
 		return operation.Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)

@@ -56,7 +56,7 @@ func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRu
 	}
 	if len(rules.Checks) == 0 {
 		required = states
-		v.Held = len(states) == 0
+		v.Blocked = len(states) == 0
 	}
 	v.noteChecks(required)
 }
@@ -76,14 +76,14 @@ func (r *Repository) checkMergeable(ctx context.Context, p *github.PullRequest, 
 		return
 	}
 	sha := p.GetHead().GetSHA()
-	// Checks that the token cannot read are reported as Held.
+	// Checks that the token cannot read are reported as Blocked.
 	if states, err := r.statuses(ctx, sha); err == nil {
 		v.noteChecks(states)
 	}
 	if states, err := r.checkRuns(ctx, sha); err == nil {
 		v.noteChecks(states)
 	}
-	v.Held = len(v.Failing)+len(v.Running) == 0
+	v.Blocked = len(v.Failing)+len(v.Running) == 0
 }
 
 // pending is the state of a check that has no result yet.

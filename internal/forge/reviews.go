@@ -23,15 +23,15 @@ type Review struct {
 	Approvals int
 	// Failing and Running are the checks that block the merge. One that has not started counts as running.
 	Failing, Running []string
-	// Held reports an unmet requirement that the forge does not name.
-	Held bool
+	// Blocked reports an unmet requirement that the forge does not name.
+	Blocked bool
 	// Unknown reports incomplete information.
 	Unknown bool
 }
 
 // Clear reports whether the pull request is ready to merge.
 func (v *Review) Clear() bool {
-	return !v.Draft && !v.Held && !v.Unknown && v.Approvals == 0 &&
+	return !v.Draft && !v.Blocked && !v.Unknown && v.Approvals == 0 &&
 		len(v.Objectors)+len(v.Reviewers)+len(v.Teams)+len(v.Failing)+len(v.Running) == 0
 }
 

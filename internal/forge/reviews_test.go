@@ -52,7 +52,7 @@ func TestReviews(t *testing.T) {
 			},
 			forge.Review{Failing: []string{"build", "ci/old"}, Running: []string{"test"}}, 5,
 		},
-		"checks that the token may not read":  {`"draft": false`, map[string]string{"pulls/7/reviews": `[]`, "pulls/7": `{"mergeable_state": "blocked"}`}, forge.Review{Held: true}, 5},
+		"checks that the token may not read":  {`"draft": false`, map[string]string{"pulls/7/reviews": `[]`, "pulls/7": `{"mergeable_state": "blocked"}`}, forge.Review{Blocked: true}, 5},
 		"reviews that the token may not read": {`"draft": false`, nil, forge.Review{Unknown: true}, 2},
 		"names that would speak to the terminal": {
 			`"requested_reviewers": [{"login": "a\u001b[2Jd\na\u202e"}]`, map[string]string{"pulls/7/reviews": `[]`}, forge.Review{Reviewers: []string{"a[2Jda"}}, 2,

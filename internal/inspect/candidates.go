@@ -130,7 +130,7 @@ func missing(review *forge.Review, desired string) []string {
 	}
 	add(review.Failing, "checks that fail: ", "")
 	add(review.Running, "checks that run: ", "")
-	if review.Held {
+	if review.Blocked {
 		out = append(out, "a review or a check that "+desired+" requires")
 	}
 	return out

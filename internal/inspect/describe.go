@@ -23,8 +23,8 @@ type Description struct {
 	Template string             `json:"template" document:"nullzero"`
 	State    observed.Condition `json:"state"`
 	Reason   string             `json:"reason" document:"nullzero"`
-	// Held describes the holder of its lease, if any.
-	Held string `json:"held" document:"nullzero"`
+	// Lease describes the holder of its lease, if any.
+	Lease string `json:"held" document:"nullzero"`
 	// LastFailure is the last driver run if it did not succeed.
 	LastFailure *report.Failure `json:"lastFailure"`
 	// Producers are the Units that it reads from, Consumers those that read from it, sorted.
@@ -91,7 +91,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 			return d, err
 		}
 		if held != nil {
-			_, d.Held = held(name)
+			_, d.Lease = held(name)
 		}
 	}
 	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
@@ -124,8 +124,8 @@ func (d Description) Text(now time.Time) string {
 		line("Changed", f.Impact())
 		line("Attempt run", f.RunURL)
 	}
-	if d.Held != "" {
-		line("Held", d.Held)
+	if d.Lease != "" {
+		line("Held", d.Lease)
 	}
 	if d.Desired != nil {
 		line("Reads from", wording.List(d.Producers))

@@ -193,7 +193,7 @@ func (g *getter) collect(ctx context.Context) error {
 			}
 		}
 		query := g.Query
-		if query.Held, err = g.held(ctx, t); err != nil {
+		if query.Lease, err = g.held(ctx, t); err != nil {
 			return err
 		}
 		list, err := query.Collect(t.environment.Name, scan)

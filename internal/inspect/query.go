@@ -61,8 +61,8 @@ type Query struct {
 	Artifacts bool
 	// Labels keep the documents that have all of them.
 	Labels map[string]string
-	// Held, if set, returns the lease state and holder of a Unit for a table.
-	Held func(unit string) (word, reason string)
+	// Lease, if set, returns the lease state and holder of a Unit for a table.
+	Lease func(unit string) (word, reason string)
 }
 
 // TellsStates reports whether the answer is a table that has Units.

@@ -20,8 +20,8 @@ func (c *collector) unit(u *observed.Unit) {
 			c.addErrors(err)
 			condition, reason = invalid, firstLine(err)
 		}
-		if c.Held != nil && err == nil {
-			if word, why := c.Held(u.Name); word != "" {
+		if c.Lease != nil && err == nil {
+			if word, why := c.Lease(u.Name); word != "" {
 				condition, reason = word, why
 			}
 		}

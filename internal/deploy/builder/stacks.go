@@ -107,7 +107,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 		MoveUnits: b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}
 	if !b.Documents.StacksOnly { // such a build freezes the held Units instead
-		input.Selected, input.Held = b.Documents.selected, view.Origins().Frozen()
+		input.Selected, input.Frozen = b.Documents.selected, view.Origins().Frozen()
 	}
 	projection, err := desired.Project(input)
 	if err != nil {

@@ -86,7 +86,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 		Environment: w.scope.Environment, QualifiedName: t.Unit.Name,
 		Kind: t.Unit.Kind, UID: t.Unit.Metadata.UID,
 		Spec: t.Unit.Spec, DesiredRevision: t.revision(), TempDir: temp, ReportDir: t.ReportDir,
-		KeepDir: cmp.Or(t.ReportDir, e.Holds.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
+		KeepDir: cmp.Or(t.ReportDir, e.Unsaved.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
 	u.AcceptNewResult, u.Rebuild, u.Replace, u.Repository = t.Accept, t.Rebuild, t.Replace, e.Repository
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
@@ -130,7 +130,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 		}
 	}
 	if action == report.Apply || action == report.Destroy {
-		if err := e.Holds.NoteRun(w.scope, u, src); err != nil {
+		if err := e.Unsaved.NoteRun(w.scope, u, src); err != nil {
 			return fmt.Errorf("record the pending driver run: %w", err)
 		}
 	}

@@ -62,7 +62,7 @@ type Config struct {
 type Executor struct {
 	Config
 	Leases    *leases.Inspector
-	Holds     *rescue.Holds
+	Unsaved   *rescue.Blocks
 	Secrets   *secrets.Guard
 	store     *gitstate.Store
 	checkouts *checkout.Pool
@@ -79,7 +79,7 @@ func New(c Config) *Executor {
 	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Environments.Store, c.Repository, c.Emit)}
 	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
 		Emit: c.Emit, Now: c.Now}
-	e.Holds = &rescue.Holds{StateDir: c.StateDir, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
+	e.Unsaved = &rescue.Blocks{StateDir: c.StateDir, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
 	e.Secrets = secrets.NewGuard(c.Env, c.Masker, c.Drivers, e.store)
 	return e
 }

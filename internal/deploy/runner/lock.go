@@ -49,10 +49,10 @@ func (e *Executor) lock(ctx context.Context, t Task) (h *lock, result report.Uni
 	}
 	done, waited := false, false
 	reason := ""
-	err := e.Holds.Share(ctx, s, t.Unit.Name)
+	err := e.Unsaved.Share(ctx, s, t.Unit.Name)
 	for _, name := range append(t.predecessors(), t.Unit.Name) {
 		if err == nil && reason == "" {
-			reason, err = e.Holds.Reason(s, name)
+			reason, err = e.Unsaved.Reason(s, name)
 		}
 	}
 	result.Stuck = reason != ""
@@ -65,7 +65,7 @@ func (e *Executor) lock(ctx context.Context, t Task) (h *lock, result report.Uni
 	if err == nil && reason == "" {
 		h, waited, err = e.lockOrLease(ctx, t)
 	}
-	var held *lease.HeldError
+	var held *lease.LockedError
 	if errors.As(err, &held) {
 		result.Reason, result.Stuck = e.Leases.Reason(ctx, s, held.Lease, t.Unit.Metadata.UID), e.Leases.Stuck(ctx, held.Lease)
 		return nil, result, false
@@ -103,7 +103,7 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (h *lock, waited boo
 		h.journal, attempt = t.journal, t.journal.StartEarly()
 	}
 	l, err := e.acquireLease(ctx, t, attempt)
-	var held *lease.HeldError
+	var held *lease.LockedError
 	if err != nil {
 		if !errors.As(err, &held) { // the push may have succeeded anyway
 			e.releaseLease(ctx, s, l)
@@ -206,7 +206,7 @@ func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done boo
 func (e *Executor) unlockAfter(ctx context.Context, h *lock, t Task, effect error, result *report.UnitResult) {
 	s := t.view.Scope
 	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
-		result.Err += "\n" + e.Masker.String(e.Holds.Add(ctx, s, h.lease, t.Unit, left))
+		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, h.lease, t.Unit, left))
 		locallock.Release(h.file)
 		return
 	}

@@ -44,7 +44,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 			if !r.DealtWith {
 				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can hold Unit %s", unit)
 			}
-			if _, err := svc.Runner.Holds.Confirm(s, unit); err != nil {
+			if _, err := svc.Runner.Unsaved.Confirm(s, unit); err != nil {
 				return operation.Outcome{}, err
 			}
 			run.Result = report.RunPublished
@@ -59,7 +59,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	released, left := false, false
 	if r.DealtWith {
 		for _, unit := range r.Units {
-			here, err := svc.Runner.Holds.Confirm(s, unit)
+			here, err := svc.Runner.Unsaved.Confirm(s, unit)
 			if err != nil {
 				return operation.Outcome{}, err
 			}
@@ -93,7 +93,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
-// recoverLease releases one lease if its holder has finished. ended is described at leases.Held.
+// recoverLease releases one lease if its holder has finished. ended is described at leases.Lease.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease, ended bool) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}

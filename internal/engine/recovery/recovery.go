@@ -67,7 +67,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 	if err != nil {
 		return "", err
 	}
-	released, err := svc.Runner.Holds.Confirm(s, r.Unit)
+	released, err := svc.Runner.Unsaved.Confirm(s, r.Unit)
 	if err != nil || s.Leases == nil {
 		return "", err
 	}

@@ -37,9 +37,9 @@ type ProjectionInput struct {
 	// partition.
 	StacksOnly bool
 	Only       string
-	// Selected, if not nil, is the set of Units that the request may change. Held are the Units that a hold protects from it.
+	// Selected, if not nil, is the set of Units that the request may change. Frozen are the Units that a hold protects from it.
 	Selected map[string]bool
-	Held     []string
+	Frozen   []string
 	// MoveUnits makes every template of the request move the sources of its Units, as in releases up to a7ca6196.
 	MoveUnits bool
 	// PromotedSources is set if proven promotions choose the Units' files. The commit of a template then changes no Unit.

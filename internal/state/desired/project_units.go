@@ -58,7 +58,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		if follows {
 			was = was.WithAt("/source/revision", document.NewString(to))
 		}
-		if outdated && (p.Selected != nil || p.State.Blocks[name] == "" && stack.IsActive(e.before)) || slices.Contains(p.Held, name) {
+		if outdated && (p.Selected != nil || p.State.Blocks[name] == "" && stack.IsActive(e.before)) || slices.Contains(p.Frozen, name) {
 			retained[u.Name] = true
 			p.out.staysBound[name] = p.PromotedSources && !outdated && !e.asked && document.Equal(was, u.Spec)
 			continue

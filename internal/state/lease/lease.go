@@ -52,14 +52,14 @@ type Claim struct {
 	Extra *gitstate.Extra
 }
 
-// A HeldError reports that another run holds the Unit's lease.
-type HeldError struct{ Lease *resource.EffectLease }
+// A LockedError reports that another run holds the Unit's lease.
+type LockedError struct{ Lease *resource.EffectLease }
 
-func (e *HeldError) Error() string {
+func (e *LockedError) Error() string {
 	return fmt.Sprintf("Unit %s is leased by %s", e.Lease.QualifiedName, e.Lease.Owner)
 }
 
-// Acquire creates the lease or returns a *HeldError. Concurrent claims are pushed together. After any other error the lease may exist, so
+// Acquire creates the lease or returns a *LockedError. Concurrent claims are pushed together. After any other error the lease may exist, so
 // call Release.
 func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, error) {
 	token, err := newToken()
@@ -95,7 +95,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 				return nil, err
 			}
 			if !ended {
-				return nil, &HeldError{held}
+				return nil, &LockedError{held}
 			}
 			changes = append(changes, removal("Release effect lease for "+c.Unit, c.Unit))
 		}

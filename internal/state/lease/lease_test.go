@@ -92,7 +92,7 @@ func TestOneRunHoldsAUnit(t *testing.T) {
 		t.Errorf("token %q", l.Token)
 	}
 
-	var held *lease.HeldError
+	var held *lease.LockedError
 	if _, err := second.Acquire(t.Context(), claim("core/db")); !errors.As(err, &held) || held.Lease.Owner != "9001-2-runnerhost-77" {
 		t.Errorf("want the lease held by the first run, got %v", err)
 	}
@@ -131,7 +131,7 @@ func TestConcurrentClaimsHaveOneWinner(t *testing.T) {
 		for _, unit := range []string{"a", "b", "c"} {
 			group.Go(func() {
 				_, err := s.Acquire(t.Context(), claim(unit))
-				var held *lease.HeldError
+				var held *lease.LockedError
 				switch {
 				case err == nil && unit == "a":
 					won[i]++
@@ -171,7 +171,7 @@ func TestResumeAndEndedEffects(t *testing.T) {
 		t.Errorf("resume: want the lease adopted, got %v, %v", got, err)
 	}
 	resume.Snapshot.UnitBlob = strings.Repeat("a", 40)
-	var held *lease.HeldError
+	var held *lease.LockedError
 	if _, err := next.Acquire(t.Context(), resume); !errors.As(err, &held) {
 		t.Errorf("resume with another snapshot: want it held, got %v", err)
 	}

@@ -162,20 +162,20 @@ func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resourc
 	return leases, nil
 }
 
-// A Held is a lease of one environment.
-type Held struct {
+// A Lease is a lease of one environment.
+type Lease struct {
 	*resource.EffectLease
 	// Ended is the result of EndedByReceipt.
 	Ended bool
 }
 
 // Own returns the leases that were taken for the environment with this desired branch.
-func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) ([]Held, error) {
+func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) ([]Lease, error) {
 	leases, err := in.List(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	var own []Held
+	var own []Lease
 	for _, l := range leases {
 		ours, err := in.IsOurs(ctx, desired, l)
 		if err != nil {
@@ -188,7 +188,7 @@ func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, obs
 		if err != nil {
 			return nil, err
 		}
-		own = append(own, Held{l, ended})
+		own = append(own, Lease{l, ended})
 	}
 	return own, nil
 }
@@ -199,8 +199,8 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 	if err != nil {
 		return err
 	}
-	for _, held := range own {
-		l := held.EffectLease
+	for _, each := range own {
+		l := each.EffectLease
 		if !wanted(l.QualifiedName) {
 			continue
 		}
@@ -208,7 +208,7 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if command := RecoverCommand(view.Environment, l); verbose && !strings.Contains(text, command) {
 			text += "; once the run and all its processes have stopped: " + command
 		}
-		if held.Ended {
+		if each.Ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
 		in.Emit(report.Notef("LEASED", "%s: %s", l.QualifiedName, text))

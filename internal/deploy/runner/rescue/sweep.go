@@ -26,8 +26,8 @@ type effectNote struct {
 	Unit, Environment, UID string
 	// Source is the checkout, and Keep the destination of an unsaved state.
 	Source, Keep string
-	// Hold is the path of the local hold, or "".
-	Hold string
+	// Block is the path of the local block, or "".
+	Block string `json:"Hold"`
 	// Commit and Path identify the source.
 	Commit, Path string
 }
@@ -38,13 +38,13 @@ const effectNoteName = "effect.json"
 const unsavedState = "errored.tfstate"
 
 // NoteRun writes the note into the directory that holds the Unit's checkout, if it has one.
-func (h *Holds) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Source) error {
+func (b *Blocks) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Source) error {
 	if src == nil {
 		return nil
 	}
 	note := effectNote{
 		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.SourceDir, Keep: u.KeepDir,
-		Hold: h.localHoldPath(s, u.QualifiedName), Commit: src.Revision, Path: resource.AppliedPath(u.Spec),
+		Block: b.localBlockPath(s, u.QualifiedName), Commit: src.Revision, Path: resource.AppliedPath(u.Spec),
 	}
 	data, err := json.Marshal(note)
 	if err != nil {
@@ -118,8 +118,8 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 	}
 	next := fmt.Sprintf("git checkout %s, init in %s with the Unit's backend, and terraform state push %s", n.Commit, n.Path, kept)
 	fix := "store it: " + next
-	if n.Hold != "" {
-		if err := (localHold{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Hold); err != nil {
+	if n.Block != "" {
+		if err := (localBlock{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Block); err != nil {
 			return report.Problem{}, err
 		}
 		fix += "; the Unit is held until then: " + leases.ConfirmCommand(n.Environment, n.Unit)

@@ -10,15 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A HeldUnit is a lease and its holder.
-type HeldUnit struct {
+// A LockedUnit is a lease and its holder.
+type LockedUnit struct {
 	Report report.Lease
 	// Reason names the holder and the remedy.
 	Reason string
 }
 
 // Leases returns the environment's leases by Unit.
-func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) (map[string]HeldUnit, error) {
+func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, observed *gitstate.Snapshot) (map[string]LockedUnit, error) {
 	if r.Environments.Offline {
 		return nil, nil
 	}
@@ -26,10 +26,10 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
-	out := map[string]HeldUnit{}
+	out := map[string]LockedUnit{}
 	for _, held := range all {
 		l := held.EffectLease
-		h := HeldUnit{Report: r.leaseReport(ctx, s, l, held.Ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
+		h := LockedUnit{Report: r.leaseReport(ctx, s, l, held.Ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
 		if held.Ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
