@@ -123,21 +123,6 @@ func (s *session) hasHeaders(o *s3.HeadObjectOutput, f file) bool {
 	return s.spec.Headers.of(f.Key) == headers{aws.ToString(o.CacheControl), aws.ToString(o.ContentType)}
 }
 
-// present returns the site's objects in the bucket: the pages, and the rest with the retained assets.
-func (d difference) present() (entries, rest []object) {
-	for _, f := range slices.Concat(d.same, d.changed) {
-		if o := (object{f.Key, f.Size}); isPage(f.Key) {
-			entries = append(entries, o)
-		} else {
-			rest = append(rest, o)
-		}
-	}
-	for key := range d.kept {
-		rest = append(rest, object{Key: key})
-	}
-	return entries, rest
-}
-
 // shown is how many changes of each action a plan lists.
 const shown = 100
 
@@ -161,10 +146,13 @@ func (d difference) changes(bucket string) driver.Changes {
 func address(bucket, key string) string { return "s3://" + bucket + "/" + key }
 
 // superseded returns the removed objects that are not foreign.
-func (d difference) superseded() []object {
-	return slices.DeleteFunc(slices.Clone(d.removed), func(o object) bool {
-		_, foreign := slices.BinarySearchFunc(d.foreign, o, byKey)
-		return foreign
+func (d difference) superseded() []object { return without(d.removed, d.foreign) }
+
+// without returns the objects that are not in excluded, which is sorted by key.
+func without(objects, excluded []object) []object {
+	return slices.DeleteFunc(slices.Clone(objects), func(o object) bool {
+		_, found := slices.BinarySearchFunc(excluded, o, byKey)
+		return found
 	})
 }
 

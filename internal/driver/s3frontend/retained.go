@@ -19,6 +19,8 @@ import (
 
 // A page that is open during a deployment loads the old release's assets later, so they stay in the bucket. A list in the bucket
 // tells them from drift. Only a new release adds or expires entries, so time alone never changes a plan or a drift check.
+//
+// The list does not prove ownership: it also has foreign assets, such as those of the site that was in the bucket before the Unit.
 
 const (
 	retainedName      = ".gitopsctr-retained.json"

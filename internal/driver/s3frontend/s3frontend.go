@@ -45,8 +45,9 @@ type Driver struct {
 }
 
 var (
-	_ driver.Verifier  = (*Driver)(nil)
-	_ driver.Destroyer = (*Driver)(nil)
+	_ driver.Verifier       = (*Driver)(nil)
+	_ driver.Destroyer      = (*Driver)(nil)
+	_ driver.DestroyPlanner = (*Driver)(nil)
 )
 
 // New returns the driver.
@@ -67,10 +68,14 @@ func (*Driver) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true, Claims: true, ListsLosses: true}
 }
 
-// SecretNeed implements driver.SecretSelector. A teardown has no plan, and none that leaves the files contacts the bucket.
+// SecretNeed implements driver.SecretSelector. A teardown that leaves the files does not contact the bucket, and the plan of any
+// other teardown succeeds without access to it.
 func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.SecretNeed {
-	if op == driver.OpPlanTeardown || op == driver.OpTeardown && document.As[spec](u.Spec).DeletionPolicy == resource.OrphanResources {
+	switch {
+	case op.TearsDown() && document.As[spec](u.Spec).DeletionPolicy == resource.OrphanResources:
 		return driver.SecretUnused
+	case op == driver.OpPlanTeardown:
+		return driver.SecretOptional
 	}
 	return driver.SecretRequired
 }
@@ -161,49 +166,4 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	return driver.Result{Result: document.From(result{spec.published()}), Changes: plan.Changes, Warnings: plan.Warnings}, nil
-}
-
-// Destroy removes the files of the published bundle, its runtime configuration and the retained assets from the bucket, and nothing else.
-func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	spec, err := parseSpec(u.Spec)
-	policy := spec.DeletionPolicy.Or(d.options.EmptyBucket)
-	if policy == resource.DeleteManually {
-		return nil, driver.ErrUnsupported
-	}
-	if err != nil {
-		return nil, err
-	}
-	removed := func(n int) *document.Node {
-		return document.NewMap(document.NewField("objectsRemoved", document.NewInt(int64(n))))
-	}
-	uri := document.As[result](u.Previous).Published.Bundle
-	if uri == "" || policy == resource.OrphanResources {
-		return removed(0), nil
-	}
-	if err := spec.setBundle(uri); err != nil {
-		return nil, err
-	}
-	spec.KeepAssets = nil // the retained assets are found even if the last document no longer keeps any
-	s, diff, err := d.compare(ctx, u, spec)
-	defer s.close()
-	if err != nil {
-		return nil, err
-	}
-	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
-		return nil, err
-	}
-	entries, rest := diff.present()
-	for _, objects := range [][]object{entries, rest} { // the index must not refer to removed files
-		if err := s.remove(ctx, objects); err != nil {
-			return nil, err
-		}
-	}
-	if err := s.writeRetained(ctx, difference{listed: diff.listed}); err != nil {
-		return nil, err
-	}
-	n := len(entries) + len(rest)
-	if err := s.invalidate(ctx, n > 0); err != nil {
-		return nil, err
-	}
-	return removed(n), nil
 }

@@ -29,6 +29,10 @@ type session struct {
 	files  *os.Root
 }
 
+func (d *Driver) newSession(u driver.Unit, spec spec) *session {
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
+}
+
 // compareRelease is compare for a release, which also finds the foreign objects.
 func (d *Driver) compareRelease(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
 	s, diff, err := d.compare(ctx, u, spec)
@@ -41,7 +45,7 @@ func (d *Driver) compareRelease(ctx context.Context, u driver.Unit, spec spec) (
 
 // compare pulls the bundle if it is known, lists the bucket and returns their difference. Close the session even after an error.
 func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
-	s := &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
+	s := d.newSession(u, spec)
 	if err := s.openAWS(ctx); err != nil {
 		return s, difference{}, err
 	}

@@ -24,8 +24,10 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if u == nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		_, plans := p.svc.Drivers.Runner.Drivers[u.Kind].(driver.DestroyPlanner)
-		if plans && u.Source() != nil || p.work.Policy().Active() { // other kinds are reviewed as a whole
+		drivers := p.svc.Drivers.Runner.Drivers
+		_, plans := drivers[u.Kind].(driver.DestroyPlanner)
+		namesLosses := plans && (u.Source() != nil || drivers.Capabilities(u.Kind).ListsLosses)
+		if namesLosses || p.work.Policy().Active() { // other kinds are reviewed as a whole
 			names = append(names, name)
 		}
 	}

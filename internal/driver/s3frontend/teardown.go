@@ -1,0 +1,148 @@
+package s3frontend
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A teardown lists the objects that Destroy removes.
+type teardown struct {
+	// pages and files are the objects of the last release, and retained are the Unit's assets of earlier ones.
+	pages, files, retained []object
+	// foreign are the retained assets that the Unit did not publish. They stay.
+	foreign []object
+	// hasList is set if the bucket has a list of retained assets.
+	hasList bool
+}
+
+// Destroy removes the objects that the Unit published: the files of the last bundle, its runtime configuration and its retained assets.
+func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	spec, err := parseSpec(u.Spec)
+	policy := spec.DeletionPolicy.Or(d.options.EmptyBucket)
+	if policy == resource.DeleteManually {
+		return nil, driver.ErrUnsupported
+	}
+	if err != nil {
+		return nil, err
+	}
+	if lastBundle(u) == "" || policy == resource.OrphanResources {
+		return teardownEvidence(0), nil
+	}
+	s, t, err := d.compareTeardown(ctx, u, spec)
+	defer s.close()
+	if err != nil {
+		return nil, err
+	}
+	s.transcribe(t.text(spec.Inputs.Bucket))
+	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
+		return nil, err
+	}
+	for _, objects := range [][]object{t.pages, slices.Concat(t.files, t.retained)} { // no page may refer to a removed file
+		if err := s.remove(ctx, objects); err != nil {
+			return nil, err
+		}
+	}
+	if t.hasList {
+		if err := s.remove(ctx, []object{{Key: retainedName}}); err != nil {
+			return nil, err
+		}
+	}
+	removed := len(t.removed())
+	if err := s.invalidate(ctx, removed > 0); err != nil {
+		return nil, err
+	}
+	return teardownEvidence(removed), nil
+}
+
+// PlanTeardown previews Destroy. Without a deletion policy it shows the deletions, because the job that runs the teardown may
+// enable them although the job that plans does not. Like Plan, it does not fail if it cannot read the bundle or the bucket.
+func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	spec, err := parseSpec(u.Spec)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	bucket := spec.Inputs.Bucket
+	if lastBundle(u) == "" || spec.DeletionPolicy.Or(true) != resource.DeleteResources {
+		return driver.Plan{Text: fmt.Sprintf("The teardown deletes nothing from s3://%s.\n", bucket)}, nil
+	}
+	var plan driver.Plan
+	if spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually {
+		plan.Warnings = []string{"The Unit has no deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_EMPTY_BUCKETS=true."}
+	}
+	s, t, err := d.compareTeardown(ctx, u, spec)
+	defer s.close()
+	if ctx.Err() != nil {
+		return driver.Plan{}, &driver.Error{Op: "plan the teardown", Err: context.Cause(ctx)}
+	}
+	if err != nil {
+		plan.Changes = driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "the site in s3://" + bucket, Action: "destroy"}}}
+		plan.Text = s.transcribe(fmt.Sprintf("Would delete the published files from s3://%s. The objects are unknown: %v\n", bucket, err))
+		return plan, nil
+	}
+	plan.Changes = difference{removed: t.removed()}.changes(bucket)
+	plan.Text = s.transcribe(t.text(bucket))
+	return plan, nil
+}
+
+// lastBundle returns the bundle in the Unit's Receipt, or "" if it has none.
+func lastBundle(u driver.Unit) string { return document.As[result](u.Previous).Published.Bundle }
+
+func teardownEvidence(removed int) *document.Node {
+	return document.NewMap(document.NewField("objectsRemoved", document.NewInt(int64(removed))))
+}
+
+// compareTeardown finds the Unit's objects in the bucket. Close the session even after an error.
+func (d *Driver) compareTeardown(ctx context.Context, u driver.Unit, spec spec) (*session, teardown, error) {
+	if err := spec.setBundle(lastBundle(u)); err != nil {
+		return d.newSession(u, spec), teardown{}, err
+	}
+	spec.KeepAssets = nil // the retained assets are found even if the last document no longer keeps any
+	s, diff, err := d.compare(ctx, u, spec)
+	if err != nil {
+		return s, teardown{}, err
+	}
+	t := teardown{hasList: diff.listed != nil}
+	for _, f := range slices.Concat(diff.same, diff.changed) {
+		if o := (object{Key: f.Key}); isPage(f.Key) {
+			t.pages = append(t.pages, o)
+		} else {
+			t.files = append(t.files, o)
+		}
+	}
+	var kept []object
+	for _, key := range slices.Sorted(maps.Keys(diff.kept)) {
+		kept = append(kept, object{Key: key})
+	}
+	t.foreign, err = s.foreign(ctx, kept)
+	t.retained = without(kept, t.foreign)
+	return s, t, err
+}
+
+// removed returns the objects to remove. The retained assets come first, because a long list is cut and no bundle names them.
+func (t teardown) removed() []object { return slices.Concat(t.retained, t.pages, t.files) }
+
+// text describes the teardown for its plan and its log.
+func (t teardown) text(bucket string) string {
+	var b strings.Builder
+	list := func(format string, objects []object) {
+		for _, o := range first(objects) {
+			fmt.Fprintf(&b, format, o.Key)
+		}
+		if len(objects) > shown {
+			fmt.Fprintf(&b, "    and %d more\n", len(objects)-shown)
+		}
+	}
+	fmt.Fprintf(&b, "The teardown deletes %s from s3://%s:\n", wording.Count(len(t.removed()), "object"), bucket)
+	list("  - %q, an asset of an earlier release\n", t.retained)
+	list("  - %q\n", slices.Concat(t.pages, t.files))
+	list("  keeps %q, not published by this Unit\n", t.foreign)
+	return b.String()
+}
