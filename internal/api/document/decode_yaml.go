@@ -229,7 +229,7 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 		return nil, d.fail(y, fmt.Sprintf("%q is not %s", y.Value, tag), "")
 	}
 	if y.Style == 0 && !d.lenient && ambiguous(y.Value, tag) {
-		n.own().literal = y.Value
+		n.keepLiteral(d.file, y.Value)
 	}
 	return n, nil
 }

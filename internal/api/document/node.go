@@ -47,8 +47,8 @@ type parts struct {
 	items  []*Node
 	fields []Field
 	float  float64
-	// literal is the source text of an ambiguous plain scalar; see Surprises.
-	literal string
+	// written is the source text of an ambiguous scalar, or nil; see Surprises and AsWritten.
+	written *written
 	// object is the node's identity, or nil; see Share.
 	object *Node
 }

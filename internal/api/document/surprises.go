@@ -53,10 +53,10 @@ func ambiguous(text string, tag scalarTag) bool {
 }
 
 func (n *Node) literal() string {
-	if n.parts == nil {
+	if n.parts == nil || n.parts.written == nil {
 		return ""
 	}
-	return n.parts.literal
+	return n.parts.written.text
 }
 
 // walk visits n and every value in it.

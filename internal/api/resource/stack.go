@@ -39,6 +39,7 @@ var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTempla
 			shape.Required("uid", shape.Text(identifier), "UID of the template."),
 			shape.Required("contentDigest", shape.Text(sha256Digest), "Content digest of the template.")), "The exact template.")},
 		stackParts...),
+		spellingsField,
 		shape.Optional("resolvedArtifactImports", shape.Table("", nil, importedArtifact), "Evidence of the imported artifacts, by UNIT/NAME."),
 		shape.Required("structuralProjection", structuralProjection, "The Units as the template declares them."),
 		shape.Optional("activeProjection", activeProjection, "The Stack's current desired Units."))...), "The Stack."))

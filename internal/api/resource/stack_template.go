@@ -15,6 +15,9 @@ var templateParameters = shape.List(shape.Object("A parameter. Its value comes f
 var interpolateField = shape.Added("interpolate", shape.AnyFlag,
 	"Replaces ${{ stack }}, ${{ environment }} and ${{ parameters.NAME }} in Unit specs, defaults and overrides. Default: false.")
 
+var spellingsField = shape.Added("spellings", shape.Table("", nil, shape.Text(nonEmpty)),
+	"The text of numbers such as 1.10, by JSON Pointer below spec, for Units that receive them as text.")
+
 func unitTemplates(spec *shape.Shape) *shape.Shape {
 	s := shape.Table("Unit templates by local name.", identifier, shape.Object("A Unit of each Stack.",
 		shape.Required("apiVersion", shape.Text(apiVersion), "API version of the Unit, unit.gitopsctr.io/v1."),
@@ -53,6 +56,7 @@ var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit te
 		interpolateField,
 		shape.Required("parameters", templateParameters, "Parameters of the template."),
 		shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."),
+		spellingsField,
 		shape.Required("contentDigest", shape.Text(sha256Digest), "Digest of parameters and Unit templates."),
 		shape.Required("acquisition", shape.Object("How the template was acquired.",
 			shape.Required("documentDigest", shape.Text(sha256Digest), "Digest of the document as it was found."),

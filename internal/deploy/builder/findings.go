@@ -23,7 +23,7 @@ func (b *Builder) review(ctx context.Context, view *environment.View, buildErr e
 		buildErr = b.checkQuoting(ctx, view.State)
 	}
 	findings := validation.Findings(validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers,
-		Tree: b.Documents.origin, Sources: b.Documents.tree, Documents: b.Documents.decoded, Preview: b.Request.Dry})
+		Tree: b.Documents.origin, Sources: b.Documents.tree, Documents: b.Documents.decoded, Specs: b.Documents.specs(), Preview: b.Request.Dry})
 	if buildErr != nil {
 		b.reader.warn(withoutErrors(findings, report.Problems(buildErr)))
 		return buildErr

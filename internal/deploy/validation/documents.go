@@ -90,6 +90,8 @@ func (v *validation) unit(file string, n *document.Node) (*resource.AuthoredUnit
 		return nil, &document.Error{File: file, Line: line, Column: column, Pointer: "/metadata/name",
 			Message: fmt.Sprintf("the name is %q, but the file is named %q", u.Name, name), Fix: "make them equal"}
 	}
+	u.Spec = resource.AsWritten(u.Kind, u.Spec, nil)
+	v.numbers.add(u.Spec)
 	return u, errors.Join(u.CheckDirect(), v.deployable(u))
 }
 

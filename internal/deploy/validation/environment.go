@@ -22,6 +22,7 @@ func (v *validation) environment(env *resource.Environment) {
 	v.graphs[env.Name] = own
 	v.references(env, own.units)
 	v.environmentParameters(env, own)
+	v.numbers.addReferences(env, own)
 	v.promotions(env, v.units[env.Name])
 	v.cycles(own.units, own.dependsOn, own.invalid)
 	v.externalProducers(own)

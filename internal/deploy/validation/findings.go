@@ -24,6 +24,8 @@ type Deployment struct {
 	Sources *source.Index
 	// Documents were read already. They may come from outside the environment's directories, or from standard input.
 	Documents []Document
+	// Specs are those of the Units as they are deployed. They show which numbers arrive as written.
+	Specs []*document.Node
 	// Preview adds the checks that read the whole repository, which are too slow for every deployment.
 	Preview bool
 }
@@ -53,13 +55,15 @@ func Findings(d Deployment) []report.Problem {
 		}
 		v.lint(given.File, given.Node)
 		if u, err := resource.AuthoredUnitFromNode(given.File, given.Node); err == nil {
+			u.Spec = resource.AsWritten(u.Kind, u.Spec, nil)
 			v.fail(v.deployable(u))
 		}
 	}
 	if d.Preview {
 		v.coverage(names)
 	}
-	return v.result.Problems
+	v.numbers.add(d.Specs...)
+	return v.numbers.withoutFalseWarnings(v.result.Problems)
 }
 
 // UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. Units and Stacks

@@ -129,6 +129,7 @@ func (v *validation) expand(env *resource.Environment, template *stack.Template,
 	var out []stackUnit
 	var errs []error
 	for _, u := range units {
+		v.numbers.add(u.Spec)
 		made := stackUnit{}
 		for _, d := range u.DependsOn {
 			made.dependsOn = append(made.dependsOn, s.Name+"/"+d)
@@ -175,7 +176,8 @@ func (v *validation) checkTemplate(t *resource.AuthoredRoot) error {
 	if err != nil {
 		return err
 	}
-	warnings, err := content.Check()
+	specs, warnings, err := content.Check()
+	v.numbers.add(specs...)
 	v.warn(warnings...)
 	return err
 }

@@ -67,6 +67,7 @@ func (c Validator) Validate(ctx context.Context, r Request) Result {
 	v.analyzeFiles = true
 	v.checkout(ctx, c.Repository)
 	v.result.Documents = len(v.valid)
+	v.result.Problems = v.numbers.withoutFalseWarnings(v.result.Problems)
 	return v.result
 }
 
@@ -95,6 +96,8 @@ type validation struct {
 	templates map[string]*stack.Template
 	// graphs caches graphOf.
 	graphs map[string]*unitGraph
+	// numbers collects the uses of numbers in all Units.
+	numbers numberUses
 	// analyzed reports whether any Unit went through static analysis.
 	analyzed bool
 	// reported holds the positions and messages of errors.
@@ -104,7 +107,7 @@ type validation struct {
 
 func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
 	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
-		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{},
+		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{}, numbers: numberUses{},
 		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}, templates: map[string]*stack.Template{}}
 }
 

@@ -68,7 +68,10 @@ func (c Context) SameExceptPolicy(other Context) bool {
 		hasPolicy = hasPolicy || spec.Has("policy")
 		rest[i] = record.Without("digest").Without("environmentBytes").With("environmentDocument", environment.With("spec", spec.Without("policy")))
 	}
-	return hasPolicy && document.Equal(rest[0], rest[1])
+	parameters := func(record *document.Node) *document.Node {
+		return record.Path("environmentDocument", "spec", "parameters")
+	}
+	return hasPolicy && document.Equal(rest[0], rest[1]) && sameSpellings(parameters(rest[0]), parameters(rest[1]))
 }
 
 // ContextPath returns the path of a record on the desired branch.

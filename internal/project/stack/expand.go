@@ -16,6 +16,8 @@ type Expansion struct {
 	// Name and File identify the Stack. Parameters, Units (null: all) and Overrides are the fields of its spec.
 	Name, File                   string
 	Parameters, Units, Overrides *document.Node
+	// Current is the spec of the desired Stack, or nil. Its Units keep the numbers that they have already; see resource.AsWritten.
+	Current *document.Node
 	// Revision is the commit of the template's source context. If it is "", sources are not pinned.
 	Revision string
 	// Within reports whether a revision is in the history of Revision. If it is nil, the check is skipped.
@@ -24,7 +26,8 @@ type Expansion struct {
 
 // For returns the expansion of the template for an authored or desired Stack.
 func (t *Template) For(environment *resource.Environment, file, name string, spec *document.Node) Expansion {
-	return Expansion{Template: t, Environment: environment, Name: name, File: file,
+	spec = RestoreSpellings(spec)
+	return Expansion{Template: t, Environment: environment, Name: name, File: file, Current: spec,
 		Parameters: spec.Get("parameters"), Units: spec.Get("units"), Overrides: spec.Get("overrides")}
 }
 
@@ -64,6 +67,7 @@ func (e Expansion) Check() ([]Unit, []*document.Error, error) {
 		u.Spec = s.node(s.spec, f.Value.Get("spec"))
 		u.origins = s.origins
 		e.override(&u, values, &warnings)
+		u.Spec = resource.AsWritten(u.Kind, u.Spec, e.Current.Path("structuralProjection", "units", u.Name, "spec"))
 		if exceeded := document.CheckAuthoredLimits("", u.Spec); exceeded != nil {
 			errs.add(f.Value, at, fmt.Sprintf("with the parameters of %s: %s", e.File, exceeded.Message), exceeded.Fix)
 			continue

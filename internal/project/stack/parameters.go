@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // values holds the variables of one Stack (docs/spec/stacks.md, section 6).
@@ -131,8 +132,8 @@ var samples = map[string]*document.Node{"integer": document.NewInt(0), "number":
 	"boolean": document.NewBool(false), "object": document.NewMap(), "array": document.NewList()}
 
 // Check expands the template with sample values, which finds the errors in its expressions and defaults without a Stack. It returns a
-// warning for each unused parameter.
-func (t *Template) Check() (warnings []*document.Error, err error) {
+// warning for each unused parameter, and the specs of the sample Units.
+func (t *Template) Check() (specs []*document.Node, warnings []*document.Error, err error) {
 	errs := errorList{file: t.File}
 	v := newValues(t, "STACK", "ENVIRONMENT", &errs)
 	for _, p := range t.Parameters.Items() {
@@ -143,7 +144,8 @@ func (t *Template) Check() (warnings []*document.Error, err error) {
 	}
 	for _, f := range t.UnitTemplates.Fields() {
 		s := substitution{values: v, file: t.File, spec: UnitTemplate(f.Key) + "/spec"}
-		s.node(s.spec, f.Value.Get("spec"))
+		spec := s.node(s.spec, f.Value.Get("spec"))
+		specs = append(specs, resource.AsWritten(f.Value.Get("kind").Str(), spec, nil))
 	}
 	unused := errorList{file: t.File}
 	for i, p := range t.Parameters.Items() {
@@ -154,7 +156,7 @@ func (t *Template) Check() (warnings []*document.Error, err error) {
 	for _, p := range t.Parameters.Items() {
 		v.lookup(parameterPrefix + p.Get("name").Str())
 	}
-	return unused.all, errs.err()
+	return specs, unused.all, errs.err()
 }
 
 // position returns FILE:LINE:COLUMN.

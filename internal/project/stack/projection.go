@@ -105,7 +105,7 @@ func madeFor(spec, n *document.Node) bool {
 func SameInputs(a, b *document.Node) bool {
 	own := func(spec *document.Node) *document.Node {
 		return document.NewList(spec.Path("templateRef", "name"), spec.Get("parameters"), spec.Get("units"), spec.Get("artifactImports"),
-			spec.Get("overrides"), spec.Path("structuralProjection", "identity", "projectionContextDigest"))
+			spec.Get("overrides"), spec.Get(spellingsKey), spec.Path("structuralProjection", "identity", "projectionContextDigest"))
 	}
 	return document.Equal(own(a), own(b))
 }

@@ -51,6 +51,7 @@ func UnitTemplate(unit string) string { return "/spec/unitTemplates/" + document
 
 // NewTemplate reads a StackTemplate's spec and checks its parameters and dependencies (docs/spec/stacks.md, section 2.1).
 func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
+	spec = RestoreSpellings(spec)
 	errs := errorList{file: file}
 	interpolate := document.As[bool](spec.Get("interpolate"))
 	declared := map[string]bool{}

@@ -62,7 +62,7 @@ func (s *substitution) text(at string, n *document.Node) *document.Node {
 	if len(segments) == 1 && segments[0].name != "" {
 		return s.whole(at, n, segments[0].name)
 	}
-	return document.NewString(s.join(at, n, segments)).PlacedAt(n.Line, n.Column)
+	return s.join(at, n, segments).PlacedAt(n.Line, n.Column)
 }
 
 // keys interpolates the keys of a mapping.
@@ -77,7 +77,7 @@ func (s *substitution) keys(at string, n *document.Node) *document.Node {
 			s.fail(pointer, key, "the name of a field cannot be interpolated", "write the name itself")
 			continue
 		}
-		fields[i].Key = s.join(pointer, key, s.parse(pointer, key))
+		fields[i].Key = s.join(pointer, key, s.parse(pointer, key)).Text
 		if seen[fields[i].Key] {
 			s.fail(pointer, key, fmt.Sprintf("the Stack %s has the key %.80q twice", s.stack, fields[i].Key), "make the keys differ")
 		}
@@ -109,29 +109,27 @@ func (s *substitution) whole(at string, n *document.Node, name string) *document
 	return n
 }
 
-// join returns the text of the segments of n.
-func (s *substitution) join(at string, n *document.Node, segments []segment) string {
-	var text strings.Builder
+// join returns the string that the segments of n give, or n after an error.
+func (s *substitution) join(at string, n *document.Node, segments []segment) *document.Node {
+	if len(segments) == 0 {
+		return n
+	}
+	var scalars []*document.Node
 	for _, part := range segments {
 		if part.name == "" {
-			text.WriteString(part.text)
+			scalars = append(scalars, document.NewString(part.text))
 			continue
 		}
 		switch v := s.insert(at, n, part.name); {
 		case v == nil:
-			return n.Text
-		case v.Kind == document.String:
-			text.WriteString(v.Text)
+			return n
 		case v.Kind == document.Map || v.Kind == document.List:
 			s.fail(at, n, fmt.Sprintf("%s is a %s, which cannot be part of a string", part.name, v.Kind), "make it the whole value")
 		default:
-			text.Write(document.CanonicalJSON(v))
+			scalars = append(scalars, v)
 		}
 	}
-	if len(segments) == 0 {
-		return n.Text
-	}
-	return text.String()
+	return document.Join(scalars)
 }
 
 // insert returns the value of a variable and records its origin. It returns nil after an error.
@@ -168,7 +166,7 @@ func (s *substitution) insert(at string, n *document.Node, name string) *documen
 // weight estimates the stored size of a value in bytes. It bounds the memory of an expansion before its limits can be checked.
 func weight(n *document.Node) int {
 	const overhead = 32
-	size := overhead + len(n.Text)
+	size := overhead + max(len(n.Text), len(n.AsWritten().Text))
 	for _, item := range n.Items() {
 		size += weight(item)
 	}

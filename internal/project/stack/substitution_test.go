@@ -156,7 +156,7 @@ func TestExpansionFindings(t *testing.T) {
 
 func TestTemplateIsCheckedWithoutAStack(t *testing.T) {
 	t.Parallel()
-	warnings, err := service{parameters: `{name: size, type: integer}, {name: copy, type: integer, default: "${{ parameters.size }}"}, ` +
+	_, warnings, err := service{parameters: `{name: size, type: integer}, {name: copy, type: integer, default: "${{ parameters.size }}"}, ` +
 		"{name: idle, type: integer, default: x}", app: `a: "${{ parameters.copy }}"`}.template(t).Check()
 	if len(warnings) != 1 || !strings.Contains(warnings[0].Message, `no Unit uses the parameter "idle"`) {
 		t.Errorf("want a warning about idle only, got %v", warnings)

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -19,6 +20,7 @@ type expansion struct {
 	context  string // the digest of its projection context
 	bound    *boundContext
 	before   *document.Node // the current spec, nil for a new Stack
+	current  *document.Node // the same, or that of the Stack that is renamed to this one
 
 	units      []stack.Unit
 	made       []expandedUnit // in the order of units
@@ -41,6 +43,9 @@ func (p *projector) expandAll() {
 		if e.err == nil {
 			e.bound, e.err = p.context(e.context)
 		}
+		if root := cmp.Or(p.roots["Stack "+e.metadata.Name], p.roots["Stack "+e.spec.Get("movedFrom").Str()]); root != nil {
+			e.current = root.Spec
+		}
 	}
 	var mu sync.Mutex
 	within := func(revision, of string) (bool, error) {
@@ -58,6 +63,7 @@ func (p *projector) expandAll() {
 func (e *expansion) expand(within func(revision, of string) (bool, error)) {
 	t := e.template
 	x := t.content.For(e.bound.configuration, e.file, e.metadata.Name, e.spec)
+	x.Current = e.current
 	x.Revision = t.context.Get("revision").Str()
 	x.Within = func(own string) (bool, error) { return within(own, x.Revision) }
 	e.units, e.err = x.Expand()

@@ -106,7 +106,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 		return nil, err
 	}
 	for i := range in.Templates {
-		p.note(p.writeTemplate(&in.Templates[i]))
+		p.note(p.recordAcquisition(&in.Templates[i]))
 	}
 	asked := map[string]*StackInput{}
 	for i := range in.Stacks {
@@ -146,6 +146,9 @@ func Project(in ProjectionInput) (*Projection, error) {
 		}
 	}
 	p.expandAll()
+	for i := range in.Templates {
+		p.note(p.writeTemplate(&in.Templates[i]))
+	}
 	for _, e := range p.expansions {
 		if e.err == nil {
 			e.err = p.project(e)
@@ -271,7 +274,7 @@ func (p *projector) again(root *observed.Root) *expansion {
 
 // project adds an expanded Stack to the projection.
 func (p *projector) project(e *expansion) error {
-	file, t, spec, name := e.file, e.template, e.spec, e.metadata.Name
+	file, t, spec, name := e.file, e.template, stack.RestoreSpellings(e.spec), e.metadata.Name
 	owner := &resource.OwnerReference{APIVersion: resource.CoreAPI, Kind: "Stack", Name: name, UID: e.metadata.UID}
 	var imports *Imports
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
@@ -329,6 +332,7 @@ func (p *projector) project(e *expansion) error {
 	if overrides := spec.Get("overrides"); !overrides.IsNull() {
 		stored.Add(document.NewField("overrides", overrides))
 	}
+	stored = t.content.RecordSpellings(stored, e.current, e.units)
 	stored.Add(
 		document.NewField("resolvedArtifactImports", document.NewNull()),
 		document.NewField("structuralProjection", e.structural),

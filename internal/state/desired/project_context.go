@@ -36,11 +36,10 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	if err != nil {
 		return nil, err
 	}
-	environment, err := resource.DecodeEnvironment(c.EnvironmentFile, c.EnvironmentBytes, p.Environment)
+	environment, err := resource.DecodeEnvironment(path.Join(p.Project.EnvironmentsPath, p.Environment, c.EnvironmentFile), c.EnvironmentBytes, p.Environment)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	environment.File = path.Join(p.Project.EnvironmentsPath, p.Environment, c.EnvironmentFile)
 	p.contexts[digest] = &boundContext{configuration: environment, environment: environment.ReferenceValue(), recorded: c.Promotion}
 	return p.contexts[digest], nil
 }

@@ -106,8 +106,8 @@ func (p *projector) template(in *TemplateInput) error {
 	return nil
 }
 
-// writeTemplate writes the document of a registered StackTemplate.
-func (p *projector) writeTemplate(in *TemplateInput) error {
+// recordAcquisition sets the acquisition and the final source context of a registered StackTemplate.
+func (p *projector) recordAcquisition(in *TemplateInput) error {
 	t := p.templates[in.Name]
 	if t == nil {
 		return nil
@@ -121,11 +121,28 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 		document.NewField("documentDigest", document.NewString(in.DocumentDigest)),
 		document.NewField("requestedSource", requested), document.NewField("resolvedSource", resolved))
 	if in.Implied && !resolved.Has("fromPromotion") {
-		if err := p.keepContext(t); err != nil {
-			return err
+		return p.keepContext(t)
+	}
+	return nil
+}
+
+// writeTemplate writes the document of a registered StackTemplate, after its Stacks were expanded.
+func (p *projector) writeTemplate(in *TemplateInput) error {
+	t := p.templates[in.Name]
+	if t == nil || !t.applied {
+		return nil
+	}
+	var current *document.Node
+	if root := p.roots["StackTemplate "+in.Name]; root != nil {
+		current = root.Spec
+	}
+	var units []stack.Unit
+	for _, e := range p.expansions {
+		if e.template == t {
+			units = append(units, e.units...)
 		}
 	}
-	doc := &resource.Root{Kind: "StackTemplate", Metadata: t.metadata, Spec: t.content.Content()}
+	doc := &resource.Root{Kind: "StackTemplate", Metadata: t.metadata, Spec: t.content.RecordSpellings(t.content.Content(), current, units)}
 	doc.Spec.Add(
 		document.NewField("contentDigest", document.NewString(t.digest)),
 		document.NewField("acquisition", t.acquisition),

@@ -1,0 +1,103 @@
+package document
+
+import (
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// A Spelling is the text of a number where it differs from the canonical JSON, as 1.10 does from 1.1. It stays with the value when
+// that is copied or joined, so that a tool which receives text can get the author's. Encoders and Equal ignore it.
+type Spelling struct {
+	Text string
+	// File, Line and Column locate the text. They are unset after WithSpelling.
+	File         string
+	Line, Column int32
+}
+
+// written is the text that the author wrote for a scalar, and the numbers in it that have a Spelling.
+type written struct {
+	text      string
+	spellings []Spelling
+}
+
+// keepLiteral records the source text of a scalar under construction.
+func (n *Node) keepLiteral(file, text string) {
+	w := &written{text: text}
+	isNumber := n.Kind == Int || n.Kind == Float
+	if isNumber && string(CanonicalJSON(n)) != text {
+		w.spellings = []Spelling{{Text: text, File: file, Line: n.Line, Column: n.Column}}
+	}
+	n.own().written = w
+}
+
+func (n *Node) spellings() []Spelling {
+	if n == nil || n.parts == nil || n.parts.written == nil {
+		return nil
+	}
+	return n.parts.written.spellings
+}
+
+// WithSpelling returns the number n as if it had been read from text. It returns n itself if the text is another value.
+func (n *Node) WithSpelling(text string) *Node {
+	parsed, err := new(yamlDecoder).scalar(&yaml.Node{Kind: yaml.ScalarNode, Value: text})
+	if err != nil || !Equal(parsed, n) {
+		return n
+	}
+	return parsed.PlacedAt(n.Line, n.Column)
+}
+
+// AsWritten returns the string that the author wrote for a scalar with a Spelling. It returns any other node unchanged.
+func (n *Node) AsWritten() *Node {
+	if len(n.spellings()) == 0 {
+		return n
+	}
+	return &Node{Kind: String, Text: n.literal(), Line: n.Line, Column: n.Column, parts: &parts{written: n.parts.written}}
+}
+
+// Join concatenates scalars to a string. Numbers and booleans contribute their canonical JSON, and numbers keep their Spelling.
+func Join(scalars []*Node) *Node {
+	var canonical, literal strings.Builder
+	var spellings []Spelling
+	for _, n := range scalars {
+		canonical.WriteString(n.scalarText())
+		literal.WriteString(n.AsWritten().scalarText())
+		spellings = append(spellings, n.spellings()...)
+	}
+	joined := NewString(canonical.String())
+	if len(spellings) > 0 {
+		joined.own().written = &written{text: literal.String(), spellings: spellings}
+	}
+	return joined
+}
+
+func (n *Node) scalarText() string {
+	if n.Kind == String {
+		return n.Text
+	}
+	return string(CanonicalJSON(n))
+}
+
+// A SpellingUse is a value that was made from a number with a Spelling.
+type SpellingUse struct {
+	Spelling
+	// Pointer locates Value below the node that was searched.
+	Pointer string
+	Value   *Node
+}
+
+// AsWritten reports whether the value is a string with the author's text. Otherwise it has the canonical form of the number.
+func (u SpellingUse) AsWritten() bool {
+	return u.Value.Kind == String && u.Value.Text == u.Value.literal()
+}
+
+// SpellingUses returns the uses in n, in document order.
+func SpellingUses(n *Node) []SpellingUse {
+	var uses []SpellingUse
+	new(trail).walk(n, func(at trail, n *Node) {
+		for _, spelling := range n.spellings() {
+			uses = append(uses, SpellingUse{Spelling: spelling, Pointer: at.pointer(), Value: n})
+		}
+	})
+	return uses
+}

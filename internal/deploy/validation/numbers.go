@@ -1,0 +1,45 @@
+package validation
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// numberUses records for each number such as 1.10 whether every Unit that uses it gets it as written. Positions have no pointer.
+type numberUses map[report.Position]bool
+
+// add records the uses in the specs of Units.
+func (uses numberUses) add(specs ...*document.Node) {
+	for _, spec := range specs {
+		for _, use := range document.SpellingUses(spec) {
+			uses.addUse(use)
+		}
+	}
+}
+
+func (uses numberUses) addUse(use document.SpellingUse) {
+	at := report.Position{File: use.File, Line: int(use.Line), Column: int(use.Column)}
+	asWritten, seen := uses[at]
+	uses[at] = use.AsWritten() && (asWritten || !seen)
+}
+
+// addReferences records the parameters of an Environment that fromEnvironment reads. A reference passes the number, not its text.
+func (uses numberUses) addReferences(env *resource.Environment, g *unitGraph) {
+	for _, use := range document.SpellingUses(env.Parameters()) {
+		if g.readsEnvironment("/parameters" + use.Pointer) {
+			uses.addUse(use)
+		}
+	}
+}
+
+// withoutFalseWarnings drops the warnings that YAML changes a number where every Unit gets that number as written.
+func (uses numberUses) withoutFalseWarnings(problems []report.Problem) []report.Problem {
+	return slices.DeleteFunc(problems, func(p report.Problem) bool {
+		at := p.Position
+		at.Pointer = ""
+		return p.Severity == report.Warning && uses[at]
+	})
+}
