@@ -13,7 +13,7 @@ import (
 )
 
 // Enforce adds the review options of a run to the policy of its environment, which applies in any case. Call it before an
-// operation. It returns review.ErrNothingBlocked for approvals that neither of them would ask for.
+// operation. It returns review.ErrNothingBlocked for approvals that neither of them, nor a Unit marked as existing, would ask for.
 func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy) error {
 	if options.PullRequests == nil {
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
@@ -28,10 +28,17 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 		return err
 	}
 	declared, err := e.environments.Policy(ctx, scope)
-	if err == nil && !options.Under(declared).TakesApprovals() {
-		return review.ErrNothingBlocked
+	if err != nil || options.Under(declared).TakesApprovals() {
+		return err
 	}
-	return err
+	view, err := e.environments.Read(ctx, scope)
+	if err != nil {
+		return err
+	}
+	if adopts, err := options.ApprovesAdoption(view.State); adopts || err != nil {
+		return err
+	}
+	return review.ErrNothingBlocked
 }
 
 // remoteForge opens the forge that hosts the remote.

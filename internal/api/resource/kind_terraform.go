@@ -34,7 +34,8 @@ var terraform = UnitKind{
 			shape.Required("outputs", shape.AnyObject, "The observed outputs."),
 		),
 	},
-	templates: []templatePlace{{path: []string{"terraform", "variables"}}, {path: []string{"inputs"}}},
+	instructions: []shape.Field{existingField},
+	templates:    []templatePlace{{path: []string{"terraform", "variables"}}, {path: []string{"inputs"}}},
 	checkResult: func(spec *document.Node, pointer string, tokens []string) error {
 		if tokens[0] != "outputs" {
 			return nil

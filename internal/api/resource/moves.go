@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
@@ -21,11 +20,5 @@ func (m Metadata) WithFormerNames(names []string) Metadata {
 	return m.WithLabel(MovedFromLabel, strings.Join(names, ","))
 }
 
-// withMovedFrom adds movedFrom to the shape of an authored spec. It is an instruction to the builder, and part of neither the
-// input hash nor the desired spec, so that adding or removing it deploys nothing.
-func withMovedFrom(spec *shape.Shape) *shape.Shape {
-	extended := *spec
-	extended.Fields = append(slices.Clone(spec.Fields), shape.Added("movedFrom", shape.Text(qualifiedName),
-		"The earlier name of this Unit, as NAME or STACK/NAME. The Unit takes over what that one deployed."))
-	return &extended
-}
+var movedFromField = shape.Added("movedFrom", shape.Text(qualifiedName),
+	"The earlier name of this Unit, as NAME or STACK/NAME. The Unit takes over what that one deployed.")

@@ -160,7 +160,7 @@ var unitDocuments = func() map[string]unitShapes {
 		gvk, spec := GVK{UnitAPI, kind}, shapesOf(kind)
 		all[kind] = unitShapes{
 			authored: shape.Open(envelopeShape(gvk, spec.authored.Doc, authoredMetadata(localName),
-				shape.Required("spec", withMovedFrom(spec.authored), "The Unit's configuration."))),
+				shape.Required("spec", unitKindOf(kind).withInstructions(spec.authored), "The Unit's configuration."))),
 			desired: shape.Open(envelopeShape(gvk, spec.desired.Doc, desiredMetadata(localName),
 				shape.Required("spec", spec.desired, "The Unit's configuration, with references resolved."))),
 			result: receiptShape(gvk, spec.result),

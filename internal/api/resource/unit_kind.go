@@ -26,6 +26,8 @@ type UnitKind struct {
 	// added marks a kind that the Python implementation does not have.
 	added  bool
 	shapes unitShapes
+	// instructions are the kind's own fields for withInstructions.
+	instructions []shape.Field
 	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
 	templates []templatePlace
 	// materializes reports that the kind publishes a payload tree beside its desired document.
@@ -93,6 +95,14 @@ func (k UnitKind) Reconciles(spec *document.Node) bool {
 
 // Materializes reports whether the kind publishes a payload tree beside its desired document.
 func (k UnitKind) Materializes() bool { return k.materializes }
+
+// withInstructions adds the instructions to the builder, such as movedFrom, to the shape of an authored spec. They are part of neither
+// the input hash nor the desired spec, so that adding or removing one deploys nothing.
+func (k UnitKind) withInstructions(spec *shape.Shape) *shape.Shape {
+	extended := *spec
+	extended.Fields = slices.Concat(spec.Fields, k.instructions, []shape.Field{movedFromField})
+	return &extended
+}
 
 func shapesOf(kind string) unitShapes {
 	if k := unitKindOf(kind); k != nil {

@@ -142,10 +142,12 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		}
 		objections = append(objections, o)
 	}
-	if r.policy.Mode != Off && !s.Rollback && (!s.Repair || r.destructive(p) != nil) {
+	if r.needsReview(s, p) {
 		switch sources, o := r.compare(ctx, r.initial(s), p); {
 		case o == nil:
 			verdict.Sources = sources
+		case s.Adopts():
+			objections = append(objections, o.forAdoption())
 		case r.policy.Mode == Warn:
 			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
 		default:
@@ -167,6 +169,17 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	}
 	verdict.Approval, err = r.approval(s, objections)
 	return verdict, err
+}
+
+// needsReview reports whether a plan must be compared with the reviewed ones.
+func (r *Reviewer) needsReview(s Subject, p driver.Proposal) bool {
+	switch {
+	case s.Adopts():
+		return true
+	case r.policy.Mode == Off, s.Rollback:
+		return false
+	}
+	return !s.Repair || r.destructive(p) != nil
 }
 
 // compare reads reviewed plans, newest first, until they cover the proposal. The objection is nil if they do.

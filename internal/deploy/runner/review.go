@@ -26,7 +26,8 @@ func (w *Session) Policy() review.Policy { return w.policy }
 // reviewed subjects a driver call to the review policy.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
-	if t.action == report.Verify || !policy.Active() && !t.Preserve {
+	needsPlan := policy.Active() || t.Preserve || t.subject().Adopts()
+	if t.action == report.Verify || !needsPlan {
 		return call
 	}
 	return func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, err error) {
@@ -94,6 +95,9 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 			r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 		}
+		if subject.Adopts() && len(p.Resources) > 0 {
+			r.warnings = append(r.warnings, review.AdoptionWarning)
+		}
 		return nil
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck
@@ -102,7 +106,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	default:
 		return blockedBy(r.failedCheck)
 	}
-	if subject.Rollback {
+	if subject.Rollback && !subject.Adopts() {
 		r.log("a rollback needs no review")
 	}
 	verdict, err := r.session.reviewer.Admit(ctx, subject, p)

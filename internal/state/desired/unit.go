@@ -202,6 +202,7 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 	if err != nil {
 		return err
 	}
+	metadata = r.withExisting(in, metadata)
 	path := resource.UnitPath(in.name, r.Project.WriteFormat)
 	if in.blocked == "" && current != nil && current.Path == path && current.Says(in.doc.Kind(), metadata, spec) {
 		in.out.keepDocument(current)
