@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
@@ -37,6 +38,8 @@ type InitResult struct {
 	Notes []adopt.Note
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
+	// MarkedExisting counts the new Units that are marked as existing.
+	MarkedExisting int
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
 }
@@ -66,8 +69,8 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: existing, Unmanaged: unmanaged})
-	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, Environments: slices.Concat(proposal.Stages...)}
+			Existing: existing, Unmanaged: unmanaged, AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
+	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
 	case errors.As(err, &answer):

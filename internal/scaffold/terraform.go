@@ -15,6 +15,8 @@ import (
 // A TerraformUnit is the Unit of an existing Terraform root module. Empty fields are omitted from the document.
 type TerraformUnit struct {
 	Environment, Name, SourcePath string
+	// Existing makes the first deployment check that it changes nothing.
+	Existing bool
 	// Inputs are patterns below SourcePath; nil selects all files.
 	Inputs []string
 	// ExtraInputs are patterns from the top of the repository.
@@ -90,7 +92,11 @@ func (TerraformUnit) Check(file string, data []byte) error { return Unit{}.Check
 func (u TerraformUnit) YAML() string {
 	var b strings.Builder
 	b.WriteString(head(resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"}, resource.Authored, u.Name))
-	fmt.Fprintf(&b, "spec:\n  source:\n    path: %s\n", scalar(u.SourcePath))
+	b.WriteString("spec:\n")
+	if u.Existing {
+		b.WriteString("  # The first deployment is blocked if its plan has unreviewed changes. Afterwards this has no effect.\n  existing: true\n")
+	}
+	fmt.Fprintf(&b, "  source:\n    path: %s\n", scalar(u.SourcePath))
 	if u.Inputs != nil {
 		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + flow(u.Inputs) + "\n")
 	}
@@ -157,7 +163,7 @@ func (u TerraformUnit) variables(b *strings.Builder) {
 	}
 	b.WriteString("    variables:" + empty + "\n" + given.String())
 	if missing.Len() > 0 {
-		b.WriteString("    # Required variables without a value. Set them here, or as TF_VAR_NAME in the job:\n" + missing.String())
+		b.WriteString("    # Required variables without a value. Set them here, or as TF_VAR_NAME in the job, where a new value starts no run:\n" + missing.String())
 	}
 	if len(secret) > 0 {
 		b.WriteString("    # Set these secrets in the job. After rotating one, run gitopsctr reconcile --reapply for this Unit:\n")
@@ -179,7 +185,11 @@ func (u TerraformUnit) producers(b *strings.Builder) {
 	case len(u.RemoteStates) > 0:
 		b.WriteString("  # The module reads the state of these Units. It runs whenever they have changed, and is destroyed first.\n  inputs:\n")
 	}
-	u.remoteStates(b)
+	for _, s := range u.RemoteStates {
+		for _, entry := range s.Inputs() {
+			b.WriteString("    " + entry + "\n")
+		}
+	}
 }
 
 // producerOf returns the key of a producer in spec.inputs, and the fields that name it in a reference.
@@ -190,23 +200,23 @@ func producerOf(environment, unit string) (key, fields string) {
 	return environment + "/" + unit, "environment: " + scalar(environment) + ", unit: " + scalar(unit)
 }
 
-// remoteStates refers to each producer's Receipt. The revision creates the dependency even if all outputs are sensitive. It also
-// makes the consumer's plan approximate while the producer has pending changes, which the data source cannot see yet.
-func (u TerraformUnit) remoteStates(b *strings.Builder) {
-	for _, s := range u.RemoteStates {
-		key, producer := producerOf(s.Environment, s.Unit)
-		fallback := ""
-		if s.Environment != "" {
-			fallback = ", dryFallback: null" // the module reads the state itself, so it can be planned before the other environment is adopted
-		}
-		write := func(key, pointer string) {
-			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: %s%s}}\n", scalar(key), producer, pointer, fallback)
-		}
-		write(key, "/applied/sourceRevision")
-		for _, output := range s.Outputs {
-			write(key+"."+output, "/outputs/"+document.PointerToken(output))
-		}
+// Inputs returns the entries of spec.inputs that refer to the producer's Receipt. The revision creates the dependency even if all
+// outputs are sensitive. It also makes the consumer's plan approximate while the producer has pending changes, which the data source
+// cannot see yet.
+func (s RemoteState) Inputs() []string {
+	key, producer := producerOf(s.Environment, s.Unit)
+	fallback := ""
+	if s.Environment != "" {
+		fallback = ", dryFallback: null" // the module reads the state itself, so it can be planned before the other environment is adopted
 	}
+	entry := func(key, pointer string) string {
+		return fmt.Sprintf("%s: {fromReceipt: {%s, pointer: %s%s}}", scalar(key), producer, pointer, fallback)
+	}
+	entries := []string{entry(key, "/applied/sourceRevision")}
+	for _, output := range s.Outputs {
+		entries = append(entries, entry(key+"."+output, "/outputs/"+document.PointerToken(output)))
+	}
+	return entries
 }
 
 func writeString(b *strings.Builder, key, value string) {

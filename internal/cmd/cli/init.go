@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
@@ -36,6 +37,10 @@ terragrunt.rendered.json, it is converted to plain Terraform instead.
 If the repository does not determine a root's state or var files, init skips
 the root and prints a LOOK AT line. Answer with a flag and run init again.
 --verbose lists every affected root.
+
+In a repository with CI or Atlantis configuration, the Units get existing: true.
+Their first deployment is blocked if its plan changes anything that was neither
+reviewed nor approved. Roots that you add later are not marked.
 
 The answer flags can be repeated. Prefix a value with ROOT: or
 ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. The narrower
@@ -95,6 +100,16 @@ func projectName(root string) string {
 	return name
 }
 
+const releaseAdvice = `    NOTE     a new value of a job variable starts no run, so keep an image or a version in the Unit's terraform.variables
+             commit each release there:  image: shop:1.4.2
+             or read an OciImages Unit:  image: {fromArtifact: {unit: UNIT, name: containers,
+                                           apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: /images/NAME/uri}}
+`
+
+const existingNotice = `    MARK     %s as existing, because the repository has CI or Atlantis configuration
+             a first deployment that changes anything needs a reviewed plan or an approval
+`
+
 // printInit prints the written paths, or their contents in a dry run, followed by the next steps.
 func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	for _, f := range result.Files {
@@ -112,6 +127,12 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 		}
 	}
 	o.printNotes(result.Notes)
+	if slices.ContainsFunc(result.Notes, adopt.Note.SuggestsJobVariable) {
+		_, _ = fmt.Fprint(o.io.Err, releaseAdvice)
+	}
+	if result.MarkedExisting > 0 {
+		_, _ = fmt.Fprintf(o.io.Err, existingNotice, wording.Count(result.MarkedExisting, "Unit"))
+	}
 	if !dry && slices.ContainsFunc(result.Files, func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }) {
 		_, _ = fmt.Fprintln(o.io.Err, "    SET UP   gitopsctr create workflow lists the GitHub environments to protect before you push")
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -20,8 +21,13 @@ func (v *validation) coverage(selected []string) {
 	for _, env := range names {
 		g := v.graphOf(env)
 		inventory := Inventory{&resource.Environment{Name: env}, g.units, g.dependsOn}
+		value := document.NewMap()
+		if loaded, _, err := environment.Load(v.tree, v.project, env); err == nil { // reported where the environment is checked
+			value = loaded.ReferenceValue()
+		}
 		for _, name := range slices.Sorted(maps.Keys(g.units)) {
-			c.Units = append(c.Units, adopt.CoveredUnit{Unit: g.units[name], Environment: env, Name: name, Producers: inventory.Producers(name)})
+			c.Units = append(c.Units, adopt.CoveredUnit{Unit: g.units[name], Environment: env, Name: name, Producers: inventory.Producers(name),
+				EnvironmentValue: value})
 		}
 	}
 	if !c.Adopted() {

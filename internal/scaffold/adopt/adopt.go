@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -29,6 +30,8 @@ type Options struct {
 	Workflow bool
 	// Existing are the Terraform Units that already have a document.
 	Existing []ExistingUnit
+	// AtAdoption, if set, returns the tree of the commit that added the first of them, or nil if none is committed.
+	AtAdoption func() (driver.Tree, error)
 	// Unmanaged holds the Project's patterns of directories that get no Unit.
 	Unmanaged []string
 }
@@ -38,6 +41,9 @@ type ExistingUnit struct {
 	Environment, Name, SourcePath string
 	Outputs                       []string
 	Spec                          *document.Node
+	// File holds its document, and MarkedExisting reports that it has spec.existing.
+	File           string
+	MarkedExisting bool
 }
 
 // A Proposal describes a repository as documents.
@@ -50,7 +56,9 @@ type Proposal struct {
 	Units []scaffold.TerraformUnit
 	// Skipped counts the instances that get no Unit until a question is answered.
 	Skipped int
-	Notes   []Note
+	// MarkedExisting counts the new Units that are marked as existing.
+	MarkedExisting int
+	Notes          []Note
 }
 
 // An adoption is the working state of one call of Propose.
@@ -93,6 +101,9 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 			return Proposal{}, err
 		}
 	}
+	if err := a.markDeployed(); err != nil {
+		return Proposal{}, err
+	}
 	a.skipSharedStates()
 	a.linkInstances()
 	a.reportIgnoredAnswers()
@@ -113,6 +124,9 @@ func (a *adoption) proposal() Proposal {
 			p.Skipped++
 			a.notes.merge(in.questions)
 			continue
+		}
+		if in.deployed {
+			p.MarkedExisting++
 		}
 		p.Units = append(p.Units, in.unit())
 		p.Environments = appendNew(p.Environments, in.environment)

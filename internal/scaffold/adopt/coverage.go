@@ -30,6 +30,16 @@ type CoveredUnit struct {
 	Unit              *resource.AuthoredUnit
 	Environment, Name string
 	Producers         []string
+	// EnvironmentValue is the value of fromEnvironment.
+	EnvironmentValue *document.Node
+}
+
+func (u CoveredUnit) externalName() string { return resource.ExternalName(u.Environment, u.Name) }
+
+// warning returns a warning at the Unit's source.path.
+func (u CoveredUnit) warning(message, fix string) *document.Error {
+	line, column := u.Unit.Spec.Locate("/source/path")
+	return &document.Error{File: u.Unit.File, Line: line, Column: column, Pointer: u.Unit.At + "/spec/source/path", Message: message, Fix: fix}
 }
 
 // Adopted reports whether the Project has a Terraform Unit. Without one, another tool deploys the roots.
@@ -41,7 +51,7 @@ func (c Coverage) Adopted() bool {
 const maxRootsShown = 10
 
 // Gaps returns warnings about the roots that have no Unit, and about the Units of the given environments that lack a Terragrunt
-// dependency or that Terragrunt excludes.
+// dependency or a reference to a state that they read, or that Terragrunt excludes.
 func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
 	a := &adoption{Options: Options{Unmanaged: c.Project.Unmanaged}, repository: newRepository(c.Tree)}
 	if dirs := c.rootsWithoutUnit(a); len(dirs) > 0 {
@@ -60,7 +70,7 @@ func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
 			gaps = append(gaps, u.terragruntGaps(a, c.dirOf(u.Unit.Spec), byDir)...)
 		}
 	}
-	return gaps
+	return append(gaps, c.remoteStateGaps(a.repository, environments)...)
 }
 
 func usesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
@@ -121,11 +131,7 @@ func (c Coverage) inOtherProject(a *adoption, dir string) bool {
 
 // terragruntGaps compares a Unit with the Terragrunt configuration in dir. byDir holds all Units by their directory.
 func (u CoveredUnit) terragruntGaps(a *adoption, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
-	warn := func(message, fix string) {
-		line, column := u.Unit.Spec.Locate("/source/path")
-		gaps = append(gaps, &document.Error{File: u.Unit.File, Line: line, Column: column, Pointer: u.Unit.At + "/spec/source/path",
-			Message: message, Fix: fix})
-	}
+	warn := func(message, fix string) { gaps = append(gaps, u.warning(message, fix)) }
 	configuration, err := u.readTerragrunt(a.terragruntReader, dir)
 	if err != nil {
 		return nil // Terragrunt reports why, if it agrees
@@ -167,7 +173,7 @@ func (u CoveredUnit) readTerragrunt(reader *terragrunt.Reader, dir string) (*ter
 }
 
 func (u CoveredUnit) waitsFor(other CoveredUnit) bool {
-	return slices.Contains(u.Producers, resource.ExternalName(other.Environment, other.Name))
+	return slices.Contains(u.Producers, other.externalName())
 }
 
 // linkTo returns the remedy for a missing dependency on dir, which the candidates deploy.

@@ -38,6 +38,8 @@ type instance struct {
 	selection     string
 	project       *atlantisProject
 	existing      *ExistingUnit
+	// deployed reports that another program may have deployed the instance, so that its new Unit is marked as existing.
+	deployed bool
 	// questions prevent the Unit from being written; remarks accompany it.
 	questions, remarks notes
 }

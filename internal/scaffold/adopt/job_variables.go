@@ -14,7 +14,7 @@ const noteExternalWorkflow = "init cannot read this workflow of another reposito
 	"If it passes variables, var files, backend settings or a workspace, give them to init as flags"
 
 const noteSetByJob = "sets Terraform variables that the Units do not, so those may deploy defaults instead: %s. " +
-	"Pass --var [ROOT:]NAME=VALUE, or set TF_VAR_NAME in the gitopsctr job"
+	"Pass --var [ROOT:]NAME=VALUE, or set TF_VAR_NAME in the gitopsctr job, where a new value starts no run"
 
 var (
 	// passedVariable matches TF_VAR_name and -var name=.
@@ -67,4 +67,10 @@ func (in *instance) mayDeclare(variable string) bool {
 // sets reports whether the document has a value for a variable that an answer or Atlantis gave.
 func (in *instance) sets(variable string) bool {
 	return slices.ContainsFunc(in.variables, func(v scaffold.Variable) bool { return v.Name == variable && v.Value != nil })
+}
+
+// SuggestsJobVariable reports whether the note sends the user to the job for a value that may be an image or a version.
+func (n Note) SuggestsJobVariable() bool {
+	setByJob, _, _ := strings.Cut(noteSetByJob, "%s")
+	return n.Text == noteMissingVariable || n.Text == noteJobVariables || strings.HasPrefix(n.Text, setByJob)
 }

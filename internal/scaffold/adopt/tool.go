@@ -101,9 +101,7 @@ func (repo *repository) scan(pattern *regexp.Regexp, files ...string) evidence {
 
 // isAutomation reports whether a file may install or run the tool.
 func isAutomation(file string) bool {
-	name, extension := path.Base(file), path.Ext(file)
-	return extension == ".sh" || slices.Contains([]string{"Makefile", "Jenkinsfile", "justfile", "Taskfile.yml"}, name) ||
-		(extension == ".yml" || extension == ".yaml") && (strings.Contains(file, "pipeline") || strings.Contains(name, "buildspec"))
+	return isPipeline(file) || path.Ext(file) == ".sh" || slices.Contains([]string{"Makefile", "justfile", "Taskfile.yml"}, path.Base(file))
 }
 
 // toolEvidence is the evidence that applies to the whole repository.
@@ -111,9 +109,12 @@ type toolEvidence struct{ locks, installs, calls evidence }
 
 // jobFiles returns the CI configurations, and the scripts that they may run.
 func (repo *repository) jobFiles() []string {
-	files := slices.Clone(repo.automationFiles)
-	for _, pattern := range []string{".github/workflows/*", ".github/actions/*/*", ".gitea/workflows/*", ".forgejo/workflows/*",
-		".gitlab-ci.yml", ".circleci/*", ".buildkite/*"} {
+	return slices.Concat(repo.automationFiles, repo.glob(jobPatterns))
+}
+
+// glob returns the files that match any of the patterns.
+func (repo *repository) glob(patterns []string) (files []string) {
+	for _, pattern := range patterns {
 		matches, _ := fs.Glob(repo.tree, pattern) // the patterns are valid
 		files = append(files, matches...)
 	}

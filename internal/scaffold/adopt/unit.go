@@ -10,7 +10,7 @@ import (
 
 // unit returns the document of an instance.
 func (in *instance) unit() scaffold.TerraformUnit {
-	u := scaffold.TerraformUnit{Environment: in.environment, Name: in.name, SourcePath: in.dir,
+	u := scaffold.TerraformUnit{Environment: in.environment, Name: in.name, SourcePath: in.dir, Existing: in.deployed,
 		Backend: in.settings, Variables: in.variables, Outputs: slices.Sorted(slices.Values(in.observed))}
 	if len(in.nested) > 0 {
 		u.Inputs = in.inputPatterns(".")

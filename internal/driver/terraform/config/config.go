@@ -27,6 +27,8 @@ type Module struct {
 	Providers bool
 	// AsksWorkspace reports an expression that uses terraform.workspace.
 	AsksWorkspace bool
+	// ReadsStates reports a terraform_remote_state or tfe_outputs data source.
+	ReadsStates bool
 	// Ephemeral reports a variable whose value is not stored in a plan, and Encryption an OpenTofu encryption block.
 	Ephemeral, Encryption bool
 	// Constants reports a variable with const, which Terraform needs to load the module.

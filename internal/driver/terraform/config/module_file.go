@@ -53,6 +53,9 @@ func (m *Module) merge(file *tfconfig.Module) {
 		}
 		m.Outputs[i].Secret = m.Outputs[i].Secret || declared.Sensitive
 	}
+	for _, source := range file.DataResources {
+		m.ReadsStates = m.ReadsStates || isStateSource(source.Type)
+	}
 	for name, call := range file.ModuleCalls {
 		m.Calls[name] = cmp.Or(call.Source, m.Calls[name])
 	}

@@ -55,13 +55,18 @@ func (m *moduleSyntax) add(body hcl.Body) {
 			m.defaults[name] = attributes["default"]
 		case block.Type == "module":
 			m.calls[name] = attributes
-		case block.Type == "data" && (block.Labels[0] == "terraform_remote_state" || block.Labels[0] == "tfe_outputs"):
+		case block.Type == "data" && isStateSource(block.Labels[0]):
 			m.states[name] = attributes
 		}
 	}
 	if native, ok := body.(*hclsyntax.Body); ok {
 		_ = hclsyntax.Walk(native, &readFinder{module: m}) // the walker returns no diagnostics
 	}
+}
+
+// isStateSource reports whether a type of data source reads the outputs of another state.
+func isStateSource(sourceType string) bool {
+	return sourceType == remoteState || sourceType == "tfe_outputs"
 }
 
 // A readFinder collects reads outside conditions. A guarded read may name an output that is null, which cannot be observed.
