@@ -108,8 +108,8 @@ type Unit struct {
 	Log io.Writer
 }
 
-// WithGit runs work while SourceDir is a Git repository at the pinned commit. Afterwards it has no .git, which therefore enters
-// nothing that the driver packs.
+// WithGit runs work while SourceDir is a Git repository at the pinned commit. SourceDir itself gets no .git. Other tools find no
+// repository, so that a builder adds no commit to the result.
 func (u Unit) WithGit(ctx context.Context, work func() error) error {
 	if u.AttachGit == nil {
 		return work()

@@ -22,7 +22,7 @@ import (
 )
 
 // throughTerragrunt starts Terragrunt, and initializes the session and runs work where Terragrunt would run terraform.
-func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) (err error) {
+func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) error {
 	c := s.cli
 	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
 	if err != nil {
@@ -32,7 +32,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, unit.Close()) }()
+	defer unit.Close()
 	if err := s.generateStacks(ctx, unit, dir); err != nil {
 		return err
 	}

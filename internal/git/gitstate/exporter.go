@@ -7,10 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -36,12 +36,15 @@ func NewExporter(s *Store, origin string) *Exporter {
 	return &Exporter{store: s, origin: origin, shared: map[string]map[string]string{}}
 }
 
-// Export creates gitDir for a worktree that holds a fresh checkout of the commit. HEAD is detached.
+// Export creates gitDir for a worktree that holds a fresh checkout of the commit. HEAD is detached, and core.worktree names the
+// worktree, which therefore needs no .git of its own.
 func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDir string) error {
-	files, err := x.sharedFiles(ctx, commit)
+	shared, err := x.sharedFiles(ctx, commit)
 	if err != nil {
 		return err
 	}
+	files := maps.Clone(shared)
+	files["config"], files["index"] = x.config(worktree), string(encodeIndex(commit, worktree))
 	for _, dir := range []string{"objects/info", "refs"} {
 		if err := os.MkdirAll(filepath.Join(gitDir, dir), 0o700); err != nil {
 			return err
@@ -52,7 +55,21 @@ func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDi
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(gitDir, "index"), encodeIndex(commit, worktree), 0o600)
+	return nil
+}
+
+// configEscapes escapes a value for double quotes in a Git configuration file.
+var configEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
+
+func (x *Exporter) config(worktree string) string {
+	// The index has only sizes and modification times.
+	config := "[core]\n\tcheckStat = minimal\n\ttrustctime = false\n"
+	// Git ignores core.worktree during discovery unless the format version is set.
+	config += "\trepositoryFormatVersion = 0\n\tworktree = \"" + configEscapes.Replace(filepath.ToSlash(worktree)) + "\"\n"
+	if x.origin != "" {
+		config += "[remote \"origin\"]\n\turl = \"" + configEscapes.Replace(x.origin) + "\"\n\tfetch = +refs/heads/*:refs/remotes/origin/*\n"
+	}
+	return config
 }
 
 func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[string]string, error) {
@@ -72,13 +89,8 @@ func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[strin
 	if err := errors.Join(objects.flush(plumbing.NewHash(commit.revision)), objects.flushTree(commit.root)); err != nil {
 		return nil, fmt.Errorf("store commit %s: %w", commit.revision, err)
 	}
-	// The index has only sizes and modification times.
-	config := "[core]\n\tcheckStat = minimal\n\ttrustctime = false\n"
-	if x.origin != "" {
-		config += "[remote \"origin\"]\n\turl = " + strconv.Quote(x.origin) + "\n\tfetch = +refs/heads/*:refs/remotes/origin/*\n"
-	}
 	objectDirs := append(slices.Clone(clone.objectDirs), filepath.Join(objects.disk.private.Filesystem().Root(), "objects"))
-	files := map[string]string{"HEAD": commit.revision + "\n", "config": config, "packed-refs": *x.refs,
+	files := map[string]string{"HEAD": commit.revision + "\n", "packed-refs": *x.refs,
 		"objects/info/alternates": strings.Join(objectDirs, "\n") + "\n"}
 	shallow, err := os.ReadFile(filepath.Join(clone.commonDir, "shallow"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

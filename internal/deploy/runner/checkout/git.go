@@ -2,18 +2,16 @@ package checkout
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
-	"time"
-
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// attachGit is driver.Unit.AttachGit. The Git directory is written at the first call, beside the checkout. The file .git that names
-// it has the same content and date in every run, in case a user's command packs it.
+// attachGit is driver.Unit.AttachGit. The Git directory is written at the first call, beside the checkout.
+//
+// The file .git that names it is in the checkout's parent, where Git finds it from any directory of the checkout. Inside the checkout
+// it would enter copies and archives, and git init would reuse the repository, so a script could push the whole source history.
 func (c *Checkout) attachGit(ctx context.Context) (detach func() error, err error) {
-	gitDir, link := c.Dir()+".git", filepath.Join(c.Dir(), ".git")
+	gitDir, link := c.Dir()+".git", filepath.Join(c.place.dir, ".git")
 	if !c.exported {
 		commit, err := c.sources.Store.SourceSnapshot(ctx, c.call.Source.Revision)
 		if err != nil {
@@ -24,8 +22,7 @@ func (c *Checkout) attachGit(ctx context.Context) (detach func() error, err erro
 		}
 		c.exported = true
 	}
-	date := time.Unix(source.FileTime, 0)
-	if err := errors.Join(os.WriteFile(link, []byte("gitdir: "+gitDir+"\n"), 0o644), os.Chtimes(link, date, date)); err != nil {
+	if err := os.WriteFile(link, []byte("gitdir: "+gitDir+"\n"), 0o600); err != nil {
 		return nil, err
 	}
 	return func() error { return os.RemoveAll(link) }, nil

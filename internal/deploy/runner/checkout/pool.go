@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -42,7 +43,7 @@ func NewPool(temp string, store *gitstate.Store, webAddress string, emit func(re
 func directoryName(address string) string {
 	address = strings.TrimRight(strings.TrimSuffix(strings.TrimRight(address, `/\`), ".git"), `/\`)
 	name := address[strings.LastIndexAny(address, `/\:`)+1:]
-	if !filepath.IsLocal(name) || name == "." || name == lockName {
+	if !filepath.IsLocal(name) || slices.Contains([]string{".", ".git", lockName}, name) {
 		return "repository"
 	}
 	return name

@@ -28,7 +28,7 @@ func Pack(ctx context.Context, w io.Writer, dir *os.Root) error {
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case path == ".", entry.Name() == ".git" && entry.Type().IsRegular(): // a build may copy the checkout's
+		case path == ".", entry.Name() == ".git" && entry.Type().IsRegular(): // a build may copy a submodule's
 			return nil
 		case !utf8.ValidString(path):
 			return fmt.Errorf("the name %q is not UTF-8", path)

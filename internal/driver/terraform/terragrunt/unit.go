@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -70,11 +71,23 @@ func Open(o Options) (_ *Unit, err error) {
 	if err != nil {
 		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
+	if err := u.markRoot(); err != nil {
+		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
+	}
 	return u, nil
 }
 
-// Close removes the files that Open created.
-func (u *Unit) Close() error { return os.RemoveAll(u.scratch) }
+// markRoot creates an empty directory .git in the checkout. Newer versions of Terragrunt take the nearest .git for get_repo_root(),
+// and the real one is in the checkout's parent. Git skips the empty one, and git init makes it a new repository.
+func (u *Unit) markRoot() error {
+	if err := os.Mkdir(filepath.Join(u.root, ".git"), 0o700); !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return nil
+}
+
+// Close removes the Unit's temporary files. The caller's removal of TempDir reports those that stay.
+func (u *Unit) Close() { _ = os.RemoveAll(u.scratch) }
 
 // GenerateStack runs terragrunt stack generate in a directory of the repository.
 func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
