@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // A Unit is one desired Unit and the place to work on it.
@@ -30,6 +31,8 @@ type Unit struct {
 	SourceTime time.Time
 	// AttachGit makes SourceDir a Git repository until detach is called. It is nil without a source; use WithGit.
 	AttachGit func(ctx context.Context) (detach func() error, err error)
+	// CheckoutVersion is the version of SourceDir. A driver adds no property to an older one, because a drift check would see it.
+	CheckoutVersion resource.CheckoutVersion
 	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
 	Unlike func() []string
 	// Env overrides the job's environment for every tool and API client of this Unit.

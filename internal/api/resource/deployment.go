@@ -31,7 +31,20 @@ type Deployment struct {
 	Deferred string
 	// Repaired are the versions of the Unit that repairs have superseded since its last other run.
 	Repaired []string
+	// CheckoutVersion is the version of the checkout that the run had.
+	CheckoutVersion CheckoutVersion
 }
+
+// A CheckoutVersion identifies the properties of a checkout that can affect a tool's result.
+type CheckoutVersion int64
+
+// The versions of a checkout.
+const (
+	// FirstCheckout has a fixed file date without a fraction of a second, and no Git repository for plain Terraform.
+	FirstCheckout CheckoutVersion = iota
+	// CurrentCheckout has both the fraction and the repository.
+	CurrentCheckout
+)
 
 // Generations maps producers to their output generations. Generation 0 is left out.
 type Generations map[string]int64
@@ -42,7 +55,7 @@ const RerunSuffix = "@changes"
 // Empty reports whether the record says no more than a missing one.
 func (d Deployment) Empty() bool {
 	return d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0 && d.State == "" && d.Deferred == "" &&
-		len(d.Repaired) == 0
+		len(d.Repaired) == 0 && d.CheckoutVersion == FirstCheckout
 }
 
 // DecodeDeployment reads a deployment record.
@@ -55,6 +68,8 @@ func DecodeDeployment(file string, data []byte) (Deployment, error) {
 	d.Repaired = n.Get("repaired").Strs()
 	d.OutputGeneration, _ = n.Get("outputGeneration").Int64()
 	d.ChangeGeneration, _ = n.Get("changeGeneration").Int64()
+	version, _ := n.Get("checkoutVersion").Int64()
+	d.CheckoutVersion = CheckoutVersion(version)
 	for _, f := range n.Get("inputGenerations").Fields() {
 		d.InputGenerations[f.Key], _ = f.Value.Int64()
 	}
@@ -77,6 +92,9 @@ func (d Deployment) Encode() ([]byte, error) {
 	if len(d.Repaired) > 0 {
 		fields = append(fields, document.NewField("repaired", document.NewStrings(d.Repaired)))
 	}
+	if d.CheckoutVersion != FirstCheckout {
+		fields = append(fields, document.NewField("checkoutVersion", document.NewInt(int64(d.CheckoutVersion))))
+	}
 	return encodeControl(fields...)
 }
 
@@ -88,5 +106,6 @@ var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Default("changeGeneration", shape.AnyInteger, document.NewInt(0), ""),
 	shape.Required("inputGenerations", shape.Table("", nil, shape.AnyInteger), ""),
 	shape.Omitted("repaired", shape.List(shape.AnyText), ""),
+	shape.Omitted("checkoutVersion", shape.AnyInteger, ""),
 	shape.Required("state", shape.AnyText, ""),
 	shape.Required("deferred", shape.AnyText, "")))

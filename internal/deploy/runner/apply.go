@@ -81,7 +81,7 @@ func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journ
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
 		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation,
-		Predecessors: t.predecessors(), Repair: t.repairs()}
+		Predecessors: t.predecessors(), Repair: t.repairs(), Checkout: t.checkout}
 	if w.scope.Leases == nil {
 		j.Unlocked = t.view.Observed
 	}

@@ -109,7 +109,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	var files *checkout.Checkout
 	if src != nil {
 		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Unit: u.QualifiedName, Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp,
-			Warn: w.sourceWarnings(t, warn)})
+			Version: t.checkout, Warn: w.sourceWarnings(t, warn)})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}

@@ -128,7 +128,8 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
-	ctx, files, err := w.checkouts.Open(ctx, checkout.Call{Kind: producer.Unit.Kind, Spec: producer.Unit.Spec, Source: src, TempDir: temp})
+	ctx, files, err := w.checkouts.Open(ctx, checkout.Call{Kind: producer.Unit.Kind, Spec: producer.Unit.Spec, Source: src, TempDir: temp,
+		Version: resource.CurrentCheckout})
 	if err != nil {
 		return nil, fmt.Errorf("check out its source: %w", err)
 	}

@@ -87,6 +87,7 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ dri
 	}
 	if src := request.Source; src != nil {
 		_, files, err := r.sources.Open(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
+			Version: resource.CurrentCheckout,
 			Warn: func(message string) {
 				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message})
 			}})

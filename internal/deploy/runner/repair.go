@@ -41,10 +41,12 @@ func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (u
 			expected = expected.WithAt(ref.At, value)
 		}
 	}
-	settings := func(spec *document.Node) *document.Node {
-		return spec.Without("resolvedInputs").Without("materialization")
-	}
 	repaired, others = state.ChangedInputs(deployed, then, t.inputs.generations)
-	follows := repaired > 0 && others == 0 && document.Equal(settings(expected), settings(t.Unit.Spec))
+	follows := repaired > 0 && others == 0 && document.Equal(settingsOf(expected), settingsOf(t.Unit.Spec))
 	return follows, follows
+}
+
+// settingsOf returns a desired spec without the fields that only describe how it was built.
+func settingsOf(spec *document.Node) *document.Node {
+	return spec.Without("resolvedInputs").Without("materialization")
 }

@@ -52,6 +52,8 @@ type Task struct {
 	view    environment.View
 	receipt *observed.Receipt // the last one, nil for none
 	inputs  inputs
+	// checkout is the version of the checkout that the driver gets.
+	checkout resource.CheckoutVersion
 	// evidence is set if the teardown has already finished.
 	evidence *resource.TeardownEvidence
 	// journal is set while the task may change the Unit.
@@ -112,6 +114,7 @@ func (e *Executor) NewTask(ctx context.Context, view *environment.View, action r
 			t.inputs.unedited, t.inputs.followsRepair = t.compareWithDeployed(ctx, e.store)
 		}
 	}
+	t.checkout = e.checkoutVersion(ctx, t)
 	return t, err
 }
 
@@ -131,9 +134,11 @@ func readInputs(ctx context.Context, view *environment.View, action report.Actio
 	return in, err
 }
 
-// reading returns a task that only reads, for an earlier document of the same Unit. It has no history and no options.
+// reading returns a task that only reads, for the document of the last Receipt. It has no history and no options.
 func (t Task) reading(earlier *resource.Unit) Task {
-	return newTask(&t.view, report.Verify, &observed.Unit{Unit: earlier, Name: t.Unit.Name})
+	reading := newTask(&t.view, report.Verify, &observed.Unit{Unit: earlier, Name: t.Unit.Name})
+	reading.checkout = t.receipt.Deployment.CheckoutVersion
+	return reading
 }
 
 // Receipt returns the Unit's last Receipt, or nil.

@@ -3,6 +3,7 @@ package terraform
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -51,10 +52,13 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		result, err = work(s, ctx)
 		return err
 	}
-	if s.spec.Terraform.Terragrunt != nil {
-		err = s.unit.WithGit(ctx, func() error { return s.throughTerragrunt(ctx, op, run) })
-	} else {
+	switch {
+	case s.spec.Terraform.Terragrunt != nil:
+		err = u.WithGit(ctx, func() error { return s.throughTerragrunt(ctx, op, run) })
+	case u.CheckoutVersion == resource.FirstCheckout:
 		err = s.directly(ctx, run)
+	default:
+		err = u.WithGit(ctx, func() error { return s.directly(ctx, run) })
 	}
 	return result, err
 }

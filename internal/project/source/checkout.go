@@ -25,8 +25,9 @@ type checkout struct {
 	dir string
 	// externalLinks keeps symbolic links that lead out of the tree. Otherwise they are omitted.
 	externalLinks bool
-	// date is Request.Date.
-	date time.Time
+	// date is Request.Date, and wholeSeconds Request.WholeSeconds.
+	date         time.Time
+	wholeSeconds bool
 	// fresh is Request.Fresh, and now the time of the request.
 	fresh Paths
 	now   time.Time
@@ -117,9 +118,11 @@ func (c *checkout) touch(paths ...string) {
 
 // configure sets the options of the next reset.
 func (c *checkout) configure(r Request) {
-	if c.externalLinks != r.ExternalLinks || !c.date.Equal(r.Date) {
-		c.externalLinks, c.date, c.current = r.ExternalLinks, r.Date, nil
+	sameDates := c.date.Equal(r.Date) && c.wholeSeconds == r.WholeSeconds
+	if !sameDates || c.externalLinks != r.ExternalLinks {
+		c.current = nil
 	}
+	c.externalLinks, c.date, c.wholeSeconds = r.ExternalLinks, r.Date, r.WholeSeconds
 	c.touch(slices.Concat(c.fresh.Sorted(), r.Fresh)...)
 	c.fresh, c.now = Paths{}, time.Now()
 	c.fresh.Add(r.Fresh...)

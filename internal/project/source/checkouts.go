@@ -49,6 +49,8 @@ type Request struct {
 	ExternalLinks bool
 	// Date, unless zero, replaces FileTime.
 	Date time.Time
+	// WholeSeconds leaves out the fraction of a second that FileTime otherwise gets. A Date always has it.
+	WholeSeconds bool
 	// Fresh lists paths that are dated at the time of the checkout, with everything below them.
 	Fresh []string
 	// Omit lists paths to leave out, with everything below them.

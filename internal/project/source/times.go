@@ -17,14 +17,14 @@ const FileTime int64 = 315619200
 // update an access time only if it is older than the modification time.
 const unreadTime = FileTime - 2
 
-// modTime returns the modification time of a file. With a date, its fraction of a second depends on the content: BuildKit takes two
-// files with the same name, size and time for equal, and would build one service from the Dockerfile of another. Image layers
-// keep only whole seconds.
+// modTime returns the modification time of a file. Its fraction of a second depends on the content: BuildKit takes two files with
+// the same name, size and time for equal, and would build from an earlier version, or from the Dockerfile of another service. Image
+// layers and most archives keep only whole seconds. The fraction is below one half, so that they may round.
 func (c *checkout) modTime(f File) time.Time {
 	if c.fresh.Covers(f.Path) {
 		return c.now
 	}
-	if c.date.IsZero() {
+	if c.date.IsZero() && c.wholeSeconds {
 		return time.Unix(FileTime, 0)
 	}
 	const step = 100 // nanoseconds, the resolution of NTFS

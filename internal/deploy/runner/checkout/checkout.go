@@ -47,6 +47,8 @@ type Call struct {
 	Kind   string
 	Spec   *document.Node
 	Source *resource.Source
+	// Version selects the properties of the checkout. A deployed Unit keeps its version until it changes.
+	Version resource.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
@@ -78,7 +80,8 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 	if err != nil {
 		return ctx, nil, err
 	}
-	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext}
+	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext,
+		WholeSeconds: call.Version == resource.FirstCheckout}
 	if request.ExternalLinks {
 		request.Date, err = s.commitTime(ctx, call.Source.Revision)
 	} else {
@@ -158,6 +161,7 @@ func (c *Checkout) Close() {
 // Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
 	u.Unlike, u.SourceTime, u.AttachGit = c.index.Unlike, c.date, c.attachGit
+	u.CheckoutVersion = c.call.Version
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {

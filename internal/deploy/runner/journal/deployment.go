@@ -40,6 +40,9 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 		d.ChangeGeneration++
 	}
 	d.UID, d.InputGenerations, d.State, d.Deferred = j.Unit.Metadata.UID, j.Generations, result.State, j.recordable(result.Deferred)
+	if j.Operation != "" { // a carried result comes from an earlier checkout
+		d.CheckoutVersion = j.Checkout
+	}
 	switch {
 	case !j.Repair || last == nil:
 		d.Repaired = nil

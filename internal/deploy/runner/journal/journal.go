@@ -33,6 +33,8 @@ type Journal struct {
 	Generations resource.Generations
 	// Repair is set if the task deploys no edit.
 	Repair bool
+	// Checkout is the version of the driver's checkout.
+	Checkout resource.CheckoutVersion
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
 	// Unlocked is the observed head that a task without a lease started from; nil under a lease.

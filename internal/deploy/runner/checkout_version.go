@@ -1,0 +1,43 @@
+package runner
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// checkoutVersion returns the version of a task's checkout (docs/spec/deployments.md). A tool's result can depend on it, so a
+// deployed Unit keeps the recorded version until it changes. Drift checks, repairs and teardowns thus see what the deployment saw.
+func (e *Executor) checkoutVersion(ctx context.Context, t Task) resource.CheckoutVersion {
+	if !e.hasVersionedCheckout(t.Unit.Unit) {
+		return resource.FirstCheckout
+	}
+	if t.receipt == nil {
+		return resource.CurrentCheckout
+	}
+	if recorded := t.receipt.Deployment.CheckoutVersion; recorded < resource.CurrentCheckout && !e.deploysChange(ctx, t) {
+		return recorded
+	}
+	return resource.CurrentCheckout
+}
+
+// hasVersionedCheckout reports whether the versions differ for a Unit. They do not for build contexts and fresh files, whose Units
+// therefore need no record.
+func (e *Executor) hasVersionedCheckout(u *resource.Unit) bool {
+	if u.Source() == nil || e.Drivers.Capabilities(u.Kind).BuildContext {
+		return false
+	}
+	return !e.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).FreshFiles
+}
+
+// deploysChange reports whether a task with a Receipt brings other settings, values or files than the deployed ones, apart from
+// the effects of repairs.
+func (e *Executor) deploysChange(ctx context.Context, t Task) bool {
+	if t.receipt.UnitBlob == t.Unit.Blob || t.Unit.Metadata.Deletion != nil || t.inputs.followsRepair {
+		return false
+	}
+	deployed := e.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
+	return deployed == nil || !document.Equal(settingsOf(deployed.Spec), settingsOf(t.Unit.Spec))
+}
